@@ -3,13 +3,21 @@ using Labs.KvRaftLab;
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Tests of part A: shards move between groups, and clients notice nothing but a pause.</summary>
-/// <remarks>A controller moves a shard with three commands, called <i>orders</i>: freeze, install and delete. It then writes the new
-/// configuration to the <i>store</i>, where clerks read it. Every scenario ends with <see cref="ShardCluster.ConcludeAsync"/>, which
-/// crashes each group's leader, reads all keys, and checks linearizability. <c>PatienceRule</c> sets the time limit of each client
-/// operation, and <c>Patience = null</c> lifts it. <c>ShardCluster.Keys</c> has two keys per shard, ordered by shard. Group n is
-/// <c>Groups[n - 1]</c>, so <c>Groups[2 - owner]</c> is the other of two groups. "6.5840" and "DSLabs" name other courses' tests.</remarks>
+/// <remarks>
+/// <para>A controller moves a shard with three <i>orders</i>: freeze at the old owner, install at the new owner, and delete at the old
+/// owner. It then writes the new configuration to the <i>store</i>, where each client's <i>clerk</i> (the student's client library) reads
+/// it. A put names the version that it replaces. Each result is checked at once, and <c>ConcludeAsync</c> checks linearizability.</para>
+/// <para><c>StartAsync(groups, clients)</c> joins the groups and puts all <c>ShardCluster.Keys</c> (two per shard, in shard order), leaving
+/// them at version 1. Unlike <c>PutAsync</c>, <c>PutsAsync</c> demands the result Ok. The cluster's <c>JoinAsync</c>, <c>LeaveAsync</c> and
+/// <c>MoveAsync</c> check the time taken and the new configuration; the controller's methods of the same names check neither.</para>
+/// <para><c>PatienceRule</c> limits the time of each later get and put, and <c>Patience = null</c> lifts that limit. <c>ChangedAsync</c>,
+/// <c>FinishAsync</c> and <c>WithinAsync</c> wait for a task, and fail after <see cref="Rules.Change"/>, <see cref="Rules.AfterFaults"/>
+/// and a given rule, respectively. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release. "6.5840" and "DSLabs"
+/// name the matching tests of other courses.</para>
+/// </remarks>
 public sealed class MoveScenarios
 {
+    // The two cases for the old owner's leader, which the clerks remember from before a move.
     private enum KnownLeader { SeesTheMove, MissesTheMove }
 
     private enum Move { Prompt, Stalled }
@@ -21,7 +29,7 @@ public sealed class MoveScenarios
     public async Task The_first_group_serves_all_shards(ShardCluster cluster)
     {
         var controller = cluster.AddController();
-        cluster.Asked = []; // Record which servers client 0 sends its requests to.
+        cluster.Asked = []; // Record which servers client 0 asks, so that LeaderMemory can tell if its clerk forgets the leader.
         cluster.AddClients(2);
         cluster.World.Announce("the first group joins, and clients put and get keys of all shards");
         await cluster.JoinAsync(controller, cluster.AddGroup());
@@ -31,7 +39,7 @@ public sealed class MoveScenarios
         await cluster.GetAllAsync();
         cluster.World.Announce("a client puts with a wrong version after each kind of result, and after a crash of the leader");
         await LeaderMemory.CheckAfterEachResultAsync(cluster);
-        await cluster.ConcludeAsync();
+        await cluster.ConcludeAsync(); // Ends all faults, crashes each group's leader, and gets all keys before its check.
     }
 
     /// <summary>Each group that joins serves its share of the shards, and only the keys of a group that is down have to wait.</summary>
@@ -48,10 +56,10 @@ public sealed class MoveScenarios
             using var phase = cluster.World.Announce($"{joining} joins while clients work; then they get all keys");
             using (var watch = new OperationWatch(cluster, Rules.Operation))
             {
-                var load = new KvWorkload(cluster) { PauseMax = 10.Milliseconds() };
+                var load = new KvWorkload(cluster) { PauseMax = 10.Milliseconds() }; // Random gets and puts in the background.
                 load.Start(cluster.Clients);
                 var change = cluster.JoinAsync(controller, joining);
-                watch.AllowFor(change); // An operation's time limit starts over when the change returns.
+                watch.AllowFor(change); // The watch times each operation like PatienceRule, but starts over when the change returns.
                 await change;
                 await load.StopAsync();
             }
@@ -119,7 +127,7 @@ public sealed class MoveScenarios
             foreach (var client in cluster.Clients)
                 await client.GetAsync(ShardCluster.Keys[0]);
             foreach (var client in cluster.Clients.Skip(1))
-                client.ReachOnly([], [cluster.Store]);
+                client.ReachOnly([], [cluster.Store]); // Of the nodes in the second list, it reaches none.
             var cutOffLeader = leaderCase == KnownLeader.MissesTheMove ? await oldOwner.LeaderAsync() : null;
             using var phase = cluster.World.Announce(cutOffLeader is null
                 ? "a group joins, and a client that knew the old owner gets and puts the keys that have moved"
@@ -140,7 +148,7 @@ public sealed class MoveScenarios
                 versions[key] = (await cluster.Clients[0].GetAsync(key)).Version;
                 int indexBeforePut = newOwner.AppliedIndex;
                 await cluster.Clients[0].PutsAsync(key, $"at the new owner, {round}", versions[key]);
-                newOwner.CheckExecutedPut(key, indexBeforePut);
+                newOwner.CheckExecutedPut(key, indexBeforePut); // The put must have gone through the new owner's log.
             }
 
             if (cutOffLeader is not null)
@@ -151,9 +159,10 @@ public sealed class MoveScenarios
                 cluster.World.Announce("the old owner's former leader returns after a move, and the rest of its group restarts");
                 oldOwner.Reconnect(cutOffLeader);
                 await cluster.PassAsync(500.Milliseconds());
-                await oldOwner.ElectAsync(cutOffLeader);
+                await oldOwner.ElectAsync(cutOffLeader); // Restarts the other servers with a delay, so that this one usually wins.
             }
 
+            // The cluster's history fails the trial if the old owner returns a stale value, or accepts a put.
             cluster.Patience = null;
             var random = cluster.RandomFor(round);
             cluster.World.Announce("clients that have missed a move, and can't reach the store, get and put the moved keys");
@@ -167,20 +176,19 @@ public sealed class MoveScenarios
             await cluster.LeaveAsync(controller, oldOwner);
             (oldOwner, newOwner) = (newOwner, oldOwner);
 
-            Task UseKeyAsync(Client client, string key) => client.Id % 2 == 0 // A put uses the version that client 0 has replaced.
-                ? client.PutAsync(key, $"by {client}, {round}", versions[key])
+            Task UseKeyAsync(Client client, string key) => client.Id % 2 == 0
+                ? client.PutAsync(key, $"by {client}, {round}", versions[key]) // This version is outdated, except in the old owner's copy.
                 : client.GetAsync(key);
         }
 
         cluster.World.Announce("a shard moves away, and its move back stalls; clients that have missed a move use its key");
+        // A frozen shard that is not yet deleted must refuse gets, too. The sleeper is paused during a put, so that it misses the moves.
         await FrozenCopy.AskAsync(cluster, controller, oldOwner, newOwner, sleeper: cluster.Clients[2]);
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>If the reply to a put is lost and its shard moves before the clerk retries, the put is neither repeated nor
-    /// refused.</summary>
-    /// <remarks>Usual bugs: the clerk forgets its unanswered request when it switches groups; the versions don't move with the
-    /// shard.</remarks>
+    /// <summary>A put whose reply is lost is neither repeated nor refused, even if its shard moves before the clerk retries.</summary>
+    /// <remarks>Usual bugs: the clerk forgets its unanswered request when it switches groups; versions don't move with the shard.</remarks>
     [Scenario(Part = "A")]
     public async Task A_put_whose_shard_moves_is_executed_once(ShardCluster cluster)
     {
@@ -201,7 +209,7 @@ public sealed class MoveScenarios
             cluster.Patience = null;
             var put = client.PutAsync(key, $"round {round}", beforePut.Version);
             await cluster.PassAsync(random.Between(0.Milliseconds(), 50.Milliseconds()));
-            var newOwner = cluster.Groups[2 - owner];
+            var newOwner = cluster.Groups[2 - owner]; // The other group: owner is 1 or 2, and that group's index is owner - 1.
             if (move == Move.Prompt)
                 await cluster.MoveAsync(controller, Shards.Of(key), newOwner);
             else
@@ -224,7 +232,7 @@ public sealed class MoveScenarios
                 $"a put with the right version returned {await put}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
             cluster.PatienceRule = Rules.Operation;
             var afterPut = await cluster.Clients[1].GetAsync(key);
-            Rules.OneCopy.WithHints("done-twice").Check(
+            Rules.OneCopy.WithHints("done-twice").Check( // A failure links to this section of FAILURES.md.
                 afterPut == new GetReply(GetStatus.Ok, $"round {round}", beforePut.Version + 1),
                 $"a client put \"{key}\" once, with version {beforePut.Version}, but now there is {afterPut}");
         }
@@ -250,7 +258,7 @@ public sealed class MoveScenarios
         {
             var joining = cluster.AddGroup();
             var current = await controller.QueryAsync();
-            var next = current.With(joining.Contract);
+            var next = current.With(joining.Contract); // The configuration that the join will produce.
             // Warm up: each clerk finds all leaders under a longer time limit, before the strict limit applies.
             cluster.PatienceRule = Rules.FirstOperation;
             foreach (var client in workingClients)
@@ -272,10 +280,10 @@ public sealed class MoveScenarios
             // This clerk starts during the change and must first read the configuration and find the leader, so it gets extra time.
             var newcomer = cluster.Clients[workingClients.Count + round];
             await cluster.WithinAsync(
-                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit),
+                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit), // FirstOperation's limit.
                 "a new clerk's get of a shard that doesn't move",
                 $"{newcomer}, while the change waits for {joining}",
-                newcomer.LookAsync(load.Keys[0]));
+                newcomer.LookAsync(load.Keys[0])); // A get that bypasses PatienceRule and the checks of the history.
             controller.CheckUnfinished(change, $"{joining} has joined, but its servers are down, so it can't serve its shards");
             joining.RestartAll();
             await cluster.ChangedAsync($"{controller}", change);
@@ -301,12 +309,12 @@ public sealed class MoveScenarios
         {
             var random = cluster.RandomFor(round);
             int shard = random.Next(4);
-            int owner = (await controller.QueryAsync()).Owners[shard];
+            int owner = (await controller.QueryAsync()).Owners[shard]; // 1 or 2, so Groups[2 - owner] is the other group.
             var isNewOwnerDown = round % 2 == 0;
             using var phase = cluster.World.Announce(isNewOwnerDown
                 ? "a shard moves to a group that is down at first; clients work, and other servers may crash"
                 : "a shard moves while clients work; leaders or a whole group may crash at any step");
-            // Each leader is set to crash at a random one of its next effects of any kind, such as sending or saving.
+            // Plan a crash of each leader before or after its nth action from now. With null, any kind counts, such as a send or a save.
             foreach (var group in cluster.Groups)
                 group.Leader?.CrashAt(null, random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             // While the new owner is down, the shard stays frozen, and must survive a change of the old owner's leader.
@@ -323,16 +331,14 @@ public sealed class MoveScenarios
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
-    /// <summary>Clients get answers and shards move without long delays while one server of each group, usually the leader, is cut off from
-    /// its peers or from all nodes.</summary>
+    /// <summary>Operations and moves have no long delays while one server of each group, usually the leader, is cut off.</summary>
     /// <remarks>DSLabs: 'Progress with majorities in each group', 'Repeated partitioning of each group', 'Repeated shard movement'. Usual
-    /// bugs: a clerk or controller waits for a silent server for the default timeout of ten seconds; a leader that is cut off still answers
-    /// gets.</remarks>
+    /// bugs: a clerk or controller waits the default ten seconds for a silent server; a cut-off leader still answers gets.</remarks>
     [Scenario(Part = "A")]
     public async Task Clients_get_answers_without_a_minority_of_each_group(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(3, 5);
-        var watch = new OperationWatch(cluster, Rules.Rerouted);
+        var watch = new OperationWatch(cluster, Rules.Rerouted); // Times each operation, until the Dispose before ConcludeAsync.
         // With only a few keys, each is overwritten often, so a stale read is soon noticed.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0)] };
         load.Start(cluster.Clients);
@@ -344,7 +350,7 @@ public sealed class MoveScenarios
             {
                 var victim = group.Leader is { } leader && random.Next(4) > 0 ? leader : group.Draw(random, 1)[0];
                 if (random.Next(2) == 0)
-                    group.Isolate(victim);
+                    group.Isolate(victim); // No node reaches the victim.
                 else
                     group.ConnectOnly(group.Except(victim)); // Clients still reach the victim, but it can't commit anything.
             }
@@ -367,6 +373,7 @@ public sealed class MoveScenarios
     [Scenario(Part = "A")]
     public async Task A_move_sends_little_more_than_its_data(ShardCluster cluster)
     {
+        // The budgets in Rules assume these sizes: this log limit, and a move of 6 of the 12 shards, with two 1,000-byte values each.
         cluster.LogLimit = 4000;
         var controller = await cluster.StartAsync(1, 1);
         var client = cluster.Clients[0];
@@ -385,7 +392,7 @@ public sealed class MoveScenarios
         await PutLongValuesAsync(2);
         await PutLongValuesAsync(3);
         await cluster.PassAsync(Rules.DiskSeconds.Seconds());
-        cluster.CheckDisks();
+        cluster.CheckDisks(); // Applies Rules.DiskAfterMove to each server.
 
         cluster.World.Announce("a client gets a key whose shard moves to a group that is down for two seconds");
         joining.CrashAll();
@@ -450,6 +457,7 @@ public sealed class MoveScenarios
     }
 
     /// <summary>Runs a whole scenario in which groups join one by one while clients work, and then all but the last leave.</summary>
+    /// <remarks><paramref name="degradeNetwork"/> runs before each join and each leave.</remarks>
     private static async Task JoinThenLeaveAsync(
         ShardCluster cluster, int groups, TimeRule changeRule, Action<Random, Controller> degradeNetwork,
         Func<Controller, Task>? afterJoins = null)
@@ -477,7 +485,7 @@ public sealed class MoveScenarios
         }
 
         // On a bad network, few operations may have completed so far. Wait for enough to make the linearizability check meaningful.
-        await cluster.PassUntilAsync(Limits.Faults, () => load.Done >= 50);
+        await cluster.PassUntilAsync(Limits.Faults, () => load.Done >= 50); // Running out of time is no failure.
         cluster.World.Announce("only the last group is up, because all others have left; clients get all keys");
         cluster.Profile = cluster.Reliable;
         await cluster.FinishAsync("all clients, while only the last group is up", load.StopAsync());

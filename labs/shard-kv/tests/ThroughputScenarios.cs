@@ -1,23 +1,25 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A test of part A's purpose: adding groups must raise the throughput.</summary>
+/// <summary>Tests that sharding pays off (part A): adding groups must raise the throughput.</summary>
 /// <remarks>Computing takes no time in the simulation, so a single group could serve any load. The scenario therefore charges virtual time
-/// for each command.</remarks>
+/// for each command. A <i>clerk</i> is the student's library through which a client uses the service.</remarks>
 public sealed class ThroughputScenarios
 {
-    private static readonly TimeSpan Length = 1.Seconds();
+    private static readonly TimeSpan Length = 1.Seconds(); // How long the gets are counted, for each number of groups.
 
     /// <summary>Eight groups complete several times as many gets a second as a single group.</summary>
-    /// <remarks>Afterwards, the scenario checks that a clerk remembers each group's leader: its puts with wrong versions must return
-    /// VersionMismatch and not Maybe, even if their shards move. Usual bugs: one group forwards requests to the others; the clerk tries one
-    /// group after the other; it remembers one leader for all groups; after a refusal by the old owner, it treats its next request as a
-    /// resend, or forgets who leads.</remarks>
+    /// <remarks>
+    /// <para>Usual bugs: one group forwards requests to the others; the clerk tries one group after the other.</para>
+    /// <para>Afterwards, the clerk must show that it remembers each group's leader. Its puts with wrong versions must return
+    /// VersionMismatch and not Maybe, even if their shards move. Usual bugs: it remembers one leader for all groups; after a refusal by a
+    /// shard's old owner, it treats its next request as a resend, or forgets who leads.</para>
+    /// </remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task More_groups_execute_more_operations(ShardCluster cluster)
     {
-        cluster.CommandTime = 10.Milliseconds();
-        cluster.Asked = []; // Record which servers client 0 sends its requests to.
-        var controller = await cluster.StartAsync(1, 24);
+        cluster.CommandTime = 10.Milliseconds(); // The sentences of Rules.Speedup and Rules.AfterFaults depend on this time.
+        cluster.Asked = []; // Record which servers client 0 asks, for LeaderMemory at the end.
+        var controller = await cluster.StartAsync(1, 24); // One group and 24 clients.
         cluster.Patience = null; // No time limit for single operations.
         cluster.World.Announce("the service grows from 1 to 8 groups, and the test counts the gets of many clients");
         int countWithOneGroup = 0, count = 0;
@@ -31,6 +33,7 @@ public sealed class ThroughputScenarios
                 $"{(groups == 1 ? "1 group does" : $"{groups} groups do")} {count / Length.TotalSeconds:N0} operations a second");
         }
 
+        // The rule's limit is the required factor. It must stay below 4, because eight groups get only four times as many clients as one.
         Rules.Speedup.Times(Math.Max(1, countWithOneGroup)).Check(cluster.World, count, "operations by 8 groups in 1 s");
         cluster.World.Announce("a client puts with wrong versions, also when shards move; none of its messages is lost");
         await LeaderMemory.CheckAmongGroupsAsync(cluster, controller);
@@ -39,6 +42,7 @@ public sealed class ThroughputScenarios
 
     /// <summary>Keeps the groups busy with gets, and returns the number that complete within <see cref="Length"/>.</summary>
     /// <remarks>The gets use <see cref="Client.LookAsync"/>, so they stay out of the history that is checked for linearizability.</remarks>
+    /// <param name="owners">The ID of each shard's group.</param>
     private static async Task<int> CountGetsAsync(ShardCluster cluster, IReadOnlyList<int> owners)
     {
         var (completedGets, isOver) = (0, false);
@@ -58,6 +62,7 @@ public sealed class ThroughputScenarios
         await WaitForAllAsync(getLoops);
         return counted;
 
+        // There are no faults, but the generous limit of AfterFaults also covers clients that queue at a busy group.
         Task WaitForAllAsync(List<Task> gets) =>
             cluster.WithinAsync(Rules.AfterFaults, "the gets of clients that wait for busy groups", "all clients", Task.WhenAll(gets));
 

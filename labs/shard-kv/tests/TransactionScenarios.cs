@@ -3,11 +3,19 @@ using Labs.KvRaftLab;
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Tests of part D: a transaction changes several keys at one instant, even if different groups serve them.</summary>
-/// <remarks>Most scenarios go through a <see cref="TransactionLog"/>, whose keys hold lists. Clients append unique numbers and read whole
-/// lists, so the lists reveal the order of the writes, which must explain every result (strict serializability). The last argument of
-/// <c>TransactAsync</c> selects the lists to append to; of the others, the transaction only checks the version. A transaction's <i>home</i>
-/// is the key whose group records the decision to commit or abort. <c>Patience = null</c> lifts the time limit on single operations.
-/// "DSLabs" names the matching tests of that course.</remarks>
+/// <remarks>
+/// <para>The student's <i>clerk</i> (client library) implements <c>PutAllAsync</c> with two-phase commit. It locks each key that has the
+/// expected version, has the decision recorded by the group of one key, the <i>home</i>, and then releases the keys. A clerk that finds an
+/// abandoned lock must ask the home for the decision. A shard that moves is <i>frozen</i>, and unavailable, until it arrives.</para>
+/// <para>Most scenarios use a <see cref="TransactionLog"/>, whose keys hold lists of unique numbers. The lists reveal the order of the
+/// writes, and <c>log.Check</c>, which also runs when the trial ends, demands that this order explains every result (strict
+/// serializability). <c>TransactAsync</c> takes earlier reads, or keys to read first, and returns whether it committed. It appends to the
+/// lists that its last argument selects, and only <i>checks</i> the versions of the others.</para>
+/// <para><c>cluster.StartAsync(groups, clients)</c> starts the service, and <c>Patience = null</c> lifts the time limit on plain gets and
+/// puts. <c>WithinAsync</c> fails the trial if a task outlasts a rule's limit; <c>FinishAsync</c> does so with
+/// <see cref="Rules.AfterFaults"/>. <c>ConcludeAsync</c> ends all faults, crashes each leader, and checks the plain keys. If you change a
+/// scenario's steps, set its <c>ChangedIn</c> to the next release. "DSLabs" names the matching tests of that course.</para>
+/// </remarks>
 public sealed class TransactionScenarios
 {
     /// <summary>The keys of the six lists that clients share, which are few so that transactions often conflict.</summary>
@@ -16,11 +24,10 @@ public sealed class TransactionScenarios
     private enum Fault { None, LostReplies, LateJoin }
 
     /// <summary>A lone client's transaction executes all its puts if all versions are right, and none if a version is wrong.</summary>
-    /// <remarks>This holds for keys in one group or in three, and if replies are lost. At the end, a second client reads two keys during
-    /// their transaction, and must never see only one of its puts. DSLabs: 'Single group' and 'Multi-group, simple transactional workload'.
-    /// Usual bugs: a key keeps its lock after a refusal; the puts before the refused put are executed; a key without a new value gets an
-    /// empty value; a repeated request finds the transaction's own lock, and gives up; a transaction fails because a shard is
-    /// moving.</remarks>
+    /// <remarks>This holds for keys in one group or in three, and if replies are lost. DSLabs: 'Single group' and 'Multi-group, simple
+    /// transactional workload'. Usual bugs: a key keeps its lock after a refusal; the puts before the refused put are executed; a key
+    /// without a new value gets an empty value; a repeated request finds the transaction's own lock, and gives up; a transaction fails
+    /// because a shard is moving.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Several_puts_succeed_together_or_not_at_all(ShardCluster cluster)
     {
@@ -40,7 +47,7 @@ public sealed class TransactionScenarios
             bool isMoving = fault == Fault.LateJoin;
             var change = isMoving ? cluster.RunAsync(() => JoinLateAsync(cluster, controller)) : Task.CompletedTask;
             if (isMoving)
-                await cluster.PassAsync(100.Milliseconds());
+                await cluster.PassAsync(100.Milliseconds()); // Let the join freeze its shards. It stays stuck for 500 ms.
             var random = cluster.RandomFor(round);
             var keys = Lists.Where(_ => random.Next(2) == 0).DefaultIfEmpty(Lists[0]).ToList();
             // The index of the put that gets a wrong version, or -1 for none. A put whose value is null only checks the version.
@@ -69,15 +76,13 @@ public sealed class TransactionScenarios
             }
         }
 
-        await SlowTransaction.CheckAsync(cluster, new TransactionLog(cluster));
+        await SlowTransaction.CheckAsync(cluster, new TransactionLog(cluster)); // A concurrent reader must never see half a transaction.
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>While one of two groups is down, transactions on the other group's keys succeed, but a transaction on both
-    /// doesn't.</summary>
-    /// <remarks>That transaction may wait or fail. At the end, a client reads two keys during their slow transaction, and must never see
-    /// only one of its puts. DSLabs: 'No progress when groups can't communicate'. Usual bugs: every transaction asks all groups; a group's
-    /// silence counts as consent.</remarks>
+    /// <summary>While one of two groups is down, transactions that need only the other group succeed.</summary>
+    /// <remarks>A transaction on both groups may wait or fail, but must not commit. DSLabs: 'No progress when groups can't communicate'.
+    /// Usual bugs: every transaction asks all groups; a group's silence counts as consent.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.11.0")]
     public async Task Transactions_need_only_the_groups_of_their_keys(ShardCluster cluster)
     {
@@ -157,10 +162,8 @@ public sealed class TransactionScenarios
             : cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(50, 300)));
     }
 
-    /// <summary>If a client crashes in a transaction, all or none of its puts take effect, and other clients can use its keys
-    /// again.</summary>
-    /// <remarks>Usual bugs: the keys stay locked, or only gets release them; the client that finds the locks decides the outcome by
-    /// itself.</remarks>
+    /// <summary>If a client crashes in a transaction, all or none of its puts take effect, and its keys become usable again.</summary>
+    /// <remarks>Usual bugs: the keys stay locked, or only gets release them; a client that finds a lock decides without the home.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_client_that_crashes_leaves_no_half_transaction(ShardCluster cluster)
     {
@@ -175,8 +178,7 @@ public sealed class TransactionScenarios
         await RunWorkloadAsync(cluster, log, minCommits: 15, random => CrashClients(cluster, random));
     }
 
-    /// <summary>A client that resumes a paused transaction learns its outcome, although shards have moved and its keys were
-    /// reused.</summary>
+    /// <summary>A client that resumes a paused transaction learns its outcome, even after moves and reuse of its keys.</summary>
     /// <remarks>The other client may even hold locks on the same keys at that moment. Usual bugs: the client commits a transaction that
     /// others have aborted; it releases the other client's locks; locks or decisions stay behind when their shard moves, or are missing in
     /// the snapshot; a put overlooks a lock; a lock contains a time, which another client compares with its own clock.</remarks>
@@ -225,10 +227,10 @@ public sealed class TransactionScenarios
         await MoveAllAsync();
         var lastTransaction = log.TransactAsync(slow, await log.ReadAsync(slow, Lists), _ => true);
         cluster.World.Announce("a client pauses in a transaction; another one reads its keys, and tries 100 transactions");
-        await cluster.PassAsync(30.Milliseconds());
+        await cluster.PassAsync(30.Milliseconds()); // Let the transaction get under way.
         slow.Node.Pause();
         await UseLockedAsync(cluster, other, log.ReadAsync(other, Lists));
-        string busy = NewKeyAtHome();
+        string busy = NewKeyAtHome(); // The 100 decisions on this key must not displace the paused transaction's decision.
         for (var version = 0; version < 100; version++)
         {
             var put = other.PutAllAsync([new Put(busy, "", version)]);
@@ -264,7 +266,7 @@ public sealed class TransactionScenarios
         cluster.LogLimit = 500; // Servers take a snapshot every few commands.
         var log = await StartAsync(cluster);
         cluster.World.Announce("a leader is set to crash during a transaction, whose client pauses; another client reads the keys");
-        await HomeFaults.CrashHomeAsync(cluster, log);
+        await HomeFaults.CrashHomeAsync(cluster, log); // The next leader of the home must report the same decision.
         cluster.World.Announce("a client crashes late in a transaction; all servers restart, and another client reads both keys");
         await AbandonedTransaction.RestartAndReadAsync(cluster, log);
         cluster.World.Announce("five clients make transactions while leaders crash at random steps");
@@ -273,14 +275,14 @@ public sealed class TransactionScenarios
             foreach (var group in cluster.Groups)
             {
                 group.RestartAll();
+                // CrashAt plans a crash at the leader's nth action from now. With null, any kind counts, such as a send or a save.
                 if (random.Next(2) == 0)
                     group.Leader?.CrashAt(null, random.Next(1, 40), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             }
         });
     }
 
-    /// <summary>Transactions stay strictly serializable while shards with locked keys keep moving, and clients crash holding
-    /// locks.</summary>
+    /// <summary>Transactions stay strictly serializable while locked keys keep moving, and clients crash holding locks.</summary>
     /// <remarks>DSLabs: 'Repeated MultiPuts and MultiGets; constant movement'. Usual bugs: locks or decisions stay behind when their shard
     /// moves; the second phase goes to the old owner; a group still records decisions for a home whose shard is frozen.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
@@ -289,9 +291,9 @@ public sealed class TransactionScenarios
         var controller = cluster.AddController();
         var log = await StartAsync(cluster);
         cluster.World.Announce("a client pauses in a transaction, one of whose shards moves to a group that is down at first");
-        await HomeFaults.FreezeHomeAsync(cluster, log, controller);
+        await HomeFaults.FreezeHomeAsync(cluster, log, controller); // Freezes the home's shard before the decision.
         cluster.World.Announce("a client crashes in a transaction; one key's move stalls while another client reads the other key");
-        await HomeFaults.FreezeDecisionAsync(cluster, log, controller);
+        await HomeFaults.FreezeDecisionAsync(cluster, log, controller); // Freezes the home's shard after the decision.
         cluster.World.Announce("a client crashes late in a transaction; both shards move, and another client reads both keys");
         await AbandonedTransaction.MoveAndReadAsync(cluster, log, controller);
         cluster.World.Announce("five clients make transactions, and crash at random steps, while shards keep moving");
@@ -303,7 +305,7 @@ public sealed class TransactionScenarios
             random =>
             {
                 CrashClients(cluster, random);
-                moves = moves.IsCompleted ? cluster.RunAsync(KeepMovingAsync) : moves;
+                moves = moves.IsCompleted ? cluster.RunAsync(KeepMovingAsync) : moves; // Starts the moves in the first round of faults.
             },
             () =>
             {
@@ -346,13 +348,12 @@ public sealed class TransactionScenarios
     private static async Task<GetReply> GetAsync(ShardCluster cluster, string key, TimeRule rule)
     {
         var client = cluster.Clients[0];
-        var get = client.LookAsync(key);
+        var get = client.LookAsync(key); // Unlike client.GetAsync, it bypasses the cluster's history, which knows no transactions.
         await cluster.WithinAsync(rule, "an operation to return", $"{client} gets \"{key}\"", get);
         return await get;
     }
 
-    /// <summary>Waits for an operation on keys that a crashed or paused client may have locked, within the time limit for that
-    /// case.</summary>
+    /// <summary>Waits for an operation on keys that a crashed or paused client may have locked, and fails if it is late.</summary>
     internal static Task UseLockedAsync(ShardCluster cluster, Client client, Task use) => cluster.WithinAsync(
         Rules.OldLocks, "access to keys that an unresponsive client has locked", $"{client}", use);
 
@@ -367,10 +368,9 @@ public sealed class TransactionScenarios
         return Enumerable.Range(0, 1000).Select(i => $"busy {i}").First(key => Shards.Of(key) == home);
     }
 
-    /// <summary>Overlaps a slow and a fast transaction that both check one list without changing it. When the fast transaction is done, a
-    /// third appends to that list.</summary>
-    /// <remarks>The slow and the third transaction each append to the list that the other checks. If both commit, that is write
-    /// skew.</remarks>
+    /// <summary>Checks that a transaction that only checks a list can't release another transaction's lock on that list.</summary>
+    /// <remarks>The distant client checks the first list, and is slow to append to the second. Meanwhile, the near client checks both, and
+    /// then the writer appends to the first and checks the second. If both appends commit, that is write skew.</remarks>
     private static async Task OverlapChecksAsync(ShardCluster cluster, TransactionLog log)
     {
         var (distant, near, writer) = (cluster.Clients[0], cluster.Clients[1], cluster.Clients[2]);
@@ -384,7 +384,7 @@ public sealed class TransactionScenarios
         foreach (var server in cluster.Groups[secondOwner - 1].Servers)
             cluster.Network.SetLatency(distant.Node, server.Node, 50.Milliseconds(), 50.Milliseconds());
         var slow = log.TransactAsync(distant, reads, key => key == keys[1]);
-        await cluster.PassAsync(5.Milliseconds());
+        await cluster.PassAsync(5.Milliseconds()); // Time for the first lock, but well below the 50 ms to the second group.
         await UseLockedAsync(cluster, near, log.TransactAsync(near, reads, _ => false));
         await UseLockedAsync(cluster, writer, log.TransactAsync(writer, reads, key => key == keys[0]));
         await UseLockedAsync(cluster, distant, slow);
@@ -405,8 +405,7 @@ public sealed class TransactionScenarios
     }
 
     /// <summary>Races two transactions on the same two lists, while two other clients read these lists in opposite orders.</summary>
-    /// <remarks>Each transaction appends to the lists that the other only checks. In every other round, the lists don't exist
-    /// yet.</remarks>
+    /// <remarks>Each transaction appends to the lists that the other only checks. In odd rounds, the lists don't exist yet.</remarks>
     private static async Task RaceAsync(ShardCluster cluster, TransactionLog log, int round)
     {
         var random = cluster.World.RandomFor("meetings", round);
@@ -415,7 +414,7 @@ public sealed class TransactionScenarios
         lists = lists[..2];
         var appended = lists.Where(_ => random.Next(2) == 0).ToHashSet();
         var (distant, near) = (cluster.Clients[0], cluster.Clients[1]);
-        // The race is skipped only while a failure is being shrunk. Time must still pass, because the caller loops until a deadline.
+        // ShouldInclude is false only in reruns that try to shorten a failed trial. Time must still pass, or the caller would loop forever.
         if (!cluster.World.ShouldInclude(
             distant.Node.Address, () => $"{distant} and {near} use {string.Join(" and ", lists)} at the same time", isNeeded: false))
         {
@@ -453,10 +452,9 @@ public sealed class TransactionScenarios
         return new TransactionLog(cluster);
     }
 
-    /// <summary>Runs random transactions on all clients under faults, checks progress and serializability, and concludes the
-    /// scenario.</summary>
-    /// <param name="minCommits">How many transactions must commit. It must be a multiple of the limit of
-    /// <see cref="Rules.Transactions"/>.</param>
+    /// <summary>Ends a scenario with random transactions on all clients under faults, and checks progress and serializability.</summary>
+    /// <param name="minCommits">The required commits: a multiple of the limit of <see cref="Rules.Transactions"/>.</param>
+    /// <param name="injectFaults">Called at the start of each round of faults, every few hundred milliseconds.</param>
     /// <param name="stopMoves">Stops the caller's shard moves, and returns a task for the last move; null if no shards move.</param>
     private static async Task RunWorkloadAsync(
         ShardCluster cluster, TransactionLog log, int minCommits, Action<Random> injectFaults, Func<Task>? stopMoves = null)
@@ -473,8 +471,8 @@ public sealed class TransactionScenarios
         }
 
         using var phase = cluster.World.Announce("all faults end, and five clients must complete their transactions", line: 0);
-        cluster.EndFaults();
-        await cluster.PassUntilAsync(Limits.SlowWork, () => log.Committed - commitsBefore >= minCommits);
+        cluster.EndFaults(); // This also restarts the crashed nodes.
+        await cluster.PassUntilAsync(Limits.SlowWork, () => log.Committed - commitsBefore >= minCommits); // Doesn't fail on timeout.
         Rules.Transactions.Times(minCommits / Rules.Transactions.Limit)
             .Check(cluster.World, log.Committed - commitsBefore, "transactions while the clients worked");
         // The clients may still have to wait for the locks of crashed clients, and for the last move.

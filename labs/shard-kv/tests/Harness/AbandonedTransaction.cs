@@ -3,8 +3,14 @@ using static Labs.ShardKvLab.Tests.TransactionScenarios;
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Checks that a transaction on two groups stays atomic if its client crashes late in the two-phase commit.</summary>
-/// <remarks>By then, the transaction may be decided while only one key has its new value. Another client then reads the keys, and must see
-/// both puts or neither. The cluster must have three groups and no faults, and clients 0 and 1 must be idle.</remarks>
+/// <remarks>
+/// <para>The student's <i>clerk</i> (client library) locks the keys, has one group record the decision, and then releases each key with its
+/// new value. So after a late crash, the transaction may be decided while only one key has changed. Another client then reads the keys, and
+/// must see both puts or neither.</para>
+/// <para>The cluster must have three groups and no faults, and clients 0 and 1 must be idle. The <see cref="TransactionLog"/> records all
+/// reads and transactions, and its <c>Check</c> fails the trial unless they are strictly serializable. <c>FinishAsync</c> and
+/// <c>UseLockedAsync</c> wait for a task, and fail on timeout. The latter allows time for clearing the crashed client's locks.</para>
+/// </remarks>
 internal static class AbandonedTransaction
 {
     // The client crashes after this many messages. Most clerks send two locks, the decision, and two releases, so the crash follows the
@@ -28,15 +34,17 @@ internal static class AbandonedTransaction
         var (crashing, reader) = (cluster.Clients[0], cluster.Clients[1]);
         foreach (int sends in SendsBeforeCrash)
         {
+            // KeysAsync returns one key of each group, beginning with this text, so each round has unused keys.
             string[] keys = (await LockedKeys.KeysAsync(cluster, $"abandoned {sends}"))[..2];
             // These reads also let the clerk find the leaders, so that no counted message goes to a follower.
             var reads = log.ReadAsync(crashing, keys);
             await cluster.FinishAsync($"{crashing}", reads);
 
+            // The transaction writes both keys. The wait also ends, without an exception, when the client crashes.
             crashing.CrashAt(EffectKind.Send, sends, Boundary.After);
             await cluster.FinishAsync(
                 $"{crashing}", ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(crashing, await reads, _ => true)));
-            await cluster.PassAsync(20.Milliseconds());
+            await cluster.PassAsync(20.Milliseconds()); // Let the last message take effect.
             // A clerk that needs fewer messages has not crashed, and must not crash in a later phase instead.
             crashing.Node.CancelPlannedCrash();
             crashing.Restart();
@@ -58,7 +66,8 @@ internal static class AbandonedTransaction
 
     private static async Task RestartFromSnapshotsAsync(ShardCluster cluster)
     {
-        // Trigger a snapshot in each group with a long put. Its key doesn't exist, so the put is refused and only grows the log.
+        // Trigger a snapshot in each group with a value as long as the log limit. The put expects version 1 of a key that doesn't exist, so
+        // it is refused and only grows the log.
         var client = cluster.Clients[1];
         foreach (string key in await LockedKeys.KeysAsync(cluster, "missing"))
             await cluster.FinishAsync($"{client}", client.PutAsync(key, new string('x', 500), 1));

@@ -3,8 +3,7 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A wrapper between Raft and the student's replicated state machine that tracks how much of the log a server has
-/// applied.</summary>
+/// <summary>Sits between Raft and the student's replicated state machine, and tracks how much of the log a server has applied.</summary>
 /// <remarks>Tests use <see cref="Server.AppliedIndex"/> to tell whether a group has executed a command, without knowing the student's
 /// commands. <c>ShowApplying</c> lets a failure report name the first index at which two replicas differ, and must be called before the
 /// student's code gets the entry.</remarks>

@@ -3,11 +3,14 @@ using Labs.KvRaftLab.Tests;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A scenario's handle on a client node, through which it calls the student's clerk.</summary>
+/// <summary>A scenario's handle on a client node, through which it calls the student's clerk (client library).</summary>
 /// <remarks>
 /// <para>A clerk is promised one call at a time, so an operation on a busy client waits for the earlier operations. <c>GetAsync</c> and
 /// <c>PutAsync</c> are recorded in the cluster's history, which checks them for linearizability. That history can't represent transactions,
 /// so keys that transactions change must be used through <see cref="LookAsync"/> and <see cref="PutUnrecordedAsync"/> instead.</para>
+/// <para>A put names the version that it replaces. If one of its requests gets no answer, and a resend finds another version, the clerk
+/// can't know whether the put was executed, and returns <c>Maybe</c>. A group's followers don't execute requests, so a clerk that has
+/// forgotten the leader can end up returning <c>Maybe</c> even without faults. The <c>MismatchesAsync</c> overloads test for that.</para>
 /// </remarks>
 public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
@@ -18,15 +21,17 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// <summary>The get or put that has not returned yet; null if there is none.</summary>
     internal ClerkCall? OpenCall => _lastCall is { Result.IsCompleted: false } ? _lastCall : null;
 
-    /// <summary>Whether a search has duplicated one of this client's requests during its current operation.</summary>
+    /// <summary>Whether a search (a random scenario) has duplicated a request of this client's current operation.</summary>
     /// <remarks>A put may then return <c>VersionMismatch</c> although it was executed, because its duplicate found the version that the put
-    /// itself had created.</remarks>
+    /// itself had created. The search sets and clears this flag.</remarks>
     internal bool WasDuplicated { get; set; }
 
+    // If this is false when a put returns VersionMismatch, the history records that put as Maybe.
     protected override bool IsMismatchSure => base.IsMismatchSure && !WasDuplicated;
 
     private long UnansweredCalls => Node.Calls - Node.CallsAnswered;
 
+    // These overrides call the base class's overloads, which record the operation and enforce the cluster's time limit, Patience.
     public override Task<GetReply> GetAsync(string key) =>
         BeginAsync("gets", key, () => GetAsync(key, (IShardClerk clerk) => clerk.GetAsync(key)));
 
@@ -40,7 +45,8 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// <summary>Puts a value with a wrong version, and fails the trial unless the result is <c>VersionMismatch</c>.</summary>
     /// <remarks>Use it only without faults, and after the key's group has answered this clerk. A result of <c>Maybe</c> then has two
     /// possible causes: the clerk forgot the leader and asked a follower first, or it returned <c>Maybe</c> although all its requests were
-    /// answered. The other overloads tell these causes apart, so that the report names the right rule.</remarks>
+    /// answered. The other overloads tell these causes apart, so that the report names the right rule. This one uses the list of servers in
+    /// <see cref="ShardCluster.Asked"/> if the scenario has turned it on, and otherwise counts requests.</remarks>
     internal Task MismatchesAsync(string key, string value, long version) => _cluster.Asked is null
         ? MismatchesAsync(key, value, version, requests: 1)
         : MismatchesAsync(key, value, version, newOwner: null);
@@ -64,8 +70,8 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// <remarks>This works only for client 0, because <see cref="ShardCluster.Asked"/> records no other client's requests.</remarks>
     /// <param name="newOwner">The group to which the key's shard moves, if any. Asking its followers excuses a <c>Maybe</c>, because a
     /// clerk may forget the leaders when it reads a new configuration.</param>
-    /// <param name="mayWait">Whether the key may be frozen or locked. A server may then hold the request until it times out, so an
-    /// unanswered request excuses a <c>Maybe</c>.</param>
+    /// <param name="mayWait">Whether the key may be frozen for a move, or locked by a transaction. A server may then hold the request until
+    /// it times out, so an unanswered request excuses a <c>Maybe</c>.</param>
     internal async Task MismatchesAsync(string key, string value, long version, Group? newOwner = null, bool mayWait = false)
     {
         var asked = _cluster.Asked ?? throw new InvalidOperationException("set ShardCluster.Asked before the clients start");
@@ -78,12 +84,13 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         var askedFollowers = _cluster.Groups.SelectMany(group => group.Servers)
             .Where(server => !server.Leads && asked.Contains(server.Node.Address))
             .ToList();
+        // If the clerk asked no follower, nothing explains the Maybe. If it asked a follower outside newOwner, it forgot the leader.
         Rules.Maybe.Check(askedFollowers.Count > 0, $"{error}, although its clerk asked no follower, and no message was lost");
         if (askedFollowers.Except(newOwner?.Servers ?? []).FirstOrDefault() is { } follower)
             throw Rules.RememberLeader.Broken($"{error}; its clerk asked the follower {follower}, although the leader had answered before");
     }
 
-    /// <summary>Gets a key without recording it in the history, which can't represent transactions.</summary>
+    /// <summary>Gets a key without recording it in the history, and without a time limit.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public Task<GetReply> LookAsync(string key) => BeginAsync("gets", key, () =>
     {
@@ -92,7 +99,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         return get;
     });
 
-    /// <summary>Puts a value without recording it in the history.</summary>
+    /// <summary>Puts a value without recording it in the history, and without a time limit.</summary>
     internal Task<PutResult> PutUnrecordedAsync(string key, string value, long version) =>
         BeginAsync("puts", key, () => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 
@@ -102,8 +109,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task<bool> PutAllAsync(IReadOnlyList<Put> puts) =>
         OneAtATimeAsync(() => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAllAsync([.. puts])));
 
-    /// <summary>Runs a get or a put after the client's earlier operations, and exposes it as <see cref="OpenCall"/> while it
-    /// runs.</summary>
+    /// <summary>Queues a get or put behind the earlier operations, and exposes it as <see cref="OpenCall"/> while it runs.</summary>
     private Task<T> BeginAsync<T>(string verb, string key, Func<Task<T>> call) => OneAtATimeAsync(() =>
     {
         var result = call();
@@ -111,8 +117,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         return result;
     });
 
-    /// <summary>Checks the result of a put with a wrong version, and fails the trial unless it is <c>VersionMismatch</c> or
-    /// <c>Maybe</c>.</summary>
+    /// <summary>Fails the trial unless a put with a wrong version has returned <c>VersionMismatch</c> or <c>Maybe</c>.</summary>
     /// <returns>The start of a failure message if the result is a <c>Maybe</c> that the caller must explain; null if the result is
     /// acceptable.</returns>
     private string? DescribeSuspectMaybe(string key, string value, long version, PutResult result)

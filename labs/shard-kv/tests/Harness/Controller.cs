@@ -1,8 +1,9 @@
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>A scenario's handle on the student's controller, the operator's tool that changes which group serves which shard.</summary>
-/// <remarks>The lab promises a controller one call at a time. So if this controller is busy, a change or a recovery is queued behind the
-/// earlier calls.</remarks>
+/// <remarks>The student's code may assume that a call begins only after the previous one has returned, so <c>OneAtATimeAsync</c> queues the
+/// calls. <c>Node.InvokeAsync</c> then runs a lambda on the controller's node, with the student's object as its argument. Changes have no
+/// time limit here, and their results aren't checked; the methods of <see cref="ShardCluster"/> add both.</remarks>
 public sealed class Controller : NodeHandle
 {
     internal Controller(SimulatedNode node)
@@ -11,6 +12,7 @@ public sealed class Controller : NodeHandle
     }
 
     /// <summary>The cluster that started this controller, or null if the scenario created the node itself.</summary>
+    /// <remarks>Without a cluster, queries are queued like other calls and not checked, and recoveries are never held back.</remarks>
     internal ShardCluster? Cluster { get; init; }
 
     /// <summary>Gets the current configuration.</summary>
@@ -23,7 +25,7 @@ public sealed class Controller : NodeHandle
     /// <summary>Adds a group to the configuration.</summary>
     public Task JoinAsync(Group group)
     {
-        var contract = group.Contract;
+        var contract = group.Contract; // The group's number and addresses.
         return CallAsync(controller => controller.JoinAsync(contract));
     }
 
@@ -42,16 +44,17 @@ public sealed class Controller : NodeHandle
     }
 
     /// <summary>Asks this controller to complete a change that another controller began.</summary>
-    /// <remarks>The lab promises that when a recovery begins, the requests of crashed controllers to the configuration store have arrived
-    /// or are lost. So the call is held back while any such request is in flight.</remarks>
+    /// <remarks>The student's code may assume that no request of a crashed controller reaches the configuration store after a recovery has
+    /// begun. So the call is held back while any such request is in flight.</remarks>
     public Task RecoverAsync() => OneAtATimeAsync(BeginRecoveryAsync);
 
-    /// <summary>Fails the trial with <paramref name="message"/> if a change has returned. Call it while a group that the change needs is
-    /// down.</summary>
+    /// <summary>Fails the trial with <paramref name="message"/> if a change has returned.</summary>
+    /// <remarks>Call it while a group that must give or take a shard is down. A change that returns then has skipped that group, so the
+    /// shard could have two owners.</remarks>
     internal void CheckUnfinished(Task change, string message)
     {
         if (change.IsCompleted)
-            Node.NoteWrongResult(change);
+            Node.NoteWrongResult(change); // Makes the report point at the student's line that returned.
         Rules.OneOwner.Check(!change.IsCompleted, message);
     }
 
@@ -60,7 +63,7 @@ public sealed class Controller : NodeHandle
     private Task<Configuration> BeginQueryAsync()
     {
         var query = Node.InvokeAsync((IShardController controller) => controller.QueryAsync());
-        Cluster?.NoteQuery(this, query);
+        Cluster?.NoteQuery(this, query); // The end of the trial checks the result for nulls and missing owners.
         return query;
     }
 
@@ -71,6 +74,7 @@ public sealed class Controller : NodeHandle
     private async Task RecoverAfterArrivalAsync(TimeSpan arrival)
     {
         int incarnation = Node.Incarnation;
+        // Wait on the scenario's own node. The extra tick puts the recovery strictly after the arrival.
         await Node.World.Tester.Delay(arrival - Node.World.Now + TimeSpan.FromTicks(1));
         // A crash during the wait ends the call, even if the controller has restarted since.
         if (Node.Incarnation != incarnation)

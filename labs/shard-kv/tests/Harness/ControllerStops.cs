@@ -1,13 +1,17 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Tests that a controller can be interrupted anywhere, by stopping it before and after each of its calls to the configuration
-/// store.</summary>
+/// <summary>Tests that a controller survives an interruption before or after any of its calls to the configuration store.</summary>
 /// <remarks>
-/// <para>These positions are the <i>points</i> of a <see cref="StoreBreakpoint"/>. A <i>sweep</i> runs one round per point: the
-/// <i>victim</i> controller begins a change or a recovery, stops at the point, and suffers a fault there. A second controller, the
-/// <i>successor</i>, then completes whatever is unfinished, and a client checks that the shards are served.</para>
-/// <para>All changes go through <see cref="ChangeHistory"/>, which checks each resulting configuration. The cluster's last client should be
-/// idle, because the sweep uses it.</para>
+/// <para>A typical controller first writes the next configuration, its <i>plan</i>, to the store. It then moves each shard (freeze at the
+/// old owner, install at the new owner, delete), and finally marks the change as complete. Another controller can <i>recover</i> an
+/// unfinished change from the plan.</para>
+/// <para>The positions around the store calls are the <i>points</i> of a <see cref="StoreBreakpoint"/>: point 1 is before the first call,
+/// point 2 after its reply, and so on. A <i>sweep</i> runs one round per point: the <i>victim</i> controller begins a change or a recovery,
+/// stops at the point, and suffers a fault there. A second controller, the <i>successor</i>, then recovers, and the cluster's last client,
+/// which should be idle, checks that the shards are served.</para>
+/// <para>All changes go through <see cref="ChangeHistory"/>, which checks each resulting configuration. It silently skips a change that
+/// contradicts one under way. So while the victim is paused in its work on shard 0, the successor moves only shard 1. The cluster's
+/// <c>Pass...</c> methods only let time pass; its other waits fail the trial on timeout.</para>
 /// </remarks>
 internal sealed class ControllerStops
 {
@@ -41,14 +45,14 @@ internal sealed class ControllerStops
     }
 
     /// <summary>Pauses the victim at each point. The cluster needs three groups, and no change may be under way.</summary>
+    /// <remarks>The successor moves a shard between the first two groups, so only the third is free to join and leave.</remarks>
     public static async Task PauseAtEachCallAsync(ShardCluster cluster)
     {
         var sweeper = await CreateAsync(cluster);
         await sweeper.SweepRecoveryAndChangeAsync(sweeper.PauseAsync);
     }
 
-    /// <summary>At each point of the victim's move, lets the successor begin a competing move and crash, and then drops the victim's next
-    /// request to the store.</summary>
+    /// <summary>Lets the successor overtake the victim at each point of a move, and drops the victim's next request to the store.</summary>
     /// <remarks>The first two groups must have joined, and no change may be under way.</remarks>
     public static async Task OvertakeAtEachCallAsync(ShardCluster cluster)
     {
@@ -68,18 +72,18 @@ internal sealed class ControllerStops
     private async Task SweepRecoveryAndChangeAsync(Func<Task, Task> injectFault)
     {
         // Moves need the second group. If it has already joined, this changes nothing.
-        await MakeAsync(new Change.Join(_cluster.Groups[1]));
+        await ChangeBySuccessorAsync(new Change.Join(_cluster.Groups[1]));
 
         // First sweep: the victim recovers a move that the successor has abandoned.
         await SweepAsync(() => AbandonMoveAsync(shard: 0), () => _changes.RecoverAsync(_victim), injectFault);
 
-        // Second sweep: the victim makes changes of its own. Their kind is chosen once for the whole sweep.
+        // Second sweep: the victim makes changes of its own. Their kind is chosen once, and a move is listed twice to double its odds.
         var nextChange = _dice.OneOf(() => MoveOf(shard: 0), () => MoveOf(shard: 0), JoinOrLeave);
         await SweepAsync(() => Task.CompletedTask, () => _changes.MakeAsync(_victim, nextChange()), injectFault);
     }
 
-    // Runs rounds until the victim's work ends without reaching the breakpoint. injectFault receives the task of the stopped work, and must
-    // clear the breakpoint and wait for that task.
+    // Runs rounds until the victim's work ends without reaching the breakpoint. Each round calls prepare, starts the victim with beginWork,
+    // and passes the task of the stopped work to injectFault. injectFault must clear the breakpoint and wait for that task.
     private async Task SweepAsync(Func<Task> prepare, Func<Task> beginWork, Func<Task, Task> injectFault)
     {
         int point = 1;
@@ -94,9 +98,9 @@ internal sealed class ControllerStops
                 break;
             _cluster.World.Tell($"{_victim} is stopped {(point % 2 == 1 ? "before" : "after")} its call {_breakpoint.Calls} to the store");
             await injectFault(work);
-            await RecoverAsync();
+            await RecoverBySuccessorAsync();
 
-            // Read from shards 0 and 1 now, because the next round's move could hide that a shard was left frozen.
+            // Read from shards 0 and 1 (Keys is ordered by shard), before the next round's move can hide that a shard was left frozen.
             await _cluster.GetByLastClientAsync(ShardCluster.Keys.DistinctBy(Shards.Of).Take(2));
             point += 1 + PointsToSkip(_cluster.World.Now - start);
         }
@@ -108,7 +112,7 @@ internal sealed class ControllerStops
     {
         if (_breakpoint.IsHit || work.IsCompleted)
             return true;
-        // If the wait times out at this poll, the report should show the calls of this work.
+        // In case the wait times out now, mark the work as late, so that the report shows its calls. The mark expires when time moves on.
         _cluster.World.NoteLate(work);
         return false;
     }
@@ -129,23 +133,24 @@ internal sealed class ControllerStops
         return work;
     }
 
-    // The victim resumes with outdated knowledge: the successor has recovered its change, and may have made further changes, the last of
-    // which may be unfinished.
+    // The victim resumes with outdated knowledge. By then, the successor has recovered the victim's change, completed up to two moves, and
+    // sometimes left another move half done.
     private async Task PauseAsync(Task work)
     {
         _victim.Node.Pause();
         _breakpoint.Clear();
-        await RecoverAsync();
+        await RecoverBySuccessorAsync();
         for (int movesLeft = _dice.OneOf(0, 1, 1, 2); movesLeft > 0; movesLeft--)
-            await MakeAsync(MoveOf(shard: 1));
+            await ChangeBySuccessorAsync(MoveOf(shard: 1));
         if (_dice.Chance(30))
             await AbandonMoveAsync(shard: 1);
         _victim.Node.Resume();
         await _cluster.FinishAsync($"{_victim}", work);
     }
 
-    // If the dropped request is the put of the victim's plan, the resend finds the successor's plan in the store. The put then returns
-    // Maybe, although it was never executed.
+    // The successor begins a competing move and crashes, and then the victim loses one request to the store. If that request was to write
+    // the victim's plan, the resend finds the successor's plan. The write then returns Maybe ("perhaps executed"), and the victim must not
+    // conclude that its own plan was stored.
     private async Task OvertakeAsync(Task work)
     {
         _victim.Node.Pause();
@@ -159,13 +164,13 @@ internal sealed class ControllerStops
         await _cluster.PassUntilAsync(Limits.Change, () => work.IsCompleted || _victim.Node.Calls > callsBefore);
         _cluster.Network.Heal();
 
-        // The victim must complete the abandoned move. Because it lost a message, it gets the longer time limit of a slow change.
+        // The victim must complete the abandoned move. Because it lost a message, TakesOver is extended to the limit of SlowChange.
         var takesOver = Rules.TakesOver.Plus(Rules.SlowChange.Limit - Rules.TakesOver.Limit);
         await _cluster.WithinAsync(takesOver, "a change of the configuration", $"{_victim}", work);
     }
 
-    // Waits until some group executes a command. A new controller must first find the group's leader, as a client must, so it gets the time
-    // limit of a client's operation.
+    // Waits until some group executes a command, normally the successor's freeze. The successor must first find the group's leader, as a
+    // client must, so the wait is bounded by the time limit of a client's operation.
     private Task UntilFirstCommandAsync()
     {
         int appliedBefore = _cluster.Groups.Sum(group => group.AppliedIndex);
@@ -188,9 +193,10 @@ internal sealed class ControllerStops
         _successor.Restart();
     }
 
-    private Task MakeAsync(Change change) => _cluster.ChangedAsync($"{_successor}", _changes.MakeAsync(_successor, change));
+    private Task ChangeBySuccessorAsync(Change change) =>
+        _cluster.ChangedAsync($"{_successor}", _changes.MakeAsync(_successor, change));
 
-    private Task RecoverAsync() => _cluster.ChangedAsync($"{_successor}", _changes.RecoverAsync(_successor));
+    private Task RecoverBySuccessorAsync() => _cluster.ChangedAsync($"{_successor}", _changes.RecoverAsync(_successor));
 
     // Chooses the first group that doesn't own the shard, so repeated moves send it back and forth between the first two groups.
     private Change.Move MoveOf(int shard) => new(shard, _cluster.Groups.First(group => group.Id != _changes.Known.Owners[shard]));
