@@ -8,12 +8,16 @@ namespace Labs.ShardKvLab.Tests;
 /// <remarks>
 /// <para>Each server stacks three of the student's classes: the shard server, on the replicated state machine of <c>kv-raft</c>, on Raft. A
 /// course may replace the student's Raft with the suite's stand-in, the <i>model</i> of Raft.</para>
-/// <para>A search may use groups of a single server, and these always run on the model. A student's Raft may need a heartbeat interval to
-/// commit each command in such a group, which would slow down everything that a client waits for.</para>
+/// <para>The searches (scenarios with generated steps and faults) may use groups of a single server, which always run on the model. A
+/// student's Raft may need a heartbeat interval to commit each command in such a group, and that would slow down every operation.</para>
+/// <para>The base class provides faults and waits for this group's servers. The world and the network are shared by all groups.</para>
 /// </remarks>
 public sealed class Group : Cluster<Server>
 {
+    // The size in bytes of Raft's saved state at which a server takes a snapshot.
     private readonly long _logLimit;
+
+    // The virtual time that a server spends on each command; zero for none.
     private readonly TimeSpan _commandTime;
 
     // The log that the servers share if they run on the model; null if they run the student's Raft.
@@ -24,8 +28,10 @@ public sealed class Group : Cluster<Server>
     {
         (Id, _logLimit, _commandTime) = (id, logLimit, commandTime);
         Servers = [.. World.AddGroup($"group-{id}", size, Boot).Select(node => new Server(node))];
+        // Subject.Models lists the earlier labs that the course replaces with stand-ins, and ModelLog.Lab names the Raft lab.
         _modelLog = size == 1 || Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
         Contract = new ServerGroup(id, [.. Servers.Select(server => server.Node.Address)]);
+        // Lets failed elections extend the time limits of waits, so that a split vote is not held against the student.
         ObserveElections(server => server.Status is { } status ? (status.Term, status.IsLeader) : null);
     }
 
@@ -45,7 +51,7 @@ public sealed class Group : Cluster<Server>
         AppliedIndex > indexBefore,
         $"a put in \"{key}\" returned, but {this}, which owns shard {Shards.Of(key)}, has executed no command since the call");
 
-    /// <summary>Waits until one server leads, and returns it.</summary>
+    /// <summary>Waits for a <see cref="Leader"/> and returns it, or fails the trial if the election takes too long.</summary>
     public Task<Server> LeaderAsync() => FindAsync(Rules.Election, "a leader of a group", Servers, () => Leader);
 
     /// <summary>Tries to make a server the leader, by crashing the others and restarting them late enough to give it a head
@@ -72,6 +78,7 @@ public sealed class Group : Cluster<Server>
         }
     }
 
+    // Describe names every server, so a timeout's report shows its text in the timeline, and not in the failure's sentence.
     protected override bool ListsAllServers => true;
 
     public override string Describe() => string.Join(", ", Servers.Select(server => server.Status switch
@@ -88,12 +95,14 @@ public sealed class Group : Cluster<Server>
         var server = Servers[handle.Id];
         Func<IRaftHost, IRaft> startRaft = service =>
         {
-            // The guard keeps Raft from calling back into the state machine from inside Propose.
+            // The guard keeps Raft from calling back into the state machine from inside Propose. AppliedHost updates server.AppliedIndex.
             var guard = new ProposeGuard(node);
             var host = guard.ForRaft(new AppliedHost(service, server));
             server.Raft = _modelLog is not null ? new ModelRaft(_modelLog, node, host) : Subject.Create<IRaft>(node, host);
+            // offersReads passes on the optional interface for reads that bypass the log, if this Raft implements it.
             return guard.ForService(server.Raft, offersReads: true);
         };
+        // Subject.Create finds the student's class that implements the interface, and passes the arguments to its constructor.
         return Subject.Create<IShardServer>(node, (Func<IStateMachine, IReplicatedStateMachine>)StartStateMachine);
 
         IReplicatedStateMachine StartStateMachine(IStateMachine machine)

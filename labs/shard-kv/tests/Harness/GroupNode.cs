@@ -25,6 +25,7 @@ internal sealed class GroupNode(INode node, int size) : INode
 
     public bool IsLogging => node.IsLogging;
 
+    // Not renumbered, because an address may name a node of any group.
     public IPeer Connect(string address) => node.Connect(address);
 
     public Task Delay(TimeSpan time, CancellationToken cancel = default) => node.Delay(time, cancel);

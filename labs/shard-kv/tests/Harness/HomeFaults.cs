@@ -7,28 +7,32 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A transaction locks its keys, and then has the group of one key, its <i>home</i>, record the decision to commit or abort. Any
 /// client that finds a leftover lock asks the home for that decision.</para>
 /// <para>The suite can't see inside the student's clerk (the client library), so it aims the faults at what most clerks do: they lock the
-/// keys in ordinal order, and take the first key as the home. The <see cref="TransactionLog"/> detects a transaction that took effect only
-/// in part. Each method needs three groups and two idle clients.</para>
+/// keys in ordinal order, and take the first key as the home. Other clerks are hit at another point, and must pass too.</para>
+/// <para>Each method needs three groups and two idle clients. The keys come from <c>Lists</c>, of which the first two in ordinal order must
+/// be in different groups. Each key holds a list of numbers, and <c>log.TransactAsync(client, reads, _ => true)</c> appends to all lists
+/// that were read. At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.
+/// <c>UseLockedAsync</c> and <c>FinishAsync</c> only fail the trial if a task misses its time limit.</para>
 /// </remarks>
 internal static class HomeFaults
 {
-    /// <summary>Crashes the leader of the home's group right after it has replied with the decision, and pauses the client. Another client
-    /// must get the same decision from the next leader.</summary>
+    /// <summary>Checks that a decision survives if the leader of the home's group crashes right after replying with it.</summary>
+    /// <remarks>The transaction's client is paused, so another client has to get the decision from the next leader.</remarks>
     public static async Task CrashHomeAsync(ShardCluster cluster, TransactionLog log)
     {
         var (paused, other) = (cluster.Clients[0], cluster.Clients[1]);
         var owners = (await cluster.AddController().QueryAsync()).Owners;
         string[] ordered = [.. Lists.Order(StringComparer.Ordinal)];
-        int home = owners[Shards.Of(ordered[0])];
+        int homeGroupId = owners[Shards.Of(ordered[0])];
         // Use no other key of the home's group, so that its leader's first reply is for the lock, and its second is for the decision.
-        string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] != home)];
+        string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] != homeGroupId)];
         var reads = await log.ReadAsync(paused, keys);
-        (await cluster.Groups[home - 1].LeaderAsync()).CrashAt(EffectKind.Reply, 2, Boundary.After);
+        (await cluster.Groups[homeGroupId - 1].LeaderAsync()).CrashAt(EffectKind.Reply, 2, Boundary.After);
         var transaction = log.TransactAsync(paused, reads, _ => true);
-        // Pause the client before the group can have elected another leader.
+        // Long enough for the locks and the decision, but too short for the group to elect another leader.
         await cluster.PassAsync(100.Milliseconds());
         paused.Node.Pause();
         await UseLockedAsync(cluster, other, log.ReadAsync(other, keys));
+        // Restart the crashed leader, and resume the client.
         cluster.EndFaults();
         await cluster.FinishAsync($"{paused}", transaction);
     }
@@ -41,17 +45,17 @@ internal static class HomeFaults
         var (paused, other) = (cluster.Clients[0], cluster.Clients[1]);
         var owners = (await controller.QueryAsync()).Owners;
         string[] ordered = [.. Lists.Order(StringComparer.Ordinal)];
-        var (home, second) = (owners[Shards.Of(ordered[0])], owners[Shards.Of(ordered[1])]);
+        var (homeGroupId, secondGroupId) = (owners[Shards.Of(ordered[0])], owners[Shards.Of(ordered[1])]);
         // All keys except the home are in a second group, and the home will move to the third.
-        string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] == second)];
-        var target = cluster.Groups.First(group => group.Id != home && group.Id != second);
+        string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] == secondGroupId)];
+        var target = cluster.Groups.First(group => group.Id != homeGroupId && group.Id != secondGroupId);
         var reads = await log.ReadAsync(paused, keys);
         var transaction = log.TransactAsync(paused, reads, _ => true);
         // Each lock takes about a millisecond, so the client is paused before the decision.
         await cluster.PassAsync(2.Milliseconds());
         paused.Node.Pause();
 
-        // The move freezes the home and stalls. The client then runs for a while against the frozen shard.
+        // The move freezes the home, and stalls because the new owner is down. The client then runs for a while against the frozen shard.
         target.CrashAll();
         var change = controller.MoveAsync(Shards.Of(ordered[0]), target);
         await cluster.PassAsync(100.Milliseconds());
@@ -70,8 +74,8 @@ internal static class HomeFaults
         await cluster.FinishAsync($"{paused}", transaction);
     }
 
-    /// <summary>Freezes the home's shard for a move after the decision, when the client has crashed. Another client finds the second key
-    /// locked, and can't learn the decision until the shard has reached its new owner.</summary>
+    /// <summary>Freezes the home's shard for a move after the decision, when the client has crashed.</summary>
+    /// <remarks>Another client finds the second key locked, and can't learn the decision until the move is complete.</remarks>
     public static async Task FreezeDecisionAsync(ShardCluster cluster, TransactionLog log, Controller controller)
     {
         var (crashing, other) = (cluster.Clients[0], cluster.Clients[1]);
@@ -79,7 +83,7 @@ internal static class HomeFaults
         string[] keys = [.. Lists.Order(StringComparer.Ordinal).Take(2)];
         var target = cluster.Groups.First(group => keys.All(key => owners[Shards.Of(key)] != group.Id));
         var reads = await log.ReadAsync(crashing, keys);
-        // Most clerks send two lock commands, and then the decision.
+        // Crash after the third request, which for most clerks is the decision that follows two locks. Then give it time to be executed.
         crashing.CrashAt(EffectKind.Send, 3, Boundary.After);
         await ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(crashing, reads, _ => true));
         await cluster.PassAsync(20.Milliseconds());
@@ -92,6 +96,7 @@ internal static class HomeFaults
         await cluster.PassAsync(100.Milliseconds());
         // A clerk that measures its wait for the lock by the time of day would now wait an extra hour.
         other.Node.JumpClock(-3600.Seconds());
+        // Keep the decision out of reach for a while, and then let the move complete.
         await cluster.PassAsync(Limits.NoAnswer);
         target.RestartAll();
         await cluster.ChangedAsync($"{controller}", change);

@@ -4,15 +4,21 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Checks that the student's clerk (the client library) remembers the leader of each group, and asks it first.</summary>
 /// <remarks>
-/// <para>The checks send puts with a wrong version, through <c>Client.MismatchesAsync</c>, while none of the clerk's messages is lost. A
-/// clerk that asks only leaders gets an answer to every request, so it knows that the put was not executed, and must return
-/// <c>VersionMismatch</c>. A result of <c>Maybe</c> shows that it asked a follower, or mistook a refusal for a lost request.</para>
-/// <para>The client under test is always the cluster's first, and <see cref="ShardCluster.Asked"/> must be recording its requests. The
-/// values that are put only label the situations in a failure report.</para>
+/// <para>A put returns <c>Maybe</c> if the clerk had to resend it, and can't know whether an earlier request was executed. A clerk that
+/// asks only leaders, and loses no message, gets an answer to every request, so a wrong version must give <c>VersionMismatch</c>.</para>
+/// <para>Each check is a call of <c>MismatchesAsync(key, value, version)</c>, which puts with a wrong version. It fails the trial on a
+/// <c>Maybe</c>, which shows that the clerk asked a follower, or mistook a refusal for a lost request. The value only labels the situation
+/// in the report. Two arguments excuse a <c>Maybe</c>: <c>newOwner</c> if the clerk asked a follower of that group, and <c>mayWait</c>
+/// if a request timed out, because a server may hold a request for a frozen or locked key.</para>
+/// <para>The client under test is always the cluster's first, and <see cref="ShardCluster.Asked"/> must be recording its requests. All of
+/// <see cref="ShardCluster.Keys"/> must exist, so that version 0 is wrong. <c>FinishAsync</c> only adds a time limit to a task.</para>
 /// </remarks>
 internal static class LeaderMemory
 {
+    // A stalled move waits this long before a put begins, and as long again afterwards.
     private static readonly TimeSpan HalfOfSlowMove = 500.Milliseconds();
+
+    // Slows a transaction down, so that its locks last long enough for puts to run into them.
     private static readonly TimeSpan SlowLinkDelay = 20.Milliseconds();
 
     /// <summary>Checks that no result of a get or put makes the clerk forget the leader, and that the clerk remembers a new leader
@@ -21,6 +27,7 @@ internal static class LeaderMemory
     public static async Task CheckAfterEachResultAsync(ShardCluster cluster)
     {
         var (client, group, key) = (cluster.Clients[0], cluster.Groups[0], ShardCluster.Keys[0]);
+        // PutsAsync, GetsAsync and FindsNoKeyAsync also assert their results. A put must return Ok unless another result is given.
         await client.PutsAsync("missing", "too early", 1, PutResult.NoKey);
         await client.MismatchesAsync(key, "after NoKey", 0);
         await client.MismatchesAsync(key, "ahead", 2);
@@ -36,8 +43,8 @@ internal static class LeaderMemory
         await group.LeaderAsync();
         group.RestartAll();
         await group.LeaderAsync();
+        // The next put has to find the new leader. So it gets a longer time limit, and uses PutAsync, which accepts Maybe.
         cluster.PatienceRule = Rules.Rerouted;
-        // This put has to find the new leader, so it may return Maybe.
         await client.PutAsync(key, "to the old leader", 0);
         await client.MismatchesAsync(key, "after a change of leader", 0);
     }
@@ -60,6 +67,7 @@ internal static class LeaderMemory
 
     /// <summary>Checks puts that run into a lock: for one key of each group, the clerk keeps putting while a slow transaction of the last
     /// client locks that key.</summary>
+    /// <remarks>All of <see cref="ShardCluster.Keys"/> must have version 1.</remarks>
     public static async Task CheckAtLocksAsync(ShardCluster cluster, Controller controller)
     {
         var (client, writer) = (cluster.Clients[0], cluster.Clients[^1]);
@@ -89,7 +97,8 @@ internal static class LeaderMemory
         }
     }
 
-    // Gets each key twice, because during the first pass the clerk may find a new configuration, and forget its leaders.
+    // Gets each key twice, because during the first pass the clerk may find a new configuration, and forget its leaders. LookAsync is a get
+    // that the cluster's history doesn't record.
     private static async Task FindLeadersAsync(Client client, IReadOnlyList<string> keys)
     {
         foreach (string key in keys.Concat(keys))
@@ -103,8 +112,8 @@ internal static class LeaderMemory
             await client.MismatchesAsync(key, "too late", 0);
     }
 
-    /// <summary>Puts a key whose shard is frozen by a stalled move. The stored configuration stays the same for a while, so the clerk is
-    /// refused by the old owner again and again.</summary>
+    /// <summary>Puts a key whose shard is frozen, because the controller that moves it can't reach the new owner.</summary>
+    /// <remarks>The configuration changes only when the move is complete, so the old owner refuses the clerk again and again.</remarks>
     private static async Task PutDuringMoveAsync(ShardCluster cluster, Controller controller, Group target)
     {
         var client = cluster.Clients[0];

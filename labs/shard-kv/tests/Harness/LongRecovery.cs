@@ -1,8 +1,9 @@
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Checks that a recovery doesn't give up, even if a group stays down for minutes.</summary>
-/// <remarks>Moving a shard takes three steps: a freeze at the old owner, an install at the new owner, and a delete at the old owner. A
-/// controller crashes during a change, and the recovering controller then meets a long outage at each of these steps.</remarks>
+/// <remarks>A controller changes the configuration (which group owns which shard) by moving shards. Each move takes three steps: a freeze
+/// at the old owner, an install at the new owner, and a delete at the old owner. Here, a controller crashes during a change. Another
+/// controller's <c>RecoverAsync</c> must complete the change by repeating the steps, and meets a long outage at each of them.</remarks>
 internal static class LongRecovery
 {
     // One outage per step, in random order. Each outlasts a timeout of half a minute, and one outlasts a timeout of two minutes.
@@ -22,8 +23,9 @@ internal static class LongRecovery
         if (change is Change.Join)
             await cluster.LeaveAsync(controller, target);
         var before = await controller.QueryAsync();
-        var next = change.After(before);
-        string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != next.Owners[Shards.Of(key)]);
+        // After only predicts the configuration. InterruptAsync makes the change.
+        var expected = change.After(before);
+        string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != expected.Owners[Shards.Of(key)]);
         bool isFrozen = await InterruptAsync(cluster, change, target, key);
 
         TimeSpan[] outages = [.. Outages];
@@ -37,6 +39,7 @@ internal static class LongRecovery
         await cluster.PassAsync(outages[1]);
         if (isFrozen)
         {
+            // Fails the trial if the recovery has already returned.
             controller.CheckUnfinished(
                 recovery, $"RecoverAsync has returned, but it can't have completed {change}: all servers of {target} were down");
         }
@@ -46,10 +49,13 @@ internal static class LongRecovery
         target.RestartAll();
         await cluster.PassAsync(outages[2]);
         source.RestartAll();
+
+        // Both calls wait for the recovery within a time limit, but only ChangedToAsync checks the resulting configuration.
         if (isFrozen)
-            await cluster.ChangedToAsync(controller, recovery, next);
+            await cluster.ChangedToAsync(controller, recovery, expected);
         else
             await cluster.ChangedAsync($"{controller}", recovery);
+        // Fails the trial if a shard was left frozen, or has lost its data.
         await cluster.GetAllAsync();
     }
 
@@ -67,6 +73,7 @@ internal static class LongRecovery
         controller.Crash();
         await work;
 
+        // See whether a get returns in the usual time. Neither call fails the trial if it doesn't.
         var get = ControllerScenarios.UnlessItCrashesAsync(client.LookAsync(key));
         await cluster.PassUntilAsync(Limits.Operation, () => get.IsCompleted);
         bool isFrozen = !get.IsCompleted;

@@ -2,44 +2,54 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Checks that groups ignore duplicates of a controller's <i>orders</i> (freeze, install and delete) that arrive after the move is
 /// complete.</summary>
-/// <remarks>A group that obeys such a copy may overwrite newer values, drop a shard that has come back, or serve a shard that it no longer
-/// owns. The cluster's history detects the wrong results, and the time limits detect a shard that nobody serves.</remarks>
+/// <remarks>To move a shard, a controller freezes it at the old owner, installs its content at the new owner, and deletes it at the old
+/// owner. A group that obeys a late copy of such an order may overwrite newer values, drop a shard that has come back, or serve a shard
+/// that it no longer owns. The cluster checks the result of every get and put. <c>ChangedAsync</c>, <c>FinishAsync</c> and
+/// <c>WithinAsync</c> wait for a task, each under its own time limit, and so detect a shard that nobody serves.</remarks>
 internal static class RepeatedOrders
 {
-    /// <summary>Moves a shard away and back. Each order arrives a second time, when clients have already put newer values.</summary>
-    /// <remarks>The protection against old orders must also survive in snapshots. But a copy goes to the same server as the original, and
-    /// has an effect only if that server still leads. So only the followers restart from their snapshots before the copies arrive.
-    /// Afterwards the leader crashes, so that one of those followers serves the final gets.</remarks>
+    /// <summary>Moves a shard away and back, and delivers each order a second time, after a client has put a newer value.</summary>
+    /// <remarks>
+    /// <para>A group's protection against old orders must also survive a restart from a snapshot. The caller must set a small
+    /// <see cref="ShardCluster.LogLimit"/>, so that the servers have recent snapshots.</para>
+    /// <para>Only the followers restart, because a copy goes to the same server as the original, and has no effect unless that server still
+    /// leads. After the copies have arrived, the leaders crash, so that restarted servers answer the final gets.</para>
+    /// </remarks>
     public static async Task MoveAwayAndBackAsync(ShardCluster cluster, Controller controller)
     {
-        // The copies from the move away arrive after the copies from the move back.
+        // Each delay counts from the original order. The copies from the move away arrive last, provided that the two moves are less than
+        // 100 ms apart. Messages on the reliable network take under a millisecond, but nothing checks that the student's code is that fast.
         var (returnCopyDelay, awayCopyDelay) = (Between(800, 1100), Between(1200, 1600));
         for (var round = 0; round < 2; round++)
         {
-            using var story = cluster.World.Announce("a shard moves away and back, and a copy of each order arrives about a second late");
+            // Announce only names the current phase for a failure's report.
+            using var phase = cluster.World.Announce("a shard moves away and back, and a copy of each order arrives about a second late");
             int shard = cluster.World.RandomFor("shards", round).Next(Shards.Count);
             int owner = (await controller.QueryAsync()).Owners[shard];
             var client = cluster.Clients[^1];
 
-            // Move the shard to the next group (group numbers start at 1), and duplicate every request meanwhile.
+            // Move the shard to a temporary owner, and duplicate every request meanwhile. Group numbers start at 1, so Groups[owner - 1] is
+            // the original owner, and this index is the group after it.
             cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = awayCopyDelay };
             await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner % cluster.Groups.Count]));
             cluster.Profile = cluster.Reliable;
 
             // Make the client learn of the temporary owner, and give that owner a newer value than the one in its install order.
             string[] keys = [.. ShardCluster.Keys.Where(key => Shards.Of(key) == shard)];
-            var found = client.GetAsync(keys[0]);
-            await cluster.FinishAsync($"{client}", found);
-            await cluster.FinishAsync($"{client}", client.PutAsync(keys[0], $"between two moves, {round}", (await found).Version));
+            var firstGet = client.GetAsync(keys[0]);
+            await cluster.FinishAsync($"{client}", firstGet);
+            await cluster.FinishAsync($"{client}", client.PutAsync(keys[0], $"between two moves, {round}", (await firstGet).Version));
 
-            // A client that rereads the configuration before each request would never ask the temporary owner again. Delay the store's
-            // reply, so that such a client also asks that group after the copies have arrived.
+            // A client that rereads the configuration before each request would never ask the temporary owner again. So delay the reply of
+            // the store, which holds the configuration, until the copies have arrived. Such a client then acts on the outdated reply.
+            // The short wait lets the store send that reply, which keeps its delay when Heal resets the link.
             cluster.Network.SetLatency(cluster.Store, client.Node, awayCopyDelay.Most, awayCopyDelay.Most);
             var delayedGet = client.GetAsync(keys[0]);
             await cluster.PassAsync(10.Milliseconds());
             cluster.Network.Heal();
 
-            // Move the shard back, again with duplicates, and restart the followers while the copies are in flight.
+            // Move the shard back, again with duplicates. Restart the followers while the copies are in flight: the wait before the restart
+            // must stay below the shortest delay of a copy.
             cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = returnCopyDelay };
             await cluster.ChangedAsync($"{controller}", controller.MoveAsync(shard, cluster.Groups[owner - 1]));
             cluster.Profile = cluster.Reliable;
@@ -51,9 +61,10 @@ internal static class RepeatedOrders
                 server.Restart();
             }
 
+            // Wait until all copies have arrived.
             await cluster.PassAsync(awayCopyDelay.Most);
             await cluster.FinishAsync($"{client}", delayedGet);
-            // The client still believes in the temporary owner, which must refuse this get.
+            // A client that caches the configuration still asks the temporary owner, which must refuse. Keys has two keys of each shard.
             await cluster.FinishAsync($"{client}", client.GetAsync(keys[1]));
             cluster.World.Announce("after the copies of old orders, the leaders crash, and a client gets the shard's keys");
             foreach (var group in cluster.Groups)

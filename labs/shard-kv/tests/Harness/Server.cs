@@ -12,6 +12,8 @@ public sealed class Server : NodeHandle
     }
 
     /// <summary>The current status of the server's Raft; <see langword="null"/> while the server is down or has no Raft.</summary>
+    /// <remarks><c>Inspect</c> skips the lambda while the node is down, so the Raft from before a crash is not read. It also fails the
+    /// trial if the student's getter sends or saves anything.</remarks>
     public RaftStatus? Status => Node.Inspect<object, RaftStatus>(_ => Raft?.Status!);
 
     /// <summary>Whether the server is up and its Raft believes that it leads.</summary>

@@ -12,6 +12,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A typical scenario calls <see cref="StartAsync"/>, injects faults, and ends with <see cref="ConcludeAsync"/>. The
 /// <see cref="History"/> records the clients' gets and puts, and checks each when it returns. <see cref="ConcludeAsync"/> then checks them
 /// together for linearizability, key by key.</para>
+/// <para>Time limits are <see cref="Rules"/>. The inherited <c>WithinAsync</c> fails the trial if a task exceeds a rule's limit.
+/// <c>PatienceRule</c> limits each recorded get or put that begins afterwards, and <c>Patience = null</c> removes that limit.</para>
 /// <para>Each <c>await</c> that has to wait is an event of the simulation, so adding or moving one changes the trials of stored
 /// seeds.</para>
 /// </remarks>
@@ -33,7 +35,9 @@ public sealed class ShardCluster : Cluster
         _trial = trial;
         PatienceRule = Rules.Operation;
         Store = World.AddGroup("store", 1, (node, self) => new StoreProgram(node, self))[0];
+        // Rules.OfHistory maps each kind of failure that the history can find to the lab's rule under which it is reported.
         History = new VersionedHistory(World, Rules.OfHistory);
+        // Let reports show each server's state, and name the shard of a key.
         World.ShowState(node => _groups.SelectMany(group => group.Servers).FirstOrDefault(server => server.Node == node) is { } server
             ? ShownState.Of(server)
             : null);
@@ -72,7 +76,7 @@ public sealed class ShardCluster : Cluster
     /// that client starts.</summary>
     internal List<string>? Asked { get; set; }
 
-    /// <summary>The number of servers per group that the seed chose for this trial of a search.</summary>
+    /// <summary>The number of servers per group that the seed chose, for a search (a scenario with generated steps and faults).</summary>
     internal int DrawnGroupSize => _trial.Servers;
 
     /// <summary>The time at which the last in-flight request of a crashed controller reaches the store; null if there is no such
@@ -87,6 +91,8 @@ public sealed class ShardCluster : Cluster
     /// <summary>Starts a controller that a scenario can stop at its calls to the store.</summary>
     internal Controller AddController(StoreBreakpoint? breakpoint)
     {
+        // To the world, a client is any node that can call others but can't be called. Subject.Create constructs the student's class for
+        // the interface, here with the suite's own client library for the store.
         var nodes = World.AddClients($"controller-{_controllers.Count + 1}", 1, (node, _) =>
             Subject.Create<IShardController>(node, new StoreClerk(node, Store.Address, isReadOnly: false, breakpoint)));
         _controllers.Add(nodes[0]);
@@ -103,7 +109,7 @@ public sealed class ShardCluster : Cluster
         return _groups[^1];
     }
 
-    /// <summary>Starts clients.</summary>
+    /// <summary>Starts clients, each of which runs the student's clerk (the client library).</summary>
     public void AddClients(int count)
     {
         var nodes = World.AddClients("client", count, (node, handle) => Subject.Create<IShardClerk>(
@@ -120,10 +126,12 @@ public sealed class ShardCluster : Cluster
         AddClients(clients);
         for (var i = 0; i < groups; i++)
             await JoinAsync(controller, AddGroup());
+        // The first operations get extra time, because the clerk has yet to find each group's leader.
         PatienceRule = Rules.FirstOperation;
         foreach (var key in Keys)
         {
-            // Check that each put goes through the log of the key's owner. The owners are known only if this method has made a join.
+            // PutsAsync asserts that the result is Ok; version 0 creates the key. Also check that the put goes through the log of the key's
+            // owner, which is known only if this method has made a join.
             var owner = groups > 0 ? _groups[_lastChecked.Owners[Shards.Of(key)] - 1] : null;
             int indexBefore = owner?.AppliedIndex ?? 0;
             await _clients[0].PutsAsync(key, "first", 0);
@@ -169,6 +177,7 @@ public sealed class ShardCluster : Cluster
         Check(await controller.QueryAsync(), expected);
     }
 
+    // Makes a change, and compares the new configuration with the one that "expected" predicts from the old configuration.
     private async Task ChangeAsync(Controller controller, TimeRule rule, Func<Configuration, Configuration> expected, Func<Task> change)
     {
         var before = await controller.QueryAsync();
@@ -216,8 +225,8 @@ public sealed class ShardCluster : Cluster
     public Task FinishAsync(string of, params IReadOnlyList<Task> underWay) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay));
 
-    /// <summary>Whether a rule's time limit has run out since <paramref name="start"/>. It is for a check that keeps the time itself,
-    /// outside any wait.</summary>
+    /// <summary>Whether a rule's time limit, extended for any failed elections, has run out since <paramref name="start"/>.</summary>
+    /// <remarks>This method and the next two expose protected members to a check that keeps the time itself, outside any wait.</remarks>
     internal bool IsLate(TimeRule rule, TimeSpan start) => IsPastLimit(rule, start);
 
     /// <summary>Creates the failure to throw when <see cref="IsLate"/> returns true.</summary>
@@ -243,7 +252,8 @@ public sealed class ShardCluster : Cluster
     /// <summary>Ends all faults, crashes each group's leader, gets all keys, and checks that all operations are linearizable.</summary>
     public async Task ConcludeAsync(params IReadOnlyList<Task> underWay)
     {
-        using var story = World.Announce("all faults end, and the pending operations must return", line: 0);
+        // Announce names the phase for a failure's report. With line 0, the report points to the scenario, and not to this file.
+        using var phase = World.Announce("all faults end, and the pending operations must return", line: 0);
         EndFaults();
         Patience = null;
         await FinishAsync("all clients", underWay);
@@ -257,5 +267,6 @@ public sealed class ShardCluster : Cluster
 
     public override string Describe() => string.Join("; ", _groups.Select(group => $"{group}: {group.Describe()}"));
 
+    // Describe names every server, so a timeout's report shows its text in the timeline, and not in the failure's sentence.
     protected override bool ListsAllServers => true;
 }

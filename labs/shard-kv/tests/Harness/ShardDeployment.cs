@@ -5,8 +5,13 @@ using Labs.RaftLab;
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Describes how <c>labs run</c> starts the student's sharded service as real processes, outside the simulator.</summary>
-/// <remarks>Consecutive servers form the groups. One more process, the coordinator, hosts both the configuration store and the student's
-/// controller. The controller adds the groups one after the other, so that shards move while clients work.</remarks>
+/// <remarks>
+/// <para>Consecutive servers form the groups, each of which replicates some shards with Raft. One more process, the coordinator, hosts the
+/// store that says which group owns which shard, and the student's controller that changes this assignment. The controller adds the groups
+/// one after the other, so that shards move while clients work.</para>
+/// <para>Each <c>Start</c> method builds one server, coordinator or client on the given node. <c>subject.Create</c> constructs the
+/// student's class that implements an interface.</para>
+/// </remarks>
 public sealed class ShardDeployment : Deployment
 {
     private const int GroupSize = 3;
@@ -17,12 +22,15 @@ public sealed class ShardDeployment : Deployment
 
     private static readonly TimeSpan TimeBetweenJoins = 3.Seconds();
 
+    // The specification against which the clients' results are checked.
     public override SequentialModel Model => SequentialModel.VersionedKv;
 
     public override int ServersDefault => 3 * GroupSize;
 
+    // The name of the extra process, which may be paused or cut off, but is never killed.
     public override string Coordinator => "store";
 
+    // The faults that a user may inject, each with the scenarios that simulate it. The scenarios are only suggested to the user.
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -31,8 +39,10 @@ public sealed class ShardDeployment : Deployment
             [FaultKind.Cut] = [nameof(MoveScenarios.Clients_get_answers_without_a_minority_of_each_group)],
         };
 
+    // Returns a function that reports the server's current status.
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
+        // Hides the servers of the other groups, and renumbers this group's servers from 0.
         var groupNode = new GroupNode(node, GroupSize);
         IRaft? raft = null;
         // The student's constructors create the layers from the top down, through these factories: shard server, replicated state machine,
@@ -58,6 +68,7 @@ public sealed class ShardDeployment : Deployment
 
     public override void StartCoordinator(Subject subject, INode node)
     {
+        // The store answers the clients' requests on this node, and the controller calls it directly.
         var controller = subject.Create<IShardController>(node, new StoreProgram(node));
         node.Start(async () =>
         {
@@ -69,6 +80,7 @@ public sealed class ShardDeployment : Deployment
         });
     }
 
+    // Returns a function that performs a get or put through the student's clerk (the client library), and fills in the result.
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         var clerk = subject.Create<IShardClerk>(node, new StoreClerk(node, CoordinatorAddress, isReadOnly: true));

@@ -11,13 +11,14 @@ internal sealed class StoreProgram : IClerk
 {
     private readonly Dictionary<string, (string Value, long Version)> _entries = new(StringComparer.Ordinal);
 
-    // The reply to each put by its ID, so that a duplicate made by the network gets the same reply as the original.
+    // The reply to each put by its ID (Sending), so that a duplicate made by the network gets the same reply as the original.
     private readonly Dictionary<long, StoreReply> _putReplies = [];
 
     // Null in a run with real processes.
     private readonly SimulatedNode? _simulated;
 
-    // The trace event in which each key got its value, so that a report can link a read to the write that it saw.
+    // The number of the trace event in which each key got its value; 0 if unknown. NoteRead takes it, so that a failure's report can link a
+    // read to the write that it saw. Neither affects the replies.
     private readonly Dictionary<string, int> _writeEvents = new(StringComparer.Ordinal);
 
     public StoreProgram(INode node, SimulatedNode? simulated = null)

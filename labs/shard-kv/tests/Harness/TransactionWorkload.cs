@@ -10,6 +10,7 @@ internal sealed class TransactionWorkload(ShardCluster cluster, TransactionLog l
     /// <summary>The keys that the clients share. There must be at least four.</summary>
     public required IReadOnlyList<string> Keys { get; init; }
 
+    // The base class repeats this for each client, with random numbers of its own. If the client crashes, the step is abandoned.
     protected override async Task StepAsync(Client client, Random random)
     {
         string[] keys = [.. Keys];
@@ -17,7 +18,8 @@ internal sealed class TransactionWorkload(ShardCluster cluster, TransactionLog l
         string[] chosen = keys[..random.Next(2, 5)];
         var appended = chosen.Where(_ => random.Next(2) == 0).ToHashSet();
         var (isPlainPut, pause) = (random.Next(5) == 0, random.Between(0.Milliseconds(), 120.Milliseconds()));
-        // Shrinking a failure may leave this step out. All random choices come before this line, so that later steps stay the same.
+        // ShouldInclude is false only if a failed trial is rerun without this step, to find a smaller failure. Keep all random choices
+        // above this line, so that the later steps stay the same in such a rerun.
         if (!ShouldInclude(client, $"uses {string.Join(", ", chosen)}"))
             return;
         if (isPlainPut)
@@ -28,6 +30,6 @@ internal sealed class TransactionWorkload(ShardCluster cluster, TransactionLog l
         await cluster.PassAsync(pause);
     }
 
-    // Makes time advance even if a step was left out, or ended in a crash.
+    // Runs after every step. It makes time advance even if the step was left out, or ended in a crash.
     protected override Task PauseAsync(Random random) => cluster.PassAsync(1.Milliseconds());
 }

@@ -4,8 +4,13 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>The earliest violation of strict serializability in a history of transactions, which is the best one to show in a failure
 /// report.</summary>
-/// <remarks>Once the data is wrong, later anomalies may involve innocent transactions. So a binary search over time finds the shortest
-/// prefix of the history that already has an anomaly. Whether the trial fails still depends only on the whole history.</remarks>
+/// <remarks>
+/// <para>Each step of a transaction either appends a unique value to a key's list, or reads the whole list. An <i>anomaly</i> is a read
+/// that no order of the transactions explains, or a cycle of transactions that must each come before the next. <c>Call</c> and
+/// <c>Return</c> are a transaction's times. A null <c>Return</c> means that it may take effect at any time after its call, or never.</para>
+/// <para>Once the data is wrong, later anomalies may involve innocent transactions. So a binary search over time finds the shortest prefix
+/// of the history that already has an anomaly. Whether the trial fails still depends only on the whole history.</para>
+/// </remarks>
 /// <param name="Anomaly">The anomaly in that prefix.</param>
 /// <param name="Time">The end of that prefix, in ticks.</param>
 internal sealed record FirstAnomaly(TransactionAnomaly Anomaly, long Time)
@@ -13,11 +18,11 @@ internal sealed record FirstAnomaly(TransactionAnomaly Anomaly, long Time)
     /// <summary>Returns the first anomaly of a history, or null if the history is strictly serializable.</summary>
     public static FirstAnomaly? In(List<Transaction> history)
     {
-        if (ListAppendChecker.Check(history) is not { } whole)
+        if (ListAppendChecker.Check(history) is not { } anomalyOfWhole)
             return null;
         // The candidates for the end of the prefix. A transaction that never returned contributes the time of its call.
         long[] times = [.. history.Select(transaction => transaction.Return ?? transaction.Call).Order()];
-        var first = new FirstAnomaly(whole, times[^1]);
+        var first = new FirstAnomaly(anomalyOfWhole, times[^1]);
         int low = 0;
         int high = times.Length - 1;
         while (low < high)
@@ -38,9 +43,9 @@ internal sealed record FirstAnomaly(TransactionAnomaly Anomaly, long Time)
     }
 
     /// <summary>Chooses the read on which the report should focus.</summary>
-    /// <remarks>Among the anomaly's transactions that returned by <see cref="Time"/>, this is the latest whose read of a key lacks a value
-    /// that another of them appends. If there is none, the anomaly's first transaction has read something that is wrong by itself, and is
-    /// returned with its first key.</remarks>
+    /// <remarks>This looks for a read that lacks a value which another of the anomaly's transactions appends to the same key. Only readers
+    /// that returned by <see cref="Time"/> count, and the latest wins. If there is no such read, the anomaly's first transaction has read
+    /// something that is wrong by itself, so that transaction and its first key are returned.</remarks>
     public (Transaction Reader, string Key) FindConflict()
     {
         var involved = Anomaly.Transactions;

@@ -2,9 +2,11 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Enforces a time limit on the clients' gets and puts while shards move, from its creation until it is disposed.</summary>
 /// <remarks>
-/// <para>A configuration change may take longer than an operation is allowed to, and an operation may have to wait for it. So if the two
-/// overlap, the operation's time starts when the change returns. The cluster's usual limit for operations, <c>Patience</c>, can't be
-/// restarted like that, so this class replaces it with a check after every event of a node.</para>
+/// <para>A configuration change (a join, leave or move) may take longer than an operation is allowed to, and an operation may have to wait
+/// for it. So if the two overlap, the operation's time starts when the change returns.</para>
+/// <para>The cluster's usual limit for operations can't be restarted like that. This class suspends that limit, and instead registers an
+/// invariant, which runs after every event in which a node's code ran. The usual limit is <c>Patience</c>, or <c>PatienceRule</c> if it
+/// comes from a rule. Setting either overwrites the other, so restoring the rule restores both.</para>
 /// <para>Only the oldest pending call is watched, because it is the first that can be late.</para>
 /// </remarks>
 internal sealed class OperationWatch : IDisposable
@@ -31,7 +33,7 @@ internal sealed class OperationWatch : IDisposable
         (_cluster, _rule, _patienceBefore) = (cluster, rule, cluster.PatienceRule);
         if (_patienceBefore is not null)
             cluster.Patience = UnreachableLimit;
-        // Record that the trial applies this rule, as an ordinary wait would.
+        // Only bookkeeping: Labs' own tests compare the limits that each scenario applies with a stored list.
         rule.ApplyIn(cluster.World);
         cluster.World.AddInvariant(_ => Check());
     }
@@ -50,7 +52,7 @@ internal sealed class OperationWatch : IDisposable
 
     private void Check()
     {
-        // An invariant can't be unregistered, so it turns itself off. Time limits don't apply to real processes.
+        // An invariant can't be unregistered, so it turns itself off. IsReal means real processes, to which time limits don't apply.
         if (_isDisposed || _cluster.IsReal)
             return;
         UpdateEndOfChange();
@@ -58,6 +60,7 @@ internal sealed class OperationWatch : IDisposable
         _oldestCall ??= _cluster.Clients.Select(client => client.OpenCall).OfType<ClerkCall>().MinBy(call => call.Began);
         if (_oldestCall is null || !_cluster.IsLate(_rule, StartOf(_oldestCall)))
             return;
+        // Tell the report which operation to show, and fail the trial.
         _cluster.World.NoteLate(_oldestCall.Result);
         throw _cluster.TimedOutSince(_rule, StartOf(_oldestCall), $"{What} ({_oldestCall})");
     }
@@ -75,6 +78,7 @@ internal sealed class OperationWatch : IDisposable
     {
         if (_oldestCall is not { Result.IsCompleted: true })
             return;
+        // Only statistics: records how close the call came to the limit.
         _cluster.NoteReturn(_rule, StartOf(_oldestCall), $"{What}, after any change");
         _oldestCall = null;
     }

@@ -1,8 +1,9 @@
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Helps to explain a failed trial, by noticing when two groups of servers serve the same shard.</summary>
-/// <remarks>It reads the student's optional <see cref="IShardProbe"/>. The check is registered as an explanation, so it never fails a trial
-/// by itself. If another check fails, as after a wrong answer, the report begins with what was found here.</remarks>
+/// <remarks>It reads <see cref="IShardProbe"/>, an optional interface through which a student's server lists its shards. The check is
+/// registered with <c>World.AddExplanation</c>, so a broken rule here doesn't fail the trial. The finding is kept, and if another check
+/// fails, as after a wrong answer, the report begins with it.</remarks>
 internal sealed class OwnerWatch(IReadOnlyList<Group> groups)
 {
     // For each group, the shards served by the server that has applied most of the group's log, and that server's log index. Lagging
@@ -15,6 +16,7 @@ internal sealed class OwnerWatch(IReadOnlyList<Group> groups)
         var group = groups.FirstOrDefault(group => group.Servers.Any(server => server.Node == node));
         if (group?.Servers[node.Id] is not { } server || server.AppliedIndex <= _served.GetValueOrDefault(group).Index)
             return;
+        // Inspect returns null if the server is down, or doesn't implement the probe.
         if (node.Inspect<IShardProbe, IReadOnlyList<int>>(probe => probe.ServedShards) is not { } served)
             return;
 

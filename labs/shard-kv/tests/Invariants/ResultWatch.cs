@@ -4,27 +4,30 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Fails a trial at its end if the submission has returned null, or an incomplete result, from a get or from a query for the
 /// configuration.</summary>
-/// <remarks>A scenario can't go on with such a result, and the report must then blame the submission and not the scenario. Awaiting each
-/// call to check it at once would add an event to the trial, and so change the run. This class therefore only keeps the calls' tasks, and
-/// examines them when the trial is over.</remarks>
+/// <remarks>
+/// <para>Such a result usually makes the scenario throw, and the report must then blame the submission and not the scenario. So the cluster
+/// runs <see cref="Check"/> however the trial ends, and a failure found here replaces any outcome that hasn't proven a bug.</para>
+/// <para>Awaiting each call to check it at once would add an event to the trial, and so change the trials of stored seeds. This class
+/// therefore only keeps the calls' tasks until the end.</para>
+/// </remarks>
 internal sealed class ResultWatch
 {
     private readonly List<(Controller Controller, Task<Configuration> Query)> _queries = [];
 
-    // A scenario uses the result of a get at once or never, so only a client's last get can have made the scenario fail.
+    // Only each client's last get is checked. A scenario that trips over a null result does so before that client's next get.
     private readonly Dictionary<Client, (string Key, Task<GetReply> Get)> _lastGets = [];
 
     /// <summary>Records that a controller is asked for the configuration.</summary>
     public void NoteQuery(Controller controller, Task<Configuration> query) => _queries.Add((controller, query));
 
-    /// <summary>Records that a client gets a key.</summary>
+    /// <summary>Records that a client has begun a get.</summary>
     public void NoteGet(Client client, string key, Task<GetReply> get) => _lastGets[client] = (key, get);
 
     /// <summary>Checks the results of the calls that have returned.</summary>
     public void Check()
     {
-        // The tasks are complete, so these checks finish synchronously. Discarding their tasks is safe, because they report a failure
-        // directly to the world and not by throwing.
+        // The calls have returned, so the awaits in these checks only unwrap results, and the checks finish synchronously. Discarding
+        // their tasks loses nothing, because Fail records the failure in the world, and doesn't throw.
         foreach (var (controller, query) in _queries.Where(one => one.Query.IsCompletedSuccessfully))
             _ = CheckQueryAsync(controller, query);
         foreach (var (client, (key, get)) in _lastGets.Where(last => last.Value.Get.IsCompletedSuccessfully))
