@@ -12,6 +12,9 @@ namespace Labs.ShardKvLab.Tests;
 /// order of the appends to its key. <see cref="Check"/> looks for contradictions between these orders and the times of the calls.</para>
 /// <para>The check also runs if the trial ends early, so the history must be valid at every moment. A write is therefore recorded as
 /// <i>unconfirmed</i> before it is sent, and that entry is replaced or removed once the outcome is certain.</para>
+/// <para>The cluster's own history can't represent transactions, so this class uses the get and the put that bypass it: <c>LookAsync</c>
+/// and <c>PutUnrecordedAsync</c>. Times come from <c>NextMoment</c>, which never returns the same value twice. With <c>Now</c>, consecutive
+/// operations could look concurrent.</para>
 /// </remarks>
 internal sealed class TransactionLog
 {
@@ -20,8 +23,8 @@ internal sealed class TransactionLog
     // The history to check. A single read or append counts as a transaction with one step.
     private readonly List<Transaction> _transactions = [];
 
-    // Only a traced run fills the next three tables, which let the report point at the operations that conflict. Began and Ended are the
-    // numbers of the trace events for a call and its return. Ended is 0 for an unconfirmed write.
+    // Only a traced run (IsLogging) fills the next three tables, which let the report point at the operations that conflict. Began and
+    // Ended are the numbers that NoteOperation gave to the trace events for a call and its return. Ended is 0 for an unconfirmed write.
     private readonly Dictionary<Client, (int Began, int Ended)> _lastEventsOfClient = [];
     private readonly Dictionary<Transaction, (Client Client, int Began, int Ended)> _eventsOfTransaction =
         new(ReferenceEqualityComparer.Instance);
@@ -71,8 +74,8 @@ internal sealed class TransactionLog
             client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version), unconfirmed);
         // NoKey can't be right: either the key has had this version and so exists, or the version is 0, which creates the key.
         Rules.RightAnswer.Check(result != PutResult.NoKey, $"{client} puts \"{key}\" with version {version}, which was read, and is told NoKey");
-        // The put stays unconfirmed after Maybe. It also does after a refusal if the network duplicates requests, because another copy of
-        // the request may have been executed.
+        // The outcome is certain after Ok. It is also certain after a refusal, unless the network duplicates requests, so that another copy
+        // may have been executed. Maybe means that the client itself doesn't know the outcome.
         if (result == PutResult.Ok || (result != PutResult.Maybe && !_cluster.HasDuplicates))
             _transactions.Remove(unconfirmed);
         if (result == PutResult.Ok)
@@ -113,7 +116,9 @@ internal sealed class TransactionLog
         return true;
     }
 
-    /// <summary>Checks that all transactions are strictly serializable.</summary>
+    /// <summary>Fails the trial unless all transactions are strictly serializable.</summary>
+    /// <remarks><see cref="FirstAnomaly"/> finds the earliest violation, and <c>FindConflict</c> picks the read that shows it
+    /// best.</remarks>
     public void Check()
     {
         if (FirstAnomaly.In(_transactions) is not { Anomaly: var anomaly } first)
@@ -123,14 +128,16 @@ internal sealed class TransactionLog
         foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction == reader))
             Mark(transaction, key, anomaly.Summary);
 
-        // No fault excuses this failure. So use Fail, which, unlike Rule.Check, also counts in a shrunk run whose faults were removed.
+        // Shrinking reruns a failed trial with fewer faults, and a failed Rule.Check then only makes the run inconclusive. This failure
+        // must count in any run, so use Fail.
         var details = anomaly.Tell(time: TimeOf).Append($"Only the reads up to {TimeOf(first.Time)} count here.");
         throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', details));
 
         static string TimeOf(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
     }
 
-    // Adds a trace event that tells the report that this transaction is involved in the anomaly, and what it wrote to the key.
+    // Adds a trace event that tells the report that this transaction is involved in the anomaly, and what it wrote to the key. In such an
+    // event, Type holds the key, and Call and Cause hold the events of the operation's call and return.
     private void Mark(Transaction transaction, string key, string summary)
     {
         if (!_eventsOfTransaction.TryGetValue(transaction, out var events))
@@ -165,8 +172,8 @@ internal sealed class TransactionLog
         Rules.RightAnswer.Check(current != version, seen);
     }
 
-    // Makes a call of a client, and traces its start and its return. If the scenario has set a time limit for operations (Patience), the
-    // call must return within it. For a write, "unconfirmed" is its entry in the history.
+    // Makes a call of a client, and traces its start and its return. Fails the trial if the call exceeds the scenario's time limit for
+    // operations (Patience), if there is one. For a write, "unconfirmed" is its entry in the history.
     private async Task<T> RunAsync<T>(Client client, string text, string key, Func<Task<T>> call, Transaction? unconfirmed = null)
     {
         var world = _cluster.World;
@@ -176,6 +183,7 @@ internal sealed class TransactionLog
         var pending = call();
         if (_cluster.Patience is { } patience)
         {
+            // If the scenario has set a time without a rule, report a timeout under the usual rule, with its limit adjusted to that time.
             var rule = _cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
             await _cluster.WithinAsync(rule, "an operation to return", $"{client} {text}", pending);
         }

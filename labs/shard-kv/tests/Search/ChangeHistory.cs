@@ -3,6 +3,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>Lets the student's controllers change the configuration (the assignment of shards to groups of servers), and checks each
 /// configuration that they return.</summary>
 /// <remarks>
+/// <para>A controller makes a <see cref="Change"/> (a join, a leave or a move) by moving shards between groups, and then storing the
+/// configuration with the next number. If it crashes half-way, the change stays under way until a <i>recovery</i> completes it.</para>
 /// <para>Changes can overlap and controllers can crash, so there is no single expected configuration. Instead, this class records each call
 /// for a change as an <see cref="Attempt"/>. The result of a query is right if some sequence of the changes that were under way leads to it
 /// from the last known configuration. A change may occur in that sequence more than once, because its controller repeats it if another
@@ -40,6 +42,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     public bool NeedsRecovery => _attempts.Exists(attempt => attempt is { HasCrashed: true, EndedAt: Never });
 
     /// <summary>Whether a controller is crashed and restarted as soon as its change has returned, as an operator may do.</summary>
+    /// <remarks>This exposes a controller that relies on its memory, or that is still working after its change has returned.</remarks>
     public bool ReplacesControllers { get; set; }
 
     /// <summary>Whether a group is certainly in the configuration, whatever has become of the changes under way.</summary>
@@ -52,13 +55,14 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         !Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
 
     /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
-    /// <remarks>A query can show that a group is outside before its leave has returned. So while any change is under way, the group's last
-    /// finished change must also be a leave, or it must have none.</remarks>
+    /// <remarks>A query can show that a group is outside before its leave has returned. So being outside is enough only if no change is
+    /// under way. Otherwise, the last change of this group that has ended, if any, must be a leave.</remarks>
     public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (UnderWay == 0
         || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
 
     /// <summary>Makes a change, and then queries and checks the configuration. Skips the change if it is not allowed now.</summary>
     /// <remarks>If a controller has crashed during an earlier change, a recovery comes first.</remarks>
+    /// <exception cref="NodeDownException">The controller crashed before its call returned.</exception>
     public async Task MakeAsync(Controller controller, Change change)
     {
         _waitingForRecovery.Add(change);
@@ -100,7 +104,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     public async Task RecoverAsync(Controller controller)
     {
         var crashed = _attempts.FindAll(attempt => attempt is { HasCrashed: true, EndedAt: Never });
-        // Keep this pause: saved plans (the recorded steps of a search) rely on its timing.
+        // Keep this pause: recorded random tests (saved plans) rely on its timing.
         await cluster.PassAsync(1.Milliseconds());
         await controller.RecoverAsync();
         // A concurrent recovery may have ended an attempt already. The earlier end then stands.
@@ -111,7 +115,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     /// <summary>Asks a controller for the configuration, checks it, and updates <see cref="Known"/>.</summary>
     public Task QueryAsync(Controller controller) => QueryAsync(controller, _known, null);
 
-    // Counts how often the code of a group's servers has run. While this number stays the same, the group can't have handled a request.
+    // A node's Turns counts how often its code has run. While the sum stays the same, the group can't have handled a request.
     private static long TurnsOf(Group group) => group.Servers.Sum(server => server.Node.Turns);
 
     // A text by which configurations can be compared, ignoring their numbers.
@@ -119,8 +123,8 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         $"{string.Join(' ', configuration.Owners)}/{string.Join(' ', configuration.Groups.Select(group => group.Id))}";
 
     /// <summary>Whether some sequence of the attempts' changes, with repetitions, leads from one configuration to another.</summary>
-    /// <remarks>This is a breadth-first search. Each effective change adds 1 to the configuration's number, so each round of the loop
-    /// computes all possible configurations with the next number.</remarks>
+    /// <remarks>This is a breadth-first search. <see cref="Change.After"/> predicts a change's result, whose number is 1 higher unless
+    /// there was nothing to change. So each round of the loop computes all possible configurations with the next number.</remarks>
     /// <param name="required">A change that must be in effect in at least one configuration on the way, although a later change may undo
     /// it; null for none.</param>
     /// <param name="isPossible">Filters the transitions. It gets an attempt, and the configurations before and after its change.</param>
@@ -167,8 +171,8 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         var attempts = UnderWaySince(before.AskedAt).DistinctBy(attempt => attempt.Change).ToList();
         if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => FindUnaskedGroup(attempt, from, to) is null))
         {
-            // The result is wrong, and it remains to choose the message. Search again, but let shards move without their groups being
-            // asked. If that explains the result, the controller has skipped a group. Blame the first such group that the search meets.
+            // The result is wrong; the rest only chooses the message. Search again, but now let shards move between groups that have run no
+            // code. If that explains the result, the controller has skipped a group. Blame the first such group that the search meets.
             Group? unasked = null;
             bool skipsAGroup = CanReach(before.Configuration, found, attempts, required, (attempt, from, to) =>
             {
@@ -198,6 +202,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         TurnsOf(group) == attempt.Turns[group.Id - 1]
         && GivesOrTakes(group, from, to));
 
+    // Owners lists the ID of each shard's group, so Zip pairs each shard's old owner with its new one.
     private static bool GivesOrTakes(Group group, Configuration from, Configuration to) => from.Owners.Zip(to.Owners)
         .Any(owners => owners.First != owners.Second && (owners.First == group.Id || owners.Second == group.Id));
 
@@ -213,6 +218,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     private bool Has(Group group) => Known.Groups.Any(member => member.Id == group.Id);
 
+    // The attempts that were under way at any time after this value of the clock, including those that have ended since.
     private IEnumerable<Attempt> UnderWaySince(int clock) => _attempts.Where(attempt => attempt.EndedAt > clock);
 
     /// <summary>One call of a controller for a change.</summary>

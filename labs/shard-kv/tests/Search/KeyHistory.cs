@@ -3,15 +3,19 @@ using Claim = Labs.ShardKvLab.Tests.KeyOperation.Claim;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Runs and records the gets, puts and transactions of a search (a scenario with random steps), and checks that they are strictly
-/// serializable: some sequential order of them explains all results.</summary>
+/// <summary>Runs and records the gets, puts and transactions of a randomized test, and checks that they are strictly serializable: some
+/// sequential order of them explains all results.</summary>
 /// <remarks>
-/// <para>Each result is translated into a <see cref="Claim"/> about the versions of the operation's keys, and <see cref="KeyOrder"/> looks
-/// for an order in which all claims hold. The check also runs if the trial ends early. So an operation is recorded before it is sent, with
-/// a claim that is safe if it never returns: a write may or may not have happened, and a get claims nothing.</para>
+/// <para>A key's version is 0 while the key is missing, and rises by 1 with each write. A write succeeds only if it names the current
+/// version of each of its keys. So each result is a <see cref="Claim"/>, and <see cref="KeyOrder"/> looks for an order in which all claims
+/// hold. A get claims <c>Found</c>. A write claims <c>Executed</c>, <c>Refused</c> (a version was wrong), or <c>Either</c> if its outcome
+/// is unknown. An operation whose claim is null is ignored.</para>
+/// <para>The check also runs if the trial ends early. So an operation is recorded before it is sent, with a claim that is safe if it never
+/// returns. A <see cref="Put"/> (key, value, version) holds a write's request, but also a get's result and a key's stored state. In a
+/// request, a null value only checks the version.</para>
 /// <para>The cluster has a history of its own, which checks each result at once but can't represent transactions. Without transactions,
 /// both histories are used, and the cluster's history writes the trace events. With transactions, this class bypasses the cluster's history
-/// (<c>LookAsync</c>, <c>PutUnrecordedAsync</c>), and writes the trace events itself.</para>
+/// (<c>LookAsync</c> is the get that does so), and writes the trace events itself.</para>
 /// </remarks>
 internal sealed class KeyHistory
 {
@@ -23,7 +27,7 @@ internal sealed class KeyHistory
     // The highest version of each key that any client has seen or written. A PlannedPut gives its version relative to this one.
     private readonly Dictionary<string, long> _knownVersions = [];
 
-    // Whether no operation has returned since the last search for an order, so that Check can skip that search.
+    // Set when Check runs KeyOrder, and cleared when an operation returns, so that the same results are not checked twice.
     private bool _isChecked;
 
     public KeyHistory(ShardCluster cluster, bool hasTransactions)
@@ -45,28 +49,29 @@ internal sealed class KeyHistory
         if (reply is not ({ Value: not null } and ({ Status: GetStatus.Ok, Version: > 0 } or { Status: GetStatus.NoKey, Version: 0 })))
             throw Rules.RightAnswer.Fail(_world, $"{get.Text} and is told {reply?.ToString() ?? "null"}, which no key can have");
         get.Puts = [new(key, reply.Value, reply.Version)];
-        End(get, Claim.Found, Describe(get.Puts[0]));
+        End(get, Claim.Found, DescribeStored(get.Puts[0]));
         LearnVersion(key, reply.Version);
     }
 
     public async Task<PutResult> PutAsync(Client client, PlannedPut planned)
     {
+        // A plan's text may give a null value, but only a transaction can check a version without writing.
         var request = Resolve(planned) with { Value = planned.Value ?? "" };
         var (key, value, version) = request;
         var put = Begin(client, [request], $"puts {Write(request)}", Claim.Either);
         var result = await (_hasTransactions
             ? client.PutUnrecordedAsync(key, value!, version)
             : client.PutAsync(key, value!, version));
-        // If the request was duplicated, VersionMismatch proves nothing: one copy may have been executed, and so caused the refusal of the
-        // other.
+        // Maybe means that the client doesn't know the outcome. VersionMismatch proves nothing either if the test has duplicated a request:
+        // one copy may have been executed, and so caused the refusal of the other.
         bool isUnsure = result == PutResult.Maybe || (result == PutResult.VersionMismatch && client.WasDuplicated);
         End(put, result == PutResult.Ok ? Claim.Executed : isUnsure ? Claim.Either : Claim.Refused, $"{result}");
         return result;
     }
 
     /// <summary>Runs a transaction, and returns whether it has committed.</summary>
-    /// <remarks>The student's client library may return false after a conflict or a fault, and such a result claims nothing. If nothing was
-    /// in the transaction's way, false claims that a version was wrong.</remarks>
+    /// <remarks>The student's client library may return false after a conflict or a fault, and such a result claims nothing. Without either
+    /// excuse, false claims that a version was wrong.</remarks>
     /// <param name="wasHindered">Called after the transaction. It returns whether a fault may have kept the client from reaching a
     /// group.</param>
     public async Task<bool> PutAllAsync(Client client, IEnumerable<PlannedPut> planned, Func<bool> wasHindered)
@@ -75,11 +80,12 @@ internal sealed class KeyHistory
         string text = $"puts at one instant {string.Join(", ", puts.Select(Write))}";
         var transaction = Begin(client, puts, text, Claim.Either, isTransaction: true);
         bool isDone = await client.PutAllAsync(puts);
-        // Another operation on one of the keys is an obstacle if it overlaps in time. Another transaction is an obstacle even if it
-        // returned long ago, because a late copy of its request can lock a key again.
-        bool hadNoObstacle = !wasHindered() && !_operations.Exists(other => other != transaction
+        // Another operation conflicts with the transaction if they share a key, and one of these holds:
+        // - It overlaps with the transaction in time. (Returned is TimeSpan.MaxValue while an operation is pending.)
+        // - It is a transaction too, however old, because a late copy of its request can lock a key again.
+        bool hadNoExcuse = !wasHindered() && !_operations.Exists(other => other != transaction
             && (other.IsTransaction || other.Returned > transaction.Called) && puts.Exists(put => other.Uses(put.Key)));
-        End(transaction, isDone ? Claim.Executed : hadNoObstacle ? Claim.Refused : null, isDone ? "true" : "false");
+        End(transaction, isDone ? Claim.Executed : hadNoExcuse ? Claim.Refused : null, isDone ? "true" : "false");
         return isDone;
     }
 
@@ -91,22 +97,26 @@ internal sealed class KeyHistory
         if (_isChecked)
             return;
         _isChecked = true;
+        // If no order works, Longest is the one that got furthest, Keys is the state after it, and Blocked is the operation that must come
+        // next but doesn't fit.
         if (KeyOrder.Of(_operations) is not { Blocked: { } blocked } order)
             return;
-        var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {Describe(order.Keys.GetValueOrDefault(put.Key))}");
-        bool gaveUpWithoutReason = blocked is { IsTransaction: true, Claims: Claim.Refused };
+        var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {DescribeStored(order.Keys.GetValueOrDefault(put.Key))}");
+        bool gaveUpWithoutExcuse = blocked is { IsTransaction: true, Claims: Claim.Refused };
         string reason = $"no order of the operations explains that {blocked}: in the longest order that works, {string.Join(", ", keys)}"
-            + $"{(gaveUpWithoutReason ? ", and no other client conflicted with it" : "")}";
-        var rule = gaveUpWithoutReason ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
+            + $"{(gaveUpWithoutExcuse ? ", and no other client conflicted with it" : "")}";
+        // OneCopy is the rule of linearizability, and AllOrNothing says when a transaction may return false.
+        var rule = gaveUpWithoutExcuse ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
         if (_hasTransactions)
             MarkConflict(order, blocked, reason);
+        // This is what rule.Fail does, but with a topic for the report. World.Fail records the failure, and the throw ends the scenario.
         var violation = rule.Describe(reason) with { Topic = ViolationTopic.Order };
         _world.Fail(FailureKind.Safety, violation, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
         throw rule.Broken(reason);
     }
 
-    // Adds trace events that point the report at the operation that fits no order, and at a key whose version doesn't match. If the key is
-    // newer than the operation assumes, the transaction whose write it has missed is marked first.
+    // Adds trace events that point the report at the blocked operation, and at a key whose version doesn't match. If the stored version is
+    // higher than the operation assumes, the operation has missed a write, and the transaction that made this write is marked first.
     private void MarkConflict(KeyOrder order, KeyOperation blocked, string reason)
     {
         var mismatch = blocked.Puts.FirstOrDefault(
@@ -121,6 +131,7 @@ internal sealed class KeyHistory
 
         Mark(blocked, written: null);
 
+        // In such an event, Type holds the key, Call and Cause the events of the call and the return, and Operation the value written.
         void Mark(KeyOperation operation, OperationDetail? written) =>
             _world.NoteOperation(new TraceEvent(_world.Now, operation.Client.Node.Address, "conflict", reason)
             {
@@ -133,10 +144,11 @@ internal sealed class KeyHistory
 
     private static string Quote(string text) => StepWord.Text.Write(text);
 
+    // Formats the request of a write.
     private static string Write(Put put) =>
         $"{(put.Value is null ? "nothing" : Quote(put.Value))} in {Quote(put.Key)} with version {put.Version}";
 
-    private static string Describe(Put? stored) =>
+    private static string DescribeStored(Put? stored) =>
         stored is null or { Value: "", Version: 0 } ? "no value" : $"{Quote(stored.Value!)}, version {stored.Version}";
 
     // Turns the relative version of a planned put into an absolute one.
@@ -146,6 +158,7 @@ internal sealed class KeyHistory
 
     private KeyOperation Begin(Client client, List<Put> puts, string text, Claim? claims, bool isTransaction = false)
     {
+        // The fault injector sets this flag when it duplicates one of the client's requests. A client runs one operation at a time.
         client.WasDuplicated = false;
         var operation = new KeyOperation(client, puts, _world.NextMoment())
         {

@@ -8,11 +8,15 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>This is a depth-first search with memoization, as in Wing and Gong's check for linearizability, but over all keys at once. Among
 /// the operations not yet placed in the order, the one that returned first is <i>due</i>. Only an operation that was called before that
 /// return may be placed next.</para>
+/// <para>Each operation tests its own result: <see cref="KeyOperation.Apply"/> returns the next state of the keys, or null if the result is
+/// impossible in the given state. If nothing is written, it returns the same object. An operation that is not <i>answered</i> has never
+/// returned, and has the largest possible return time.</para>
 /// <para>The cost can be exponential, but is small for the few clients of a randomized scenario. Unlike the list-append check of
 /// <see cref="TransactionLog"/>, this one doesn't need the written values to be unique.</para>
 /// </remarks>
 internal sealed class KeyOrder
 {
+    // Bounds the time and memory of a check. Beyond it, the trial ends without a verdict.
     private const int StatesMax = 100_000;
 
     private readonly IReadOnlyList<KeyOperation> _operations;
@@ -37,6 +41,7 @@ internal sealed class KeyOrder
     public IReadOnlyDictionary<string, Put> Keys { get; private set; } = new Dictionary<string, Put>();
 
     /// <summary>Searches for an order of the operations, which must be sorted by the times of their calls.</summary>
+    /// <remarks>An operation whose <c>Claims</c> is null says nothing about the keys, and is left out.</remarks>
     /// <exception cref="InconclusiveException">There are too many orders to try.</exception>
     public static KeyOrder Of(IEnumerable<KeyOperation> operations)
     {
@@ -58,8 +63,8 @@ internal sealed class KeyOrder
         }
 
         var (candidates, due) = Candidates();
-        // Only operations without a result are left, such as those of crashed clients. They may never have taken effect, so they need no
-        // place.
+        // The order is complete if only unanswered operations are left, such as those of crashed clients. They may never have taken effect,
+        // so they need no place.
         if (due is not { IsAnswered: true })
             return true;
         if (Blocked is null || (due.Returned, _order.Count).CompareTo((Blocked.Returned, Longest.Count)) > 0)
@@ -67,8 +72,8 @@ internal sealed class KeyOrder
         foreach (int i in WorthTrying([.. candidates.TakeWhile(i => _operations[i].Called < due.Returned)]))
         {
             var (operation, bit) = (_operations[i], BigInteger.One << i);
-            // Skip an operation whose result doesn't fit here. Also skip one without a result that would write nothing, since it explains
-            // nothing.
+            // Skip an operation whose result doesn't fit here. Also skip an unanswered one that would write nothing, since it can't explain
+            // any other result.
             if (operation.Apply(keys) is not { } next || (next == keys && !operation.IsAnswered))
                 continue;
             _order.Add(operation);
@@ -82,15 +87,15 @@ internal sealed class KeyOrder
         return false;
     }
 
-    // Prunes and sorts the candidates, because otherwise every subset of the operations without a result would be tried. Such an operation
-    // can wait until it shares a key with a candidate that has a result, directly or through a chain of other candidates. Even then it is
-    // tried last.
+    // Prunes and sorts the candidates, because otherwise every subset of the unanswered operations would be tried. An unanswered candidate
+    // is kept only if it shares a key with an answered one, directly or through a chain of other candidates. Even then it is tried last.
+    // The loop grows the chosen set until it stops changing.
     private IEnumerable<int> WorthTrying(List<int> candidates)
     {
         HashSet<int> chosen = [.. candidates.Where(i => _operations[i].IsAnswered)];
-        for (int before = 0; before < chosen.Count && chosen.Count < candidates.Count;)
+        for (int previousCount = 0; previousCount < chosen.Count && chosen.Count < candidates.Count;)
         {
-            before = chosen.Count;
+            previousCount = chosen.Count;
             HashSet<string> keys = [.. chosen.SelectMany(i => _operations[i].Puts, (_, put) => put.Key)];
             chosen.UnionWith(candidates.Where(i => _operations[i].Puts.Any(put => keys.Contains(put.Key))));
         }

@@ -3,11 +3,13 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>The tuning of <see cref="ShardSearch"/>, which generates random tests: how often it does what, and which bugs that is meant to
 /// find.</summary>
 /// <remarks>
+/// <para>Groups of one or three servers hold the shards. Clients read and write keys, and controllers change the configuration, which moves
+/// shards between groups. Both are <i>callers</i>. A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a
+/// write or a change. The search often <i>interrupts</i> an operation with a fault at one of its messages, and runs other actions
+/// <i>meanwhile</i>. In <c>MovesMin</c>, <c>UsualFirstMove</c> and the like, a "move" is an action, and not the move of a shard.</para>
 /// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, the search picks
-/// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates.</para>
-/// <para>A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a write or a change of the configuration. The
-/// search often <i>interrupts</i> an operation at one of its messages, and runs other actions <i>meanwhile</i>. The word "move" in a name
-/// means an action, except where the comment speaks of moving a shard.</para>
+/// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates, and how often the bugs
+/// named here are found.</para>
 /// </remarks>
 /// <param name="hasRecovery">Whether controllers crash (parts B and C).</param>
 /// <param name="hasRivals">Whether several controllers work at once (part C).</param>
@@ -20,21 +22,26 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // change has returned.
     public const int NewControllers = 30;
 
-    // An ending is an extra check of progress after the plan. In this one, pending operations must finish without any controller.
+    // An ending is an extra check of progress after the plan. The next three exclude each other, so their sum must not exceed 100. In this
+    // one, the clients' pending operations must finish while all controllers are down.
     public const int QuietEnding = 20;
 
-    // These endings find code that waits for one particular server, timeouts that are too short, and pauses that are too long or missing.
-    // The first needs groups of three servers.
+    // A minority of each group of three stays unavailable. This finds code that waits for one particular server.
     public const int MinorityStaysAway = 35;
+
+    // A client's links stay slow or lossy. This finds timeouts that are too short.
     public const int LinkStaysBad = 4;
+
+    // At the very end, the limits for a run without faults must hold again. This finds pauses that are too long or missing.
     public const int HealthyAgain = 5;
 
     // Replaces HealthyAgain for groups of three. Only they can lose their leader in that ending, and few trials have such groups.
     public const int HealthyAgainInLargeGroups = 20;
 
-    // Large trials (stress tests) find configurations and commit decisions that are forgotten. The cost of checking the order of their
-    // operations limits the number of repetitions.
+    // A large trial is a stress test, which finds configurations and commit decisions that are forgotten.
     public const int LargeTrial = 5;
+
+    // The most times that a large trial repeats a step. The cost of checking the order of all operations keeps it low.
     public const int RepetitionsMax = 200;
 
     // A large trial can repeat an operation many times during an interruption: a transaction with this chance, or else a shard's move.
@@ -48,12 +55,13 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // Actions during an interruption may exceed their round's number of actions by this many.
     public const int ExtraMovesMax = 4;
 
-    // The chance that faults end after an action, and how many at most. So most actions begin without faults, and their operations get far.
+    // The chance that faults end after an action, and the most that end. Most actions should begin without faults, so that their operations
+    // get past their first messages.
     public const int FaultsEnd = 85;
     public const int FaultsEndedMax = 4;
 
-    // Restart the groups at the end of the plan, to find state that snapshots omit. Old requests that arrive afterwards find a group that
-    // has lost the configuration numbers by which it rejects stale commands.
+    // Restart the groups at the end of the plan, to find state that snapshots omit. A group rejects stale commands by their configuration
+    // numbers, so if it has lost those, it obeys the old requests that are delivered next.
     public const int RestartAtEnd = 30;
 
     // ---- Operations ----------------------------------------------------------------------------------------------------------
@@ -62,8 +70,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int InterruptedGet = 10;
     public const int InterruptAtReply = 30;
 
-    // An operation is interrupted at one of its first so many requests, which is about as many as the reference solution sends. The first
-    // number is for the move of a shard.
+    // Counts: an operation is interrupted within this many messages, which is about as many requests as the reference solution sends. They
+    // are for a shard's move, a controller's recovery of a crashed change, and the leave of a group that has no shards.
     public const int RequestsOfMove = 7;
     public const int RequestsOfRecovery = 6;
     public const int RequestsOfLeave = 4;
@@ -76,18 +84,19 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int LoseAndStopWeight = 4;
     public const int IsolateWeight = 3;
 
-    // Given that a transaction checks some keys without writing them, the chance that it writes none. This finds checks that take no lock.
+    // A transaction can check a key's version without writing the key. Given that it does so at all, this is the chance that it writes no
+    // key. That finds checks that take no lock.
     public const int OnlyChecks = 15;
 
     // Ask for a change that changes nothing. This finds bugs in moving a shard to the group that already owns it.
     public const int NeedlessChange = 5;
 
-    // A blocked caller keeps polling, which is expensive to simulate and reveals little. So it is usually paused after a short time.
+    // A blocked caller keeps polling, which is expensive to simulate and reveals little. This is the chance that it is paused.
     public const int PauseWhileBlocked = 85;
 
     // ---- During an interruption ----------------------------------------------------------------------------------------------
 
-    // Begin the interruption with the action that the round has chosen for this purpose.
+    // Each round picks a usual first action for its interruptions, such as a write. This is the chance that an interruption begins with it.
     public const int UsualFirstMove = 80;
 
     // Resume the interrupted operation right after the other actions. Otherwise, its faults stay in force for now.
@@ -106,20 +115,22 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
-    // In a group of three, a server's fault usually hits the leader, and usually cuts it off from its group. This finds a leader that
-    // answers without its group's agreement.
+    // The chance that a server's fault targets the leader, and the chance that it is a crash. Otherwise, a server in a group of three is
+    // cut off from its group, which finds a leader that answers without its group's agreement.
     public const int HarmLeader = 70;
     public const int CrashInsteadOfCut = 20;
 
-    // The chance that the further interruption of RequestsAfterCutMax hits a reply instead of a request.
+    // The chance that the second interruption after a cut (see RequestsAfterCutMax) hits a reply instead of a request.
     public const int ReplyAfterCut = 50;
 
     // The chance that a round has an action that harms servers, for groups of three and for groups of one.
     public const int ServerFaultsInLargeGroups = 70;
     public const int ServerFaultsOfSingleServers = 30;
 
-    // Old requests are delivered again to find commands and locks that are obeyed twice. They usually come from the interrupted operation,
-    // and rarely from one as short as a put. Its earlier requests are preferred, because more has happened since.
+    // Old requests of one operation are delivered again, to find commands and locks that are obeyed twice. These are the chances that:
+    // - the operation is the interrupted one;
+    // - an operation with no more requests than a put (RequestsOfPut) is a candidate at all;
+    // - its latest requests may be left out. The earlier ones are more interesting, because more has happened since.
     public const int OldRequestsOfInterrupted = 75;
     public const int OldRequestsOfShortOperation = 10;
     public const int OnlyOlderRequests = 60;
@@ -132,10 +143,12 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The chance that a group leaves after it has given away all of its shards.
     public const int LeaveWithoutShards = 80;
 
-    // In an interleaving, several operations take turns at sending a few requests. This is the largest number of turns.
+    // In an interleaving, several operations (rivals) take turns at sending a few requests. This is the largest number of turns.
     public const int TurnsMax = 10;
 
-    // The number of groups that a plan uses.
+    // ---- Lists to pick from, and times ---------------------------------------------------------------------------------------
+
+    // The number of groups that a plan uses, out of the three that exist.
     public static readonly int[] Groups = [2, 2, 3];
 
     // How many batches of old requests are delivered at the end of the plan, and the most requests in any batch.
@@ -155,14 +168,12 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public static readonly int[] Rivals = [2, 2, 3];
     public static readonly int[] RequestsInTurn = [1, 2, 3, 4, 6];
 
-    // Each round picks one percentage from each of these lists. In order, they are the chances that an operation is interrupted, that
-    // another operation begins just before a message arrives, that a put writes a value which is not unique, that a transaction only checks
-    // some of its keys, and that old requests arrive during an interruption.
-    public static readonly int[] Interruptions = [40, 70, 90];
-    public static readonly int[] Races = [0, 0, 0, 0, 2, 6];
-    public static readonly int[] EqualValues = [0, 0, 50];
-    public static readonly int[] CheckedKeys = [20, 70, 90, 100];
-    public static readonly int[] OldRequestsMeanwhile = [0, 40, 90];
+    // Each round picks one percentage from each of these lists.
+    public static readonly int[] Interruptions = [40, 70, 90]; // An operation is interrupted.
+    public static readonly int[] Races = [0, 0, 0, 0, 2, 6]; // Another operation begins just before a message arrives.
+    public static readonly int[] EqualValues = [0, 0, 50]; // A put writes a value that is not unique.
+    public static readonly int[] CheckedKeys = [20, 70, 90, 100]; // A transaction checks some keys without writing them.
+    public static readonly int[] OldRequestsMeanwhile = [0, 40, 90]; // Old requests arrive during an interruption.
 
     // The number of transactions that run while a client is interrupted, to find groups that forget commit decisions.
     public static readonly int[] TransactionsMeanwhile = [3, 3, 5, 5, 8, 20];
@@ -171,16 +182,20 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public static readonly int[] KeysOfTransaction = [1, 2, 2, 2, 2, 2, 3, 3, 4];
     public static readonly int[] KeysOfTransactionMeanwhile = [1, 1, 2, 3];
 
-    // Like RequestsOfMove, for operations whose length varies. RequestsOfJoin also serves for most leaves.
+    // Like RequestsOfMove, for operations whose length varies. RequestsOfJoin also serves for the leave of a group that may have shards.
     public static readonly int[] RequestsOfPut = [1, 1, 2];
     public static readonly int[] RequestsOfJoin = [4, 22];
 
-    // Timeout is when a typical solution resends a request, and ShortWait is just long enough for that. LongWait is long enough for a
-    // client that waits a few seconds before it releases another client's old lock.
+    // When a typical solution resends a request. The lengths of untargeted faults are drawn below, around and above it.
     public static readonly TimeSpan Timeout = 400.Milliseconds();
+
+    // How long the search waits for a caller. Instant is for a few messages without a resend. ShortWait must exceed Timeout, to allow a
+    // resend. LongWait must exceed Limits.LockWaitMax, the time that a client may wait before it releases another client's old lock.
     public static readonly TimeSpan Instant = 25.Milliseconds();
     public static readonly TimeSpan ShortWait = 450.Milliseconds();
     public static readonly TimeSpan LongWait = 5.Seconds();
+
+    // How long an interruption delays a message. Forever lasts until a later step delivers the message, or all faults end.
     public static readonly TimeSpan[] HoldTimes = [10.Milliseconds(), SearchFaults.Forever];
 
     // ---- By part -------------------------------------------------------------------------------------------------------------
@@ -194,8 +209,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The number of keys that a plan uses. Operations conflict only if there are few.
     public int[] Keys => hasTransactions ? [1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4] : [1, 1, 2, 2, 3];
 
-    // Fill a shard with many keys, to find solutions that move it in chunks and mishandle a lost, late or repeated chunk. This is rarer in
-    // later parts, because moving shards is the subject of part A, and part D has many trials.
+    // The chance of filling a shard with many keys, to find solutions that move it in chunks and mishandle a lost, late or repeated chunk.
+    // This is rarer in later parts, because moving shards is the subject of part A, and part D has many trials.
     public int FullShard => (hasTransactions, hasRecovery) switch { (true, _) => 1, (_, true) => 3, _ => 9 };
 
     // The chance that a round has interleavings among its actions.
@@ -210,6 +225,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The chance that a round uses TransactionsMeanwhile.
     public int ManyTransactions => hasTransactions ? 12 : 0;
 
+    // The chance that a put names a version that is too old or too high, and so should be refused.
     public int WrongVersion => hasTransactions ? 4 : 15;
 
     // The chance that a change of the configuration moves one shard, instead of letting a group join or leave.
@@ -218,8 +234,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The chance of waiting ShortWait, and not just an Instant, for a caller that may be blocked.
     public int ShortWaitWhileBlocked => hasTransactions ? 50 : 20;
 
-    // The chance that an interruption crashes a caller instead of pausing it, if the caller may crash. It is high in part B, whose single
-    // controller leaves nothing to recover if it only pauses.
+    // The chance that an interruption crashes a caller instead of pausing it, if the caller may crash. It is high in part B, which tests
+    // recovery: a controller that only pauses leaves nothing to recover.
     public int CrashInsteadOfPause => hasRecovery && !hasRivals ? 80 : 22;
 
     // The chance that a write in part D is a plain put. A put finds locks that only transactions respect, so it is more likely during an

@@ -26,6 +26,8 @@ internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
 
     /// <summary>Prints and parses a put in the text of a step, such as <c>"x" in "k1"</c> or <c>nothing in "k2" with an old
     /// version</c>.</summary>
+    /// <remarks>The arguments are a placeholder for lists of steps, the printer, the parser, and the expected form for error messages.
+    /// Plans are stored in files, so a text that parses today must keep its meaning.</remarks>
     public static StepWord<PlannedPut> Word { get; } = new(
         "\"VALUE\" in \"KEY\"",
         put => $"{(put.Value is null ? Nothing : Quote(put.Value))} in {Quote(put.Key)}{Suffixes[put.Offset]}",
@@ -33,14 +35,15 @@ internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
         () => $"'\"x\" in \"k1\"' or '{Nothing} in \"k1\"', which may go on '{Suffixes[Old].Trim()}' or '{Suffixes[TooHigh].Trim()}'")
     {
         Examples = ["\"x\" in \"k1\""],
+        // Stress tests use this to make the strings long or unique. They take the first string for the data, so Value must come first.
         ChangeTexts = (put, change) => put with { Value = put.Value is null ? null : change(put.Value), Key = change(put.Key) },
     };
 
     // Commas separate the puts of a transaction, so a comma within a key or value is escaped.
     private static string Quote(string text) => StepWord.Text.Write(text).Replace(",", "\\u002c", StringComparison.Ordinal);
 
-    // Returns false if the text is not a put. Keys and values can be any strings, so this tries each occurrence of the separator until both
-    // sides parse. The separator's last character is the key's opening quote.
+    // Parses VALUE in "KEY" and a suffix, or returns false. Keys and values can contain the separator, so this tries each occurrence of it
+    // until both sides parse as quoted strings. The separator's last character is the key's opening quote.
     private static (bool, PlannedPut) Read(string text)
     {
         var (offset, suffix) = Suffixes.First(known => text.EndsWith(known.Value, StringComparison.Ordinal));

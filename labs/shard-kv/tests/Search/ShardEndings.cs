@@ -2,10 +2,18 @@ namespace Labs.ShardKvLab.Tests;
 
 /// <summary>Extra checks of progress and cost (<i>endings</i>) that some trials of the randomized search run after their random
 /// steps.</summary>
-/// <remarks>The main one is <see cref="CheckHealthyAsync"/>. Faults can leave a service correct, but slow or wasteful. So once all faults
-/// are repaired, it stages a few fixed situations, and applies the README's limits for a run without faults. All gets and puts go through
-/// the history, so their results are checked too.</remarks>
-/// <param name="history">Runs and records the clients' operations.</param>
+/// <remarks>
+/// <para>The main one is <see cref="CheckHealthyAsync"/>. Faults can leave a service correct, but slow or wasteful. So once all faults are
+/// repaired, it stages a few fixed situations, and applies the README's limits for a run without faults, which <see cref="Rules"/>
+/// holds.</para>
+/// <para>Groups of servers own the shards. To move a shard, a controller freezes it at the old owner, installs it at the new one, and
+/// deletes the old copy. Operations on that shard wait meanwhile. A transaction locks its keys, and if its client crashes, other clients
+/// must release these <i>old locks</i>.</para>
+/// <para>The cluster's <c>WithinAsync</c>, <c>ChangedAsync</c> (for changes) and <c>FinishAsync</c> (for operations, with a generous limit)
+/// wait for a task, and fail the trial on a timeout. <c>PassAsync</c> and <c>PassUntilAsync</c> only let time pass. <c>RunAsync</c> starts
+/// work in the background.</para>
+/// </remarks>
+/// <param name="history">Runs the clients' operations and checks their results. It gives each put the key's highest known version.</param>
 /// <param name="changes">Knows the current configuration.</param>
 /// <param name="makeChange">Lets the first controller make a change of the configuration.</param>
 internal sealed class ShardEndings(
@@ -16,7 +24,7 @@ internal sealed class ShardEndings(
     private static readonly TimeSpan GetPauseIncrement = TimeSpan.FromMicroseconds(300);
 
     // The keys that the trial had used before CheckHealthyAsync began.
-    private HashSet<string> _plannedKeys = [];
+    private HashSet<string> _usedKeys = [];
 
     /// <summary>Checks that a client's get returns within a rule's limit, although some faults remain. All changes of the configuration
     /// must be complete.</summary>
@@ -27,7 +35,7 @@ internal sealed class ShardEndings(
     /// old locks, the loss of a leader, or the cost of a move.</summary>
     public async Task CheckHealthyAsync()
     {
-        _plannedKeys = [.. history.Keys];
+        _usedKeys = [.. history.Keys];
         string[] keys = NewKeys("last");
         var (client, key) = (cluster.Clients[0], keys[0]);
         foreach (var group in cluster.Groups.Take(2).Where(group => !changes.IsMember(group)))
@@ -38,7 +46,8 @@ internal sealed class ShardEndings(
         await WarmUpAsync(client, key);
         await cluster.WithinAsync(Rules.Operation, "a put while nothing is wrong", $"{client}", history.PutAsync(client, new(key, "last")));
 
-        // Move the key's shard to the second group, and keep reading the key. The watch starts a get's time limit when the move returns.
+        // Move the key's shard to the second group, and keep reading the key. A get may have to wait for the move. So the watch enforces
+        // the usual limit only from the move's return, and the limit around each get allows for the whole move.
         var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), second)));
         using (var watch = new OperationWatch(cluster, Rules.Operation))
         {
@@ -50,9 +59,11 @@ internal sealed class ShardEndings(
             }
         }
 
+        // Move the shard back, while its first owner is down.
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
         if (hasTransactions)
             await CheckOldLockAsync(client, cluster.Clients[1]);
+        // A lost leader can be replaced only in a group of several servers.
         if (first.Servers.Count > 1)
             await LoseLeaderAsync(client, key);
         else if (!hasTransactions)
@@ -61,16 +72,18 @@ internal sealed class ShardEndings(
     }
 
     // Returns one key of each shard, and the same keys for the same name. The random steps have not used them, so they have no old locks.
+    // The 1000 candidates only have to be enough to hash to every shard.
     private string[] NewKeys(string name) =>
-        [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").Where(key => !_plannedKeys.Contains(key)).DistinctBy(Shards.Of)];
+        [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").Where(key => !_usedKeys.Contains(key)).DistinctBy(Shards.Of)];
 
     // Checks how many requests a move takes, and that the old owner frees the disk space of the shards that it gave away. First, "old"
-    // becomes the only group. Then "joining" takes six of the twelve shards, with 24 long values. The old owner ends up with 12 long
-    // values, so keeping the 24 would break its disk limit.
+    // becomes the only group. Then "joining" takes six of the twelve shards, with four long values in each. The old owner ends up with two
+    // long values in each of its own six shards. The disk limit has room for these 12 values, but not also for the 24 that have moved.
     private async Task CheckCostOfMoveAsync(Client client, Group old, Group joining)
     {
         foreach (var other in cluster.Groups.Where(group => group != old))
             await ChangeAsync(new Change.Leave(other));
+        // Known.With only predicts the configuration after the join, so that the keys can be chosen beforehand.
         var (node, owners) = (old.Servers[0].Node, changes.Known.With(joining.Contract).Owners);
         long diskBefore = node.PersistedSize + node.SnapshotSize;
         await PutLongAsync(joining, "a", "b", "c", "d");
@@ -101,6 +114,7 @@ internal sealed class ShardEndings(
     // If one group owns all shards, only an uncontended transaction is checked.
     private async Task CheckOldLockAsync(Client client, Client crashing)
     {
+        // Each array has one key from each group that owns shards.
         string[] uncontended = [.. NewKeys("alone").DistinctBy(OwnerOf)], locked = [.. NewKeys("locked").DistinctBy(OwnerOf)];
         foreach (string key in locked)
         {
@@ -111,9 +125,11 @@ internal sealed class ShardEndings(
         await TransactAsync("an uncontended transaction", client, uncontended);
         if (locked.Length == 1)
             return;
+        // The client will crash right after it sends its next request.
         crashing.CrashAt(EffectKind.Send, 1, Boundary.After);
         await ControllerScenarios.UnlessItCrashesAsync(PutAllAsync(crashing, locked, mayFail: true));
         var (calls, start) = (client.Node.Calls, cluster.World.Now);
+        // UseLockedAsync fails the trial unless the work finishes within Rules.OldLocks. The limit on requests is per started second.
         await TransactionScenarios.UseLockedAsync(cluster, client, UseAsync());
         Rules.CallsForLocks.Times(1 + (long)(cluster.World.Now - start).TotalSeconds)
             .Check(cluster.World, client.Node.Calls - calls, "requests from a client that waits for locked keys");
@@ -132,6 +148,7 @@ internal sealed class ShardEndings(
     private Task TransactAsync(string what, Client client, string[] keys) =>
         cluster.WithinAsync(Rules.Operation, what, $"{client}", PutAllAsync(client, keys, mayFail: false));
 
+    // With mayFail, the history accepts a result of false even if all versions were right and no other client conflicted.
     private Task<bool> PutAllAsync(Client client, string[] keys, bool mayFail) =>
         history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "all")), () => mayFail);
 
@@ -144,13 +161,15 @@ internal sealed class ShardEndings(
         await WarmUpAsync(client, staying ?? key);
         down.CrashAll();
         var move = cluster.RunAsync(() => makeChange(new Change.Move(Shards.Of(key), down)));
+        // Give the move time to freeze the shard and get stuck.
         await cluster.PassAsync(100.Milliseconds());
         if (staying is not null)
             await GetAsync(Rules.UndisturbedOperation, "a get of a shard that is not moving", client, staying);
         if (staying is not null && hasTransactions)
             await TransactAsync("a transaction on a shard that is not moving", client, [staying]);
 
-        // Count only the requests of the client and the current owner, because the limit doesn't allow for the traffic of a third group.
+        // Watch a get of the moving shard for the time that the rule's limit is stated for (Limits.NoAnswer). Count only the requests of
+        // the client and the current owner, because the limit doesn't allow for the traffic of a third group.
         long before = Calls();
         var get = cluster.RunAsync(() => history.GetAsync(client, key));
         await cluster.PassAsync(Limits.NoAnswer);
@@ -186,5 +205,6 @@ internal sealed class ShardEndings(
 
     private Task ChangeAsync(Change change) => cluster.ChangedAsync($"{change}", makeChange(change));
 
+    // Owners holds the number of each shard's group, which counts from 1.
     private Group OwnerOf(string key) => cluster.Groups[changes.Known.Owners[Shards.Of(key)] - 1];
 }

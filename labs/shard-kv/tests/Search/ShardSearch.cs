@@ -1,14 +1,18 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Generates random tests of the sharded service. To <i>draw</i> a step is to choose it at random and run it at once.</summary>
+/// <summary>Generates a random test (<i>plan</i>) of the sharded service, <i>drawing</i> each step: choosing it and running it.</summary>
 /// <remarks>
-/// <para>Moving a shard or committing a transaction takes a chain of messages, and bugs hide between them. So this class often interrupts
-/// an operation at one of its messages, lets others use and move the same few keys, replays old requests, and then resumes it.</para>
+/// <para>Groups of servers hold the shards. The <i>callers</i> are clients, which read and write, and controllers, which move shards and
+/// keep the configuration in the store. An operation takes a chain of messages, and bugs hide between them. So this class often interrupts
+/// it at a message, lets others use and move the same few keys, replays old requests, and then resumes it.</para>
 /// <para><see cref="Begin"/> starts an operation, perhaps with a countdown of messages, and <see cref="DrawAt"/> injects a fault when that
-/// reaches 0. <see cref="Continue"/> then runs other <i>actions</i>, such as a write, which may be interrupted too. <c>_actionsLeft</c>
-/// bounds this recursion. In the lists of actions and faults, a repeated entry is more likely, and <c>a + b</c> does both.</para>
+/// reaches 0. <see cref="Continue"/> then runs other <i>actions</i>, such as a write, which may be interrupted too. In the lists of actions
+/// and faults, a repeated entry is more likely, <c>a + b</c> does both, and <c>Dice.SomeOf</c> keeps a random, nonempty subset.</para>
 /// <para>A replay runs only the recorded steps, and not this class. So change the world only through steps: those of
-/// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on. <see cref="Odds"/> explains the probabilities.</para>
+/// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on. <see cref="Odds"/> explains the probabilities. <c>Has</c> lists the
+/// features of the lab's part, and <c>Changes</c> tracks the configuration. A caller <c>IsReady</c> if it can begin an operation, and
+/// <c>IsAtWork</c> if it is in one and neither down nor paused. <c>AwaitStep</c> waits for that operation, and never fails. A fault of
+/// length zero ends at once, and one that is <c>Forever</c> lasts until <c>Faults.Recover</c>.</para>
 /// </remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
@@ -16,25 +20,24 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private readonly Odds _odds = new(hasRecovery: part is 'B' or 'C', hasRivals: part == 'C', hasTransactions: part == 'D');
     private readonly List<DrawnOperation> _operations = [];
-    private readonly Stack<DrawnOperation> _interrupted = [];
+    private readonly Stack<DrawnOperation> _interrupted = []; // The operations for which ActMeanwhile is running; the latest is on top.
     private IReadOnlyList<string> _keys = [];
-    private IReadOnlyList<Group> _used = [];
+    private IReadOnlyList<Group> _used = []; // The groups that this plan works with.
     private IReadOnlyList<Action> _actions = [];
-    private IReadOnlyList<Action> _actionsMeanwhile = [];
-    private IReadOnlyList<Action<SearchMessage>> _interruptions = [];
-    private (int Interrupt, int Race, int EqualValue, int CheckedKeys, int OldRequests) _percent;
+    private IReadOnlyList<Action> _actionsMeanwhile = []; // The actions to pick from during an interruption.
+    private IReadOnlyList<Action<SearchMessage>> _interruptions = []; // The faults to pick from when a countdown reaches 0.
+    private (int Interrupt, int Race, int EqualValue, int CheckedKeys, int OldRequests) _roundOdds;
     private Action? _firstActionMeanwhile;
     private bool _isInterleaving;
-    private bool _hasEnlarged;
-    private int _actionsLeft;
+    private bool _hasEnlarged; // Whether Enlarge has taken effect, which it may do only once.
+    private int _actionsLeft; // The rest of the round. Nested actions count too, which bounds the recursion.
     private int _outagesLeft;
-    private int _transactionsMeanwhile;
+    private int _transactionsMeanwhile; // How many transactions RunManyTransactions may still run in this round.
     private int _lastValueNumber;
 
     protected override void Draw()
     {
         DrawKeys();
-        // The groups that this plan works with.
         _used = [.. Dice.Shuffled(Groups).Take(Dice.Pick(Odds.Groups))];
         if (Dice.Chance(Odds.NewControllers))
             ReplaceControllersStep();
@@ -65,7 +68,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             DeliverOldRequests();
     }
 
-    // Called wherever a fault could be injected. A countdown counts the caller's messages, except those between a client and the store.
+    // Called before each message arrives, and after each send, save and so on. The base method may inject an untargeted fault. IsIdle marks
+    // a mere repeat, such as a heartbeat. A countdown counts all other messages of its caller, except those between a client and the store.
     protected override void DrawAt(SearchPoint point)
     {
         if (point is not { IsIdle: false, Message: { } message } || LastOperationOf(message.Caller) is not { } operation)
@@ -82,7 +86,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             operation.IsInterrupted = true;
             (_isInterleaving ? PauseCaller : Dice.Pick(_interruptions))(message);
         }
-        else if (Dice.Chance(_percent.Race))
+        else if (Dice.Chance(_roundOdds.Race))
         {
             Dice.OneOf<Func<DrawnOperation?>>(BeginGet, BeginGet, BeginWrite, BeginWrite, BeginChange)();
         }
@@ -107,7 +111,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         _keys = [.. _keys.Take(Has.Transactions ? 2 : 1)];
         Begin(Clients, 0, client => FillStep(client, Shards.Of(_keys[0])));
-        Scale.DrawFill(Odds.RepetitionsMax);
+        Scale.DrawFill(Odds.RepetitionsMax); // Repeats that step with new keys.
     }
 
     private string UnusualText() => Dice.OneOf("", AllUnusualTexts, Dice.Pick(UnusualTexts.All));
@@ -118,7 +122,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         RandomFaults.Timeout = Odds.Timeout;
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
-        _percent = (
+        _roundOdds = (
             Interrupt: Dice.Pick(Odds.Interruptions), Race: Dice.Pick(Odds.Races), EqualValue: Dice.Pick(Odds.EqualValues),
             CheckedKeys: Dice.Pick(Odds.CheckedKeys), OldRequests: Dice.Pick(Odds.OldRequestsMeanwhile));
         Action get = () => Continue(BeginGet()), change = () => Continue(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
@@ -156,7 +160,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
         string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
         // The number of keys that are only checked and not written: none, all, or some but not all.
-        int checks = !Dice.Chance(_percent.CheckedKeys) ? 0
+        int checks = !Dice.Chance(_roundOdds.CheckedKeys) ? 0
             : Dice.Chance(Odds.OnlyChecks) ? keys.Length
             : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
         return BeginTransaction(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
@@ -173,7 +177,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private PlannedPut DrawPut(string key, bool isCheck) => new(
         key,
-        isCheck ? null : Dice.Chance(_percent.EqualValue) ? Dice.OneOf("x", UnusualText()) : $"v{++_lastValueNumber}",
+        isCheck ? null : Dice.Chance(_roundOdds.EqualValue) ? Dice.OneOf("x", UnusualText()) : $"v{++_lastValueNumber}",
         Dice.Chance(_odds.WrongVersion) ? Dice.OneOf(PlannedPut.Old, PlannedPut.Old, PlannedPut.TooHigh) : 0);
 
     private DrawnOperation? BeginChange()
@@ -191,8 +195,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     }
 
     /// <summary>Begins an operation of a random ready caller, and may plan to interrupt it. Returns null if none is ready.</summary>
-    /// <param name="requests">Any interruption comes within this many messages; 0 for none. An interleaving ignores this.</param>
-    private DrawnOperation? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
+    /// <param name="interruptWithin">Any interruption comes within this many messages; 0 for none. An interleaving ignores this.</param>
+    private DrawnOperation? Begin<T>(IReadOnlyList<T> callers, int interruptWithin, Action<T> step)
         where T : NodeHandle
     {
         if (callers.Where(IsReady).ToList() is not { Count: > 0 } ready)
@@ -200,16 +204,15 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var caller = Dice.Pick(ready);
         // Count only callers of the same kind, because it is more interesting to have a client and a controller both stopped half-way.
         int interruptedOfKind = _interrupted.Count(other => other.Caller is T);
-        bool willBeInterrupted = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, interruptedOfKind));
-        int countdown = _isInterleaving ? 1 : willBeInterrupted ? Dice.Between(1, requests) : 0;
+        bool willBeInterrupted = interruptWithin > 0 && Dice.Chance(Odds.InterruptBeside(_roundOdds.Interrupt, interruptedOfKind));
+        int countdown = _isInterleaving ? 1 : willBeInterrupted ? Dice.Between(1, interruptWithin) : 0;
         var operation = new DrawnOperation(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
         _operations.Add(operation);
         step(caller);
         return operation;
     }
 
-    /// <summary>Lets an operation run until it ends or is blocked. If it was interrupted, runs other actions, and usually resumes
-    /// it.</summary>
+    /// <summary>Runs an operation until it ends or is blocked. If it was interrupted, runs other actions, and usually resumes it.</summary>
     /// <remarks>A null operation means that no caller was ready, so a fault is ended instead.</remarks>
     private void Continue(DrawnOperation? operation)
     {
@@ -238,7 +241,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     // Runs actions while an operation is interrupted or a server is harmed. They may overdraw _actionsLeft by ExtraMovesMax.
     private void ActMeanwhile()
     {
-        if (Dice.Chance(_percent.OldRequests))
+        if (Dice.Chance(_roundOdds.OldRequests))
             DeliverOldRequests();
         if (Dice.Chance(Odds.UsualFirstMove) && _actionsLeft-- > -Odds.ExtraMovesMax)
             _firstActionMeanwhile?.Invoke();
@@ -246,20 +249,21 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Dice.Pick(_actionsMeanwhile)();
         if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
             RunManyTransactions();
-        if (!_hasEnlarged && _interrupted.TryPeek(out var first) && Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
-            Enlarge(Scale.Drawn == Dimensions.Durations ? first : BeginOperationToRepeat());
+        // Scale.Drawn says whether this trial was chosen as a stress test, and whether it should grow by a long wait or by repetitions.
+        if (!_hasEnlarged && _interrupted.TryPeek(out var latest) && Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
+            Enlarge(Scale.Drawn == Dimensions.Durations ? latest : BeginOperationToRepeat());
         else if (_interrupted.Count > 0 && Dice.Chance(Odds.SleepMeanwhile))
             Scale.DrawSleep(World.Nodes, Odds.SleepMax);
         if (Dice.Chance(Odds.ReadMeanwhile))
             ReadAll();
     }
 
-    // Begins a transaction or a shard's move, which a large trial (a stress test) then repeats many times during an interruption.
+    // Begins a transaction or a shard's move, which a stress test then repeats many times during an interruption.
     private DrawnOperation? BeginOperationToRepeat() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
         ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_lastValueNumber}"))]))
         : Begin(Controllers, 0, controller => MoveOnStep(controller, Shards.Of(Dice.Pick(_keys))));
 
-    // Makes the trial large: repeats the operation that has just begun, or lets a long time pass. Does nothing for a null operation.
+    // Makes the trial a stress test: repeats the operation that has just begun, or lets a long time pass. Does nothing for null.
     private void Enlarge(DrawnOperation? operation)
     {
         _hasEnlarged = operation is not null;
@@ -281,7 +285,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
     }
 
-    // Runs so many transactions that a group may be tempted to forget the decision of the interrupted one. It happens once a round at most.
+    // Runs so many transactions that a group may forget whether the interrupted one has committed. It happens once a round at most.
     private void RunManyTransactions()
     {
         int left = _transactionsMeanwhile;
@@ -316,7 +320,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private IReadOnlyList<Action<SearchMessage>> DrawInterruptions()
     {
-        Action<SearchMessage> stop = Stop, lose = _ => Messages.Lose(), hold = _ => Messages.Hold(SearchFaults.Forever);
+        Action<SearchMessage> stop = CrashOrPause, lose = _ => Messages.Lose(), hold = _ => Messages.Hold(SearchFaults.Forever);
         List<Action<SearchMessage>> all =
         [
             stop, .. Enumerable.Repeat(lose + stop, Odds.LoseAndStopWeight), hold + stop,
@@ -329,7 +333,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         return Dice.SomeOf(all);
     }
 
-    private void Stop(SearchMessage message)
+    private void CrashOrPause(SearchMessage message)
     {
         if (Faults.Allows(Harm.Crash, message.Caller) && Dice.Chance(_odds.CrashInsteadOfPause))
             Faults.Crash(message.Caller, TimeSpan.Zero);
@@ -348,11 +352,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     // Cuts off the caller from the whole group that it is calling, or from the configuration store. It still reaches all other groups.
     private void CutCallerOffCallee(SearchMessage message) => Faults.Separate(
-        [message.Caller],
-        GroupOf(Callee(message))?.Servers.Select(server => server.Node).ToList() ?? [Cluster.Store],
-        SearchFaults.Forever);
+        [message.Caller], GroupOf(Callee(message))?.Servers.Select(one => one.Node).ToList() ?? [Cluster.Store], SearchFaults.Forever);
 
-    // The server's group won't learn what it answers from now on. A new countdown may then stop the caller just as it acts on that answer.
+    // Cuts off the called server, so its group won't learn what it answers. A new countdown may harm the caller as it acts on that answer.
     private void IsolateCallee(SearchMessage message)
     {
         CutOffFromPeers(Callee(message));
@@ -468,7 +470,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             AwaitLeadersStep();
     }
 
-    // Whether waiting for a caller may be futile: it is harmed itself, a group lacks a majority, or a client's shard may have no owner now.
+    // Whether waiting may be futile: a client's shard may have no owner now, the caller is harmed itself, or a group lacks a majority.
     private bool MayBeBlocked(NodeHandle caller)
     {
         var harmed = Faults.InForce.Where(fault => fault.Duration == SearchFaults.Forever && (fault.Harm & Harm.Messages) == Harm.None)
@@ -482,17 +484,14 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private sealed record DrawnOperation(NodeHandle Caller)
     {
-        /// <summary>The requests that it has sent to groups, without those that only repeat an earlier request.</summary>
-        public List<SearchMessage> Requests { get; } = [];
+        public List<SearchMessage> Requests { get; } = []; // Those sent to groups, without mere repeats.
 
-        /// <summary>Its puts, if it is a transaction.</summary>
-        public IReadOnlyList<PlannedPut> Puts { get; set; } = [];
+        public IReadOnlyList<PlannedPut> Puts { get; set; } = []; // Empty unless it is a transaction.
 
-        /// <summary>The number of its requests, or replies, until it is interrupted; 0 or less if it won't be.</summary>
-        public int Countdown { get; set; }
+        public int Countdown { get; set; } // The requests, or replies, until it is interrupted; 0 or less for never.
 
         public bool CountsReplies { get; set; }
 
-        public bool IsInterrupted { get; set; }
+        public bool IsInterrupted { get; set; } // The countdown has fired, and Continue has not yet acted on that.
     }
 }

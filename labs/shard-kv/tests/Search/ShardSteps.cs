@@ -5,11 +5,15 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>Defines what the randomized tests (<i>searches</i>) of the sharded service can do: their nodes, faults, steps and final checks.
 /// The subclass <see cref="ShardSearch"/> chooses the steps at random.</summary>
 /// <remarks>
+/// <para>Groups of servers hold the shards. Clients get, put and run transactions. Controllers change the configuration, which is kept in a
+/// separate <i>store</i>, and move the shards accordingly. If a controller crashes during a change, a <i>recovery</i> completes it. A trial
+/// runs its steps, perhaps an ending (see <see cref="DefineEndings"/>), and then <see cref="FinishAsync"/>.</para>
 /// <para>Each property whose name ends in <c>Step</c> is a delegate that records a line of text in the trial's <i>plan</i>, and then runs
 /// the action. Plans are saved, replayed and shrunk. So a step's text and effect must stay stable, and a step must do nothing if it doesn't
 /// apply in the current state. A step that begins an operation doesn't wait for it, so the operation goes on during later steps.</para>
 /// <para>The search must work with any student's protocol, so it sees only the results of operations, and who sends a message to whom. It
-/// demands progress only at the end, after all faults.</para>
+/// demands progress only at the end, after all faults. There, the cluster's <c>UntilAsync</c>, <c>WithinAsync</c>, <c>ChangedAsync</c> and
+/// <c>FinishAsync</c> fail the trial if a rule's time limit runs out. <c>WithHints</c> only picks the advice in the report.</para>
 /// </remarks>
 internal abstract class ShardSteps : PlanSearch
 {
@@ -26,7 +30,10 @@ internal abstract class ShardSteps : PlanSearch
     // An extra controller that only queries the configuration, and suffers no faults. It is null in parts A and D.
     private readonly Controller? _observer;
 
+    // Runs and records the clients' operations. Its Check fails the trial unless some sequential order explains all results.
     private readonly KeyHistory _history;
+
+    // The groups whose servers were shut down because the group is outside the configuration. A join starts them again.
     private readonly HashSet<Group> _shutDown = [];
 
     // The clients whose current transaction may give up and return false, because it may have been unable to reach a group.
@@ -44,7 +51,8 @@ internal abstract class ShardSteps : PlanSearch
         : base(cluster)
     {
         (Cluster, Has) = (cluster, (part is 'B' or 'C', part == 'C', part == 'D'));
-        // Operations have no time limit during the plan. The size at which servers take snapshots varies with the seed.
+        // Operations have no time limit (Patience) during the plan. The log size at which servers take snapshots varies with the seed. It
+        // must not exceed 4000 bytes, which the disk limit of an ending (Rules.DiskAfterMove) assumes.
         (cluster.Patience, cluster.LogLimit) = (null, new Dice(cluster.RandomFor(0)).OneOf(500, 1500, 4000));
         World.Tell($"a snapshot is due at {cluster.LogLimit} bytes");
         Groups = [.. Enumerable.Range(0, 3).Select(_ => cluster.AddGroup(cluster.DrawnGroupSize))];
@@ -55,26 +63,28 @@ internal abstract class ShardSteps : PlanSearch
         (_history, Changes) = (new(cluster, Has.Transactions), new(cluster));
         AllowFaults();
 
+        // Define takes a step's text, a StepWord that prints and parses the argument for each {}, and the action. A Passive step calls no
+        // node. Time.WaitUntil just returns when its time is over.
         var (client, controller) = (StepWord.OneOf(Clients), StepWord.OneOf(Controllers));
         var (group, shard) = (StepWord.Choice("GROUP", Groups, one => $"{one}"), StepWord.Number(0, Shards.Count - 1));
         GetStep = Steps.Define("{} gets {}", client, StepWord.Text, (one, key) => Begin(one, () => _history.GetAsync(one, key)));
         PutStep = Steps.Define("{} puts {}", client, PlannedPut.Word, (one, put) => Begin(one, () => PutAsync(one, put)));
-        PutAllStep = Steps.Define("{} puts at one instant {}", client, StepWord.ListOf(PlannedPut.Word), PutAll);
-        JoinStep = Steps.Define("{} lets {} join", controller, group, (one, joining) => Make(one, new Change.Join(joining)));
-        LeaveStep = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => Make(one, new Change.Leave(leaving)));
+        PutAllStep = Steps.Define("{} puts at one instant {}", client, StepWord.ListOf(PlannedPut.Word), BeginPutAll);
+        JoinStep = Steps.Define("{} lets {} join", controller, group, (one, joining) => BeginChange(one, new Change.Join(joining)));
+        LeaveStep = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => BeginChange(one, new Change.Leave(leaving)));
         MoveStep = Steps.Define(
-            "{} moves shard {} to {}", controller, shard, group, (by, moved, to) => Make(by, new Change.Move(moved, to)));
+            "{} moves shard {} to {}", controller, shard, group, (by, moved, to) => BeginChange(by, new Change.Move(moved, to)));
         // A large trial repeats these two steps, to get many keys in one shard, or many configurations.
         FillStep = Steps.Define("{} puts a new key in shard {}", client, shard, (one, filled) => PutStep(one, new(NewKey(filled), "new")));
         MoveOnStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveToNextGroup);
         ReplaceControllersStep = Steps.Passive.Define(
             "from now on, the operator starts a new controller after each change", () => Changes.ReplacesControllers = true);
-        RecoverStep = Steps.Define("{} completes the change under way", controller, Recover);
-        QueryStep = Steps.Define("an operator reads the configuration", Query);
+        RecoverStep = Steps.Define("{} completes the change under way", controller, BeginRecovery);
+        QueryStep = Steps.Define("an operator reads the configuration", BeginQuery);
         RestartStep = Steps.Define("restart {}", group, RestartServers);
         ShutDownStep = Steps.Define("shut down {} if it has left", group, ShutDown);
         // The search never chooses this step, but saved plans contain it.
-        Steps.Define("shut down {}", group, ShutDownWithoutChanges);
+        Steps.Define("shut down {}", group, ShutDownIfIdle);
         AwaitLeadersStep = Steps.Passive.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, HaveElected));
         AwaitStep = Steps.Passive.Define(
             "wait up to {} for {}",
@@ -100,6 +110,7 @@ internal abstract class ShardSteps : PlanSearch
 
     protected IReadOnlyList<Controller> Controllers { get; }
 
+    /// <summary>Runs the controllers' changes, checks their results, and knows the latest configuration.</summary>
     protected ChangeHistory Changes { get; }
 
     protected Action<Client, string> GetStep { get; }
@@ -149,7 +160,8 @@ internal abstract class ShardSteps : PlanSearch
         var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher);
         await Cluster.ChangedAsync($"{finisher}", recovery, Rules.AfterFaults.WithHints("no-change"));
         if (Changes.Known.Groups.Count == 0)
-            await Cluster.ChangedAsync($"{finisher}", MakeAsync(finisher, new Change.Join(Groups[0])));
+            await Cluster.ChangedAsync($"{finisher}", ChangeAsync(finisher, new Change.Join(Groups[0])));
+        // Operations is one task for all operations that the steps have begun.
         await WithinAsync("all clients", Operations);
 
         // Each client may have cached a different configuration, so all of them read. The first also writes, for the others to see.
@@ -164,7 +176,7 @@ internal abstract class ShardSteps : PlanSearch
                     await WithinAsync($"{client} puts a last value", PutLastAsync(client, batch));
             }
 
-            // Only a large trial has extra time (Grace). It is enough if one client reads its many keys.
+            // Grace is the extra time for waits, and is positive only in a large trial. There, it is enough if one client reads all keys.
             if (Cluster.Grace > TimeSpan.Zero)
                 keys = [.. keys.Take(KeysOfOtherClientsMax)];
         }
@@ -181,16 +193,19 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Group? GroupOf(SimulatedNode node) => Groups.FirstOrDefault(group => group.Servers.Any(server => server.Node == node));
 
+    // Declares the fault model. Drift changes the speed of a clock, and Jump its time of day. For a fault of a message, the node that
+    // counts as harmed is the one that made the call.
     private void AllowFaults()
     {
         const Harm Delays = Harm.Messages | Harm.Cut | Harm.Pause | Harm.Drift;
         Faults.Allow(Delays | Harm.Crash, Servers);
         Faults.Allow(Delays | (Has.Recovery ? Harm.Crash : Harm.None), Controllers);
         Faults.Allow(Delays | (Has.Transactions ? Harm.Crash | Harm.Jump : Harm.None), Clients);
-        // If controllers can crash, their requests to the configuration store are never late or duplicated. Otherwise, a dead controller's
-        // request could start a change after the recovery, beside the change of the next controller.
+        // Any message may be late or duplicated, except a controller's request to the store if controllers can crash. A dead controller's
+        // late request could start a change after the recovery, beside the change of the next controller.
         Messages.CanBeLate = message =>
             !Has.Recovery || message.To != Cluster.Store || Clients.Any(client => client.Node == message.From);
+        // Called whenever a fault begins or ends.
         Faults.Changed = (harm, node, _) =>
         {
             _disturbances++;
@@ -202,8 +217,8 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Clients -------------------------------------------------------------------------------------------------------------
 
-    // Runs a put, and checks that it doesn't return Maybe without cause. Maybe requires an unanswered request. If each group consists of
-    // just its leader and nothing else happens, every request is answered at once.
+    // Runs a put, and checks that it doesn't return Maybe (outcome unknown) without cause. Maybe requires an unanswered request. If each
+    // group consists of just its leader and nothing else happens, every request is answered at once.
     private async Task PutAsync(Client client, PlannedPut put)
     {
         int before = _disturbances;
@@ -217,7 +232,7 @@ internal abstract class ShardSteps : PlanSearch
     private string NewKey(int shard) =>
         Enumerable.Range(0, int.MaxValue).Select(_ => $"n{++_lastKeyNumber}").First(key => Shards.Of(key) == shard);
 
-    private void PutAll(Client client, IReadOnlyList<PlannedPut> puts)
+    private void BeginPutAll(Client client, IReadOnlyList<PlannedPut> puts)
     {
         if (Has.Transactions && puts.Count > 0)
             Begin(client, () => PutAllAsync(client, puts));
@@ -226,7 +241,7 @@ internal abstract class ShardSteps : PlanSearch
     private Task<bool> PutAllAsync(Client client, IReadOnlyList<PlannedPut> puts)
     {
         _hindered.Remove(client);
-        // A group with followers, or without a leader, counts as a hindrance too. Faults that begin later are added by Faults.Changed.
+        // The transaction may give up if any server is not a leader, or if a fault hinders it now. Faults.Changed adds later faults.
         if (!Servers.All(server => server.Leads) || Faults.InForce.Any(fault => Hinders(fault.Harm, fault.Node, client)))
             _hindered.Add(client);
         return _history.PutAllAsync(client, puts.DistinctBy(put => put.Key), () => _hindered.Contains(client));
@@ -257,9 +272,10 @@ internal abstract class ShardSteps : PlanSearch
         ? Cluster.WithinAsync(Rules.OldLocks, "access to the keys after the faults", of, task)
         : Cluster.FinishAsync(of, task);
 
-    // ---- Operators -----------------------------------------------------------------------------------------------------------
+    // ---- Controllers ---------------------------------------------------------------------------------------------------------
 
-    // Begins an operation if the caller is ready, and keeps its task for HasReturned.
+    // Begins an operation in the background, and keeps its task for HasReturned. Operate does nothing unless the caller IsReady: up, not
+    // paused, and without a pending operation. If the caller crashes, the operation just ends.
     private void Begin(NodeHandle caller, Func<Task> operation) => Operate(caller, () =>
     {
         _lastOperations[caller] = operation();
@@ -275,9 +291,9 @@ internal abstract class ShardSteps : PlanSearch
         return false;
     }
 
-    private void Make(Controller controller, Change change) => Begin(controller, () => MakeAsync(controller, change));
+    private void BeginChange(Controller controller, Change change) => Begin(controller, () => ChangeAsync(controller, change));
 
-    private Task MakeAsync(Controller controller, Change change)
+    private Task ChangeAsync(Controller controller, Change change)
     {
         _disturbances++;
         if (change is Change.Join && _shutDown.Remove(change.Group))
@@ -292,13 +308,13 @@ internal abstract class ShardSteps : PlanSearch
             MoveStep(controller, shard, next);
     }
 
-    private void Recover(Controller controller)
+    private void BeginRecovery(Controller controller)
     {
         if (Has.Recovery)
             Begin(controller, () => Changes.RecoverAsync(controller));
     }
 
-    private void Query()
+    private void BeginQuery()
     {
         if (_observer is not null)
             Begin(_observer, () => Changes.QueryAsync(_observer));
@@ -310,7 +326,7 @@ internal abstract class ShardSteps : PlanSearch
             Faults.Crash(server.Node, TimeSpan.Zero);
     }
 
-    private void ShutDownWithoutChanges(Group group)
+    private void ShutDownIfIdle(Group group)
     {
         if (Changes.UnderWay == 0 && Controllers.All(IsReady))
             ShutDown(group);
@@ -327,10 +343,11 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Endings -------------------------------------------------------------------------------------------------------------
 
-    // An ending is a stricter check of progress that some trials run in addition to FinishAsync.
+    // An ending is a stricter check of progress, which the given percentage of trials run in addition to FinishAsync. At most one of the
+    // first three runs, after the repair and before FinishAsync. HealthyAgain runs after FinishAsync.
     private void DefineEndings()
     {
-        var endings = new ShardEndings(Cluster, _history, Changes, Has.Transactions, change => MakeAsync(Controllers[0], change));
+        var endings = new ShardEndings(Cluster, _history, Changes, Has.Transactions, change => ChangeAsync(Controllers[0], change));
         Endings.Quiet(Odds.QuietEnding, QuietAsync);
         Endings.WithoutMinority(
             Odds.MinorityStaysAway,
@@ -343,6 +360,7 @@ internal abstract class ShardSteps : PlanSearch
             SlowMessageMax,
             node => WorkAsync(Rules.BadLinks, "while the links of a client are bad", Clients.First(client => client.Node == node)));
         Endings.HealthyAgain(Servers.Count > Groups.Count ? Odds.HealthyAgainInLargeGroups : Odds.HealthyAgain, endings.CheckHealthyAsync);
+        // Allow must come last in the constructor, because the steps of large trials know only the nodes that exist by then.
         Scale.RepetitionsMax = Odds.RepetitionsMax;
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
 
@@ -383,7 +401,7 @@ internal abstract class ShardSteps : PlanSearch
             $"{finisher}",
             Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher));
         if (Changes.Known.Groups.Count == 0)
-            await Cluster.WithinAsync(rule, $"a last change {when}", $"{finisher}", MakeAsync(finisher, new Change.Join(Groups[0])));
+            await Cluster.WithinAsync(rule, $"a last change {when}", $"{finisher}", ChangeAsync(finisher, new Change.Join(Groups[0])));
     }
 
     // ---- Starts and situations -----------------------------------------------------------------------------------------------
