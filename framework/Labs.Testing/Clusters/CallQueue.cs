@@ -49,14 +49,16 @@ internal sealed class CallQueue(SimulatedNode node)
         }
     }
 
-    /// <inheritdoc cref="QueuedCalls.Add"/>
+    /// <summary>Notes that a call is waiting for the node, until the result is disposed.</summary>
+    /// <remarks>The note only lets a failure report mention the call, and never changes the run.</remarks>
     public IDisposable RegisterWaitingCall() => node.World.Kernel.Judge.QueuedCalls.Add(node);
 
     private TTask Add<TTask>(TTask call)
         where TTask : Task
     {
-        // A call to a node that is down must not replace the last call. Shrinking a failed trial can suppress a crash, and the node then
-        // only seems to be down, while its last call is still running.
+        // Remember the call only if the node is up. Shrinking reruns a failed trial with some faults left out. If it leaves out a crash,
+        // the node reports that it is down, but its last call keeps running. The "restart" then keeps the incarnation's number, and later
+        // calls must still wait for that last call.
         if (node.IsUp)
             (_last, _lastIncarnation) = (call, node.Incarnation);
         return call;

@@ -41,8 +41,8 @@ public sealed class ClientOperation
     /// <summary>The highest version of the key that any client knew at the time of the call; 0 if none was known.</summary>
     internal long VersionKnownAtCall { get; init; }
 
-    /// <summary>The incarnation of the client's node at the time of the call. If the node has restarted since, the operation is
-    /// lost.</summary>
+    /// <summary>The client's incarnation number, which grows with each restart, at the time of the call.</summary>
+    /// <remarks>If the number has changed before the operation returned, the operation was lost in a crash.</remarks>
     internal int Incarnation { get; }
 
     /// <summary>A number that tells this operation apart from overlapping operations of the same client.</summary>
@@ -51,7 +51,7 @@ public sealed class ClientOperation
     /// <summary>The numbers of the trace events for the call and the return; 0 where no event was recorded.</summary>
     internal (int Began, int Ended) TraceEvents { get; set; }
 
-    /// <summary>Whether the result says that the operation was not executed.</summary>
+    /// <summary>Whether the result says that the operation was not executed, because of a version mismatch or a missing key.</summary>
     internal bool IsRefused => Returned is not null && Result is OperationResult.Version or OperationResult.NoKey;
 
     /// <inheritdoc/>

@@ -5,20 +5,21 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 // A change must keep this rule: a stored seed gives the same trial as before. Each await that has to wait is an event of the simulation. So
-// adding or moving an await, or extracting an async method, changes the trials of every lab, and so does a new order of the calls to nodes.
+// don't add or move an await, extract an async method, or reorder the calls to nodes: each of these changes the trials of every lab.
 // `labs record` and `labs compare` show whether trials have changed.
 
 /// <summary>A scenario's view of the simulated system, through which it causes faults, lets time pass and waits for progress.</summary>
 /// <remarks>
-/// <para>Each trial creates a new cluster, and passes it to the scenario. The waits take virtual time, and most of them fail the trial if
-/// they exceed their limit.</para>
+/// <para>Each trial creates a new cluster, and passes it to the scenario. The scenario itself runs inside the simulation, on a special node
+/// called <c>World.Tester</c>, so its waits take virtual time. The waits that fail the trial at a time limit are in
+/// <c>Cluster.Waiting.cs</c>.</para>
 /// <para>A lab derives its own cluster, which starts the student's servers and adds what its scenarios do with them. Labs whose servers
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
 /// <para>Every random choice must come from the trial's seed, so use <see cref="RandomFor"/>.</para>
 /// </remarks>
 public abstract partial class Cluster
 {
-    // Null unless the trial is being repeated; see CallSubmission.
+    // Null except in a rerun that investigates an exception in the lab's code; see CallSubmission.
     private readonly ReturnValueSpy? _spy;
     private TimeRule? _patienceRule;
 
@@ -69,7 +70,8 @@ public abstract partial class Cluster
         set => (field, _patienceRule) = (value, null);
     }
 
-    /// <summary>The rule that limits the clients' operations that begin from now on. Setting it also sets <see cref="Patience"/>.</summary>
+    /// <summary>The requirement in the lab's README that limits each client operation that begins from now on.</summary>
+    /// <remarks>Setting it also sets <see cref="Patience"/> to the rule's limit. A timeout then names this rule.</remarks>
     public TimeRule? PatienceRule
     {
         get => _patienceRule;
@@ -81,8 +83,8 @@ public abstract partial class Cluster
     /// data. It raises this value as the trial grows.</remarks>
     public TimeSpan Grace { get; internal set; }
 
-    /// <summary>Whether the servers are real processes instead of simulated nodes. A busy machine may then delay any message, so only
-    /// safety counts, and waits never time out.</summary>
+    /// <summary>Whether the servers are real processes, for which the simulation only has proxies (stand-ins).</summary>
+    /// <remarks>A busy machine may then delay any message, so only safety counts, and waits never time out.</remarks>
     public bool IsReal => Subject.StandIns is not null;
 
     /// <summary>How often a wait checks its condition.</summary>
@@ -94,14 +96,15 @@ public abstract partial class Cluster
     /// <summary>The trial's leader elections. Those that fail can extend the limits of waits.</summary>
     private protected ElectionLog ElectionLog { get; }
 
-    /// <summary>Returns the random numbers for one round of faults. Each round has its own sequence, so a change in one round doesn't
-    /// change the others.</summary>
+    /// <summary>Returns the random numbers for one round of faults.</summary>
+    /// <remarks>The sequence depends only on the seed, the round and the fixed label below. So a change in one round doesn't change the
+    /// others, and a second call for the same round starts the same sequence again.</remarks>
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
 
-    /// <summary>Runs a delegate of the lab on the submission's object <paramref name="target"/>.</summary>
-    /// <remarks>If the lab's code throws, the cause may be a bad value from the submission, such as null. The trial is then repeated with a
-    /// spy, which records what the submission returns. <paramref name="kind"/> and <paramref name="name"/> identify the delegate in
-    /// messages, as in "the view 'leader'".</remarks>
+    /// <summary>Runs a delegate that the lab's author wrote on the submission's object <paramref name="target"/>.</summary>
+    /// <remarks>If the delegate throws, the cause may be a bad value from the submission, such as null. The trial is then rerun with a spy,
+    /// which records what the submission returns to the delegate. <paramref name="kind"/> and <paramref name="name"/> only identify the
+    /// delegate in messages, as in "the view 'leader'".</remarks>
     [StackTraceHidden]
     private protected TResult CallSubmission<TContract, TResult>(string kind, string name, object target, Func<TContract, TResult> code) =>
         _spy is null ? code((TContract)target) : _spy.Run($"the {kind} '{name}'", (TContract)target, code);
@@ -130,7 +133,7 @@ public abstract partial class Cluster
         World.Tester.Start(async () =>
         {
             var running = work();
-            // If a wait for the returned task times out, the report can then show what the activity was waiting for.
+            // Link the two tasks, so that if a wait for done.Task times out, the report can show what the activity was waiting for.
             World.NotePromise(done.Task, running);
             await running;
             done.SetResult();
@@ -148,8 +151,8 @@ public abstract partial class Cluster
         Network.Heal();
         foreach (var node in World.Nodes)
         {
-            // This looks redundant, but unlike EndFaultsOf it adds an event even if the clock is right. The hashes of stored trials include
-            // that event.
+            // Don't remove this call. EndFaultsOf resets only a clock that drifts, whereas this records an event for every node. That event
+            // is part of the hash by which a replay is compared with a stored trial.
             node.SetClockDrift(0);
             EndFaultsOf(node);
         }
@@ -172,7 +175,8 @@ public abstract partial class Cluster
             Recover(node);
     }
 
-    /// <summary>Lets a node run again: cancels a planned crash, resumes it if it is paused, and starts it if it is down.</summary>
+    /// <summary>Lets a node run again: resumes it if it is paused, and starts it if it is down.</summary>
+    /// <remarks>It also cancels a crash that the scenario has planned for a later action of the node, such as its next save.</remarks>
     protected static void Recover(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);

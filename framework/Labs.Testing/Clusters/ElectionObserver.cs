@@ -4,9 +4,14 @@ namespace Labs.Testing;
 
 /// <summary>Detects the leader elections of one group of servers and adds them to an <see cref="ElectionLog"/>, so that a wait can get more
 /// time when elections fail by chance.</summary>
-/// <remarks>Students define their own messages, so a request for votes can't be recognized by its type. Instead, a server counts as a
-/// candidate if it sends any request while it can reach a majority, but no leader. This also catches a pre-vote, which begins no term. An
-/// election stays open until a new leader appears or the next election begins.</remarks>
+/// <remarks>
+/// <para>As in Raft, each election has a number, its <i>term</i>. A server that hears no leader for its election timeout becomes a
+/// candidate in the next term, and needs the votes of a majority. It may first ask whether it would win, in a <i>pre-vote</i>, which begins
+/// no term.</para>
+/// <para>Students define their own messages, so a request for votes can't be recognized by its type. Instead, a server counts as a
+/// candidate if it sends any request while it can reach a majority, but no leader. This also catches a pre-vote. An election stays open
+/// until a new leader appears or the next election begins.</para>
+/// </remarks>
 /// <param name="nodes">The group's servers, indexed by id.</param>
 /// <param name="statusOf">Reads the status of the server with an id; null if the server has no status.</param>
 /// <param name="countVoters">Returns the number of servers of which a candidate needs a majority.</param>
@@ -14,6 +19,7 @@ internal sealed class ElectionObserver(
     IReadOnlyList<SimulatedNode> nodes, Func<int, (int Term, bool IsLeader)?> statusOf, Func<int> countVoters, ElectionLog log)
 {
     // Requests within this time of an election's start belong to that election. They come from rivals, or are the vote after a pre-vote.
+    // Keep it below the shortest election timeout that a lab allows (150 ms in Raft), or two elections would count as one.
     private static readonly TimeSpan GapMin = TimeSpan.FromMilliseconds(100);
 
     // Without a new term, a candidate may just be resending its requests, so it takes this long before they count as another election.
@@ -63,6 +69,8 @@ internal sealed class ElectionObserver(
         _lastCandidateTerm = term;
         if (_openElection is not null && now - _openElection.At < gap)
             return;
+        // If an election is still open, it has found no winner, and the new one repeats it. Only a new term proves that the open election
+        // has failed, because in the same term a candidate may just be resending its requests.
         _openElection =
             new Election { At = now, IsRepeat = _openElection is not null, FollowsFailure = _openElection is not null && isNewTerm };
         log.Add(_openElection);
@@ -85,8 +93,8 @@ internal sealed class ElectionObserver(
         return reached > countVoters() / 2;
     }
 
-    // Reading the status runs the submission's code, whose steps (calls and loop iterations) are counted, and decide how far a stress test
-    // grows. Observing must not change the run, so the steps are refunded by charging a negative amount.
+    // Reading the status runs the submission's code. StepBudget counts that code's steps (calls and loop iterations), and the count decides
+    // how far a stress test grows. Observing must not change the run, so the steps are refunded by charging a negative amount.
     private (int Term, bool IsLeader)? Read(SimulatedNode node)
     {
         long stepsLeftBefore = StepBudget.StepsLeft;

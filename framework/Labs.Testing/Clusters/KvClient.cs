@@ -29,7 +29,7 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
         EnqueueAsync(OperationKind.Append, key, text, clerk => WithValueAsync(clerk.AppendAsync(key, text), text));
 
     /// <summary>Gets a key, and fails the run if its value is not the expected one.</summary>
-    /// <param name="anchor">The id of the check, which the history maps to the rule that the failure names.</param>
+    /// <param name="anchor">The id of the check, which selects the requirement in the lab's README that the failure names.</param>
     public async Task GetsAsync(string key, string expected, string anchor = "wrong-answer")
     {
         string value = await GetAsync(key);
@@ -37,10 +37,11 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
             throw history.WrongAnswerFailure($"{this} gets \"{key}\" and is told {TraceText.Difference(value, expected)}", anchor);
     }
 
-    /// <summary>Limits the servers that the client can reach, in both directions.</summary>
+    /// <summary>Connects the client with these servers, and cuts it off from the other servers, in both directions.</summary>
     public void ReachOnly(params IEnumerable<SimulatedNode> reached) => ReachOnly(reached, servers);
 
     /// <inheritdoc cref="ReachOnly(IEnumerable{SimulatedNode})"/>
+    /// <remarks>The priority keeps a call without arguments from being ambiguous.</remarks>
     [OverloadResolutionPriority(1)]
     public void ReachOnly(params IEnumerable<NodeHandle> reached) => ReachOnly(reached.Select(server => server.Node), servers);
 
@@ -58,9 +59,10 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     {
         var operation = history.Begin(this, kind, key, value);
         var pending = Node.InvokeAsync(call);
-        // AwaitAnswerAsync only enforces the time limit.
+        // AwaitAnswerAsync fails the trial if the operation takes too long. A null Patience means that there is no time limit.
         if (cluster.Patience is not null)
             await cluster.AwaitAnswerAsync(operation, pending, history);
+        // End also fails the trial if a get has returned null.
         return history.End(operation, await pending);
     }
 }

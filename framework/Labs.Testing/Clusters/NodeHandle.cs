@@ -38,6 +38,7 @@ public abstract class NodeHandle(SimulatedNode node, string name)
     public void Stop() => node.Stop(isSilent: true);
 
     /// <summary>Plans a crash just before or after a later effect (an externally visible action) of the node, if it is up.</summary>
+    /// <remarks>A node has at most one planned crash, so this replaces an earlier one.</remarks>
     /// <param name="kind">The kind of effect, such as sending or saving; <see langword="null"/> for any.</param>
     /// <param name="ordinal">Which effect of that kind: 1 for the next, 2 for the one after it, and so on.</param>
     /// <param name="boundary">Whether the crash comes before or after the effect.</param>

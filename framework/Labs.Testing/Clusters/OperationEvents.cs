@@ -30,8 +30,10 @@ internal sealed class OperationEvents(World world)
             AddFinding(operation, EventKind.Conflict, why);
     }
 
-    /// <summary>Shows why a history is not linearizable: numbers the last operations of the longest legal order that the checker found, and
-    /// then marks the operation that can't follow them.</summary>
+    /// <summary>Shows why a history is not linearizable.</summary>
+    /// <remarks>The checker has looked for a sequential order of the operations that explains their results. <c>Prefix</c> is the longest
+    /// such <i>legal order</i> that it found, and <c>Blocked</c> is the operation that can't follow. This numbers the last operations of
+    /// the order, and then marks the blocked one.</remarks>
     public void MarkContradiction(Contradiction found, IEnumerable<ClientOperation> operations)
     {
         if (!world.Tester.IsLogging)
@@ -44,7 +46,7 @@ internal sealed class OperationEvents(World world)
         var order = found.Prefix;
         for (int i = Math.Max(0, order.Count - OrderShownMax); i < order.Count; i++)
             AddFinding(recorded[order[i]], EventKind.Order, $"{i + 1} of {order.Count} in the longest legal order", place: i + 1);
-        // Missed is the write whose effect the blocked operation lacks, or shows twice.
+        // Missed is the checker's guess at the write whose effect the blocked operation lacks, or shows twice.
         if (found.Missed is { } missed)
             MarkConflict(recorded[missed], "a later operation doesn't show its effect");
         MarkConflict(recorded[found.Blocked], "doesn't fit into any legal order");
@@ -62,7 +64,8 @@ internal sealed class OperationEvents(World world)
     private int AddEvent(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
         world.NoteOperation(TraceEvent.Of(world.Now, operation.Client.Node.Address, kind, text) with
         {
-            // These two members are named for messages. For an operation, they hold its key and the event of its call.
+            // Type and Call are named for messages. For an operation, they hold its key and the number of its call event. For the call
+            // event itself, that number is still 0, and NoteOperation fills it in.
             Type = operation.Key,
             Call = operation.TraceEvents.Began,
             Cause = cause,
