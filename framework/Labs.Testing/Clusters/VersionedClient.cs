@@ -10,8 +10,13 @@ namespace Labs.Testing;
 /// can't know whether its put was executed returns Maybe.</para>
 /// <para>A lab derives its own client, which implements the abstract methods by passing a call of its clerk to the protected overloads. If
 /// the clerk may rely on one call at a time, the lab wraps these calls in <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</para>
+/// <para>Each result passes up to three checks. The history compares it with the results of all clients. The history's optional
+/// <c>ClerkChecker</c> compares it with this client's messages: an answer needs a reply, and Maybe needs a resend. Finally, assertions such
+/// as <see cref="GetsAsync"/> compare it with what the scenario expects.</para>
+/// <para>An await that has to wait is an event of the simulation, so adding or moving an await changes the trials of stored seeds.</para>
 /// </remarks>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
+/// <param name="answers">Converts the lab's result types into the framework's.</param>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public abstract class VersionedClient<TReply, TResult>(
@@ -21,8 +26,8 @@ public abstract class VersionedClient<TReply, TResult>(
     internal VersionedAnswers<TReply, TResult> Answers => answers;
 
     /// <summary>Whether a put that returns a version mismatch was certainly not executed.</summary>
-    /// <remarks>If requests may be delivered twice, the reply to the second copy may come first. It then reports the version that the put
-    /// itself created, even if the clerk sent it only once. So the history records such a mismatch as Maybe.</remarks>
+    /// <remarks>If the network duplicates a request, the first copy can succeed and the second be refused. The refusal may reach the clerk
+    /// first, so even a clerk that sent the put only once can report a mismatch. The history then records Maybe instead.</remarks>
     protected virtual bool IsMismatchSure => !cluster.HasDuplicates;
 
     /// <summary>Gets a key.</summary>
@@ -38,8 +43,10 @@ public abstract class VersionedClient<TReply, TResult>(
     {
         var result = await PutAsync(key, value, version);
         bool isMaybe = answers.OfPut(result) == OperationResult.Maybe;
+        // The id selects the lab's rule that the failure names.
         string checkId = isMaybe ? "maybe" : "wrong-answer";
-        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
+        // Fail on any other result, but excuse Maybe if the servers are real processes. They may answer late even without faults, so that
+        // the clerk resends the put.
         if (!Equals(result, expected) && !(cluster.IsReal && isMaybe))
             throw history.WrongAnswerFailure(
                 $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}", checkId);
@@ -51,9 +58,11 @@ public abstract class VersionedClient<TReply, TResult>(
         var reply = await GetAsync(key);
         if (answers.OfGet(reply) == (true, value, version))
             return;
-        // The version may be too low because an earlier put was wrongly refused. If so, the message names that put.
+        // The version may be too low because an earlier put was wrongly refused. WrongRefusal describes that put, or returns "".
         string refusal = history.WrongRefusal(key, answers.OfGet(reply).Version);
-        throw history.WrongAnswerFailure($"{this} gets \"{key}\" and is told {ValueText.Of(reply)} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
+        throw history.WrongAnswerFailure(
+            $"{this} gets \"{key}\" and is told {ValueText.Of(reply)} instead of \"{value}\" with version {version}{refusal}",
+            "wrong-answer");
     }
 
     /// <summary>Gets a key, and fails the run if it exists.</summary>
@@ -71,7 +80,7 @@ public abstract class VersionedClient<TReply, TResult>(
         where TProgram : class
     {
         var operation = history.BeginGet(this, key);
-        var callsBefore = ClerkChecker.CallsOf(Node);
+        var messageCountsBefore = ClerkChecker.CallsOf(Node);
         var pending = Node.InvokeAsync(get);
         await EnforceTimeLimitAsync(operation, pending);
         var reply = await pending;
@@ -79,7 +88,8 @@ public abstract class VersionedClient<TReply, TResult>(
         string status = isFound ? "" : "NoKey, ";
         // An empty text tells the history that the clerk has returned null instead of a reply.
         history.EndGet(operation, isFound, value, version, reply is null ? "" : $"{status}\"{value}\", version {version}");
-        history.ClerkChecker?.Check(Node, callsBefore, operation, OperationResult.Ok);
+        // The last argument is the outcome of a put. A get always passes Ok, even if the key is missing.
+        history.ClerkChecker?.Check(Node, messageCountsBefore, operation, OperationResult.Ok);
         return reply;
     }
 
@@ -90,19 +100,20 @@ public abstract class VersionedClient<TReply, TResult>(
         where TProgram : class
     {
         var operation = history.BeginPut(this, key, value, version);
-        var callsBefore = ClerkChecker.CallsOf(Node);
+        var messageCountsBefore = ClerkChecker.CallsOf(Node);
         var pending = Node.InvokeAsync(put);
         await EnforceTimeLimitAsync(operation, pending);
         var result = await pending;
         var outcome = answers.OfPut(result);
-        // The history gets the result that is certain, which is Maybe for a mismatch that a duplicate may have caused. The check of the
-        // clerk and the scenario get what the clerk itself has reported.
+        // Record a mismatch as Maybe if a duplicate may have caused it. Duplicates come from the network's settings (IsMismatchSure), or
+        // are injected one by one (WasDuplicatedDuring). ClerkChecker and the scenario still get the clerk's own result.
         bool isSure = IsMismatchSure && !history.WasDuplicatedDuring(operation);
         history.EndPut(operation, outcome == OperationResult.Version && !isSure ? OperationResult.Maybe : outcome, $"{result}");
-        history.ClerkChecker?.Check(Node, callsBefore, operation, outcome);
+        history.ClerkChecker?.Check(Node, messageCountsBefore, operation, outcome);
         return result;
     }
 
+    // Without a limit (Patience is null), this returns at once, so the caller must still await the operation.
     private async Task EnforceTimeLimitAsync(ClientOperation operation, Task pending)
     {
         if (cluster.Patience is not null)

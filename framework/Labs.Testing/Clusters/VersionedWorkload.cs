@@ -4,8 +4,12 @@ namespace Labs.Testing;
 
 /// <summary>Background load for a key/value service with versions: each client repeatedly gets a key, and then usually puts a new value
 /// with the version that it has read.</summary>
-/// <remarks>The clients share a few keys, so their puts compete. The workload checks nothing itself, because the clients' history checks
-/// every result. A lab derives its own workload, so that its scenarios need not repeat the type arguments.</remarks>
+/// <remarks>
+/// <para>The clients share a few keys, so their puts compete. The workload checks nothing itself, because the clients' history checks every
+/// result. A lab derives its own workload, so that its scenarios need not repeat the type arguments.</para>
+/// <para>The base class repeats <see cref="StepAsync"/> for each client until the scenario stops the workload (<c>IsOver</c>). <c>Done</c>
+/// counts the operations that have returned. Changing the use of random numbers changes the trials of stored seeds.</para>
+/// </remarks>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public abstract class VersionedWorkload<TReply, TResult>(Cluster cluster) : Workload<VersionedClient<TReply, TResult>>(cluster)
@@ -30,13 +34,14 @@ public abstract class VersionedWorkload<TReply, TResult>(Cluster cluster) : Work
         string key = Keys[random.Next(Keys.Count)];
         var (pauseAfterGet, pauseAfterPut) = (random.Between(TimeSpan.Zero, PauseMax), random.Between(TimeSpan.Zero, PauseMax));
         var (isOnlyGet, isOutdated) = (random.Next(10) < 3, HasOutdatedPuts && random.Next(10) == 0);
-        // ShouldInclude is false only if shrinking a failed trial leaves the operation out.
+        // ShouldInclude is true, except while a failed trial is being shrunk: rerun without some operations, to find those that matter.
         if (!ShouldInclude(client, $"gets \"{key}\""))
         {
             await _cluster.PassAsync(pauseAfterGet);
             return;
         }
 
+        // OfGet converts the lab's type of reply. A missing key has version 0, with which a put creates the key.
         long version = client.Answers.OfGet(await client.GetAsync(key)).Version;
         Done++;
         await _cluster.PassAsync(pauseAfterGet);

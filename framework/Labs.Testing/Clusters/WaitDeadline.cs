@@ -2,11 +2,13 @@ namespace Labs.Testing;
 
 /// <summary>Calculates when one wait of a scenario times out, allowing for stress tests and for elections that fail by chance.</summary>
 /// <remarks>
+/// <para>Even correct servers can split their votes, so a fixed limit would sometimes fail them. Each election therefore restarts the
+/// limit, unless it succeeds at the first attempt; <c>elections.RestartsSince</c> lists those that count, oldest first.</para>
 /// <para>The deadline is the wait's start, plus its usual limit, plus the <see cref="Cluster.Grace"/> of a large trial (a stress test),
 /// plus an <i>extension</i>: the time from the start to the last election that restarted the limit. For example, a wait of 5 s with a grace
 /// of 2 s ends after 7 s. If an election restarts its limit 3 s into the wait, the extension is 3 s, and the wait ends after 10 s.</para>
 /// <para>Grace and extension can change during the wait, so the deadline is calculated afresh each time. This type only reads the clock,
-/// and never waits itself.</para>
+/// and never waits itself. If the servers are real processes (<c>cluster.IsReal</c>), waits don't time out.</para>
 /// </remarks>
 /// <param name="elections">The elections that can restart the limit; null if none can.</param>
 internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, TimeSpan start, ElectionLog? elections)
@@ -26,7 +28,7 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
 
     private bool HasGrace => cluster.Grace != TimeSpan.Zero;
 
-    /// <summary>Whether the deadline has come, even if the servers are real processes.</summary>
+    /// <summary>Whether the deadline has come. Unlike <see cref="HasTimedOut"/>, it makes no exception for real processes.</summary>
     public bool IsPast()
     {
         var excess = Elapsed - usualLimit - cluster.Grace;
@@ -84,6 +86,8 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
 
     private TimeSpan Extension() => LastRestart() is { } election ? election.At - start : TimeSpan.Zero;
 
+    // FollowsFailure means that the election has a newer term than the one before, which proves that the earlier one failed. Without that
+    // proof, the message says only that no leader was found.
     private RestartCause CauseOfLastRestart() =>
         LastRestart() is { FollowsFailure: true } ? RestartCause.FailedElection : RestartCause.NoLeader;
 

@@ -28,6 +28,7 @@ public abstract class Workload<TClient>(Cluster cluster)
         foreach (var client in clients)
         {
             var random = RandomOf(client);
+            // RunAsync runs the loop in parallel with the scenario, and fails the trial at once if the loop throws.
             _loops.Add(cluster.RunAsync(() => LoopAsync(client, random)));
         }
     }
@@ -49,8 +50,9 @@ public abstract class Workload<TClient>(Cluster cluster)
     /// <summary>Pauses after each step, even one that a crash has interrupted. By default, there is no pause.</summary>
     protected virtual Task PauseAsync(Random random) => Task.CompletedTask;
 
-    /// <summary>Whether a client should do an operation. Ask before each operation, so that shrinking a failed trial can leave it out. In
-    /// any other run, the result is true.</summary>
+    /// <summary>Whether a client should do an operation. Ask before each operation.</summary>
+    /// <remarks>It is true, except while a failed trial is being <i>shrunk</i>: rerun without some operations, to find those that the
+    /// failure needs.</remarks>
     /// <param name="what">The operation, as in <c>gets "k"</c>.</param>
     /// <param name="isNeeded">Whether the scenario's checks rely on the operation. If shrinking leaves out a needed operation, a failed
     /// check of the scenario only makes the run inconclusive.</param>

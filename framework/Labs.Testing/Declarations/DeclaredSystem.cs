@@ -6,17 +6,16 @@ namespace Labs.Testing;
 /// <summary>Holds what a lab's author has declared about the system under test, as far as services and protocols have it in common: the
 /// nodes, the faults that they can suffer, and the settings.</summary>
 /// <remarks>
-/// <para>A <i>declaration</i> is a class in which the author describes a service (servers with clients) or a protocol (only servers), and
-/// from which Labs generates the lab's scenarios. Each trial has its own instance. <see cref="ScenarioLadder"/> lists the scenarios, from
-/// no faults to all. Each is a <i>search</i>, a scenario with random steps, and they differ mainly in the faults that they allow. So no
-/// scenario is written twice, and every failure is a readable list of steps, its <i>plan</i>, that can be shrunk.</para>
-/// <para><see cref="PlanGenerator"/> chooses the steps. It picks an <see cref="IStrategy"/>, which combines the patterns of steps in
-/// <see cref="Moves"/>. These know nothing about the solution's protocol, and aim most faults at the server that seems to be the
-/// leader.</para>
+/// <para>A <i>declaration</i> is a class in which the author describes a service (servers with clients) or a protocol (only servers). From
+/// it, <see cref="ScenarioLadder"/> generates the lab's scenarios. Each is a <i>search</i>: a scenario with random steps, which are
+/// recorded as a <i>plan</i> that can be replayed and edited. The scenarios differ mainly in the faults that they allow.</para>
+/// <para>Each trial has its own instance, which is used in this order: the author's class adds nodes and sets properties, the subclass
+/// calls <see cref="CheckSettings"/>, and the search calls <see cref="ConfigureSearch"/>. <see cref="Harm"/> is a set of kinds of
+/// fault.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
-/// points. So add a new pattern of faults to the existing scenarios, and not as a new scenario. If a seed then gives other steps, raise
-/// <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. A new kind of fault, or a new way to make a trial
-/// large, also needs a <see cref="Stress"/>, so that it is tried together with the others.</para>
+/// points. So add a new pattern of faults to the existing scenarios (see <see cref="PlanGenerator"/>), and not as a new scenario. If a seed
+/// then gives other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. Give a new kind of
+/// fault or load an entry in <see cref="Stress"/>, so that it is also tried in combination with the others.</para>
 /// </remarks>
 /// <param name="cluster">The instance of the author's class, which is also the trial's cluster.</param>
 /// <param name="size">The number of servers in this trial.</param>
@@ -55,7 +54,7 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     /// <summary>The union of the faults of all kinds of node.</summary>
     public Harm Faults => _kinds.Aggregate(Harm.None, (all, kind) => all | kind.Faults);
 
-    /// <summary>The numbers of servers to test with. The final search picks any of them, and the other scenarios use the first.</summary>
+    /// <summary>The numbers of servers to test with. The last scenario picks any of them, and the others use the first.</summary>
     public IReadOnlyList<int> GroupSizes { get; set; } = [3];
 
     /// <summary>Given the number of servers, returns how many may be away while the system must still answer.</summary>
@@ -70,25 +69,28 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     /// <summary>The fault-free time that must pass before a server may crash, for servers without disks; null for no such limit.</summary>
     public TimeSpan? Recovery { get; set; }
 
-    /// <summary>The letters of the lab's parts to which the generated scenarios belong.</summary>
+    /// <summary>For each class of generated scenario, the letter of the part of the assignment to which it belongs.</summary>
     public (string WithoutFaults, string OneFault, string AllFaults) Parts { get; set; } = ("A", "B", "C");
 
     protected virtual int ServersMax => 9;
 
+    /// <summary>Adds the servers to the simulated world, and starts them.</summary>
+    /// <param name="start">Creates the student's server object, at the start and after each crash.</param>
     public IReadOnlyList<NodeHandle> AddServers(Harm faults, Func<INode, object> start) =>
         HandlesOf(AddNodeKind("server", faults, start, () => cluster.World.AddGroup("server", size, (node, _) => start(node))));
 
     /// <summary>Configures a search for one scenario: each node may suffer the faults that both its declaration and the scenario
     /// allow.</summary>
     /// <exception cref="InconclusiveException">The system doesn't run on this number of servers.</exception>
-    public void ConfigureSearch(SearchContext search, ScenarioProfile rung)
+    public void ConfigureSearch(SearchContext search, ScenarioProfile scenario)
     {
-        // A student can edit the number of servers in a plan.
+        // The size may come from a saved plan that a student has edited. InconclusiveException ends the trial without a verdict.
         if (!GroupSizes.Contains(size))
             throw new InconclusiveException($"the {Noun} runs on {string.Join(" or ", GroupSizes.Distinct())} servers, not on {size}");
+        // Random faults get durations below, around and above this time.
         search.RandomFaults.Timeout = Timeout;
         foreach (var kind in _kinds)
-            search.Faults.Allow(kind.Faults & rung.Faults, kind.Nodes);
+            search.Faults.Allow(kind.Faults & scenario.Faults, kind.Nodes);
     }
 
     /// <summary>Rejects a name that is not a single word, as plans require, or that is a built-in command of <c>labs run</c>.</summary>
@@ -129,7 +131,8 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
         [.. kind.Nodes.Select(node => new Handle(node, $"{kind.Name} {node.Id}"))];
 
     /// <summary>Declares a kind of node, and calls <paramref name="create"/> to add its nodes to the world.</summary>
-    /// <remarks>Faults that generated scenarios don't support are silently dropped.</remarks>
+    /// <remarks>Faults that generated scenarios don't support are silently dropped. <c>Harm.All</c> doesn't include <c>Harm.Stop</c>, a
+    /// crash without a restart.</remarks>
     protected NodeKind AddNodeKind(string name, Harm faults, Func<INode, object> start, Func<IReadOnlyList<SimulatedNode>> create)
     {
         Require(!_kinds.Exists(kind => kind.Name == name), $"the nodes named '{name}' are declared twice; keep one declaration");

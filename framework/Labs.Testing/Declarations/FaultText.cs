@@ -2,7 +2,8 @@ namespace Labs.Testing;
 
 /// <summary>Describes in English the faults that a lab's declaration allows, for the rules in the lab's README.</summary>
 /// <remarks>For example: "A server can crash or be paused. The messages of its calls can be lost or late." Kinds of node with the same
-/// faults share their sentences. <see cref="Harm.Stop"/> is left to <see cref="ProtocolDeclaration"/>.</remarks>
+/// faults share their sentences. <see cref="Harm.Stop"/> (a crash without a restart) is missing from the tables on purpose, because
+/// <see cref="ProtocolDeclaration"/> adds its own sentence for that fault.</remarks>
 internal static class FaultText
 {
     private static readonly (Harm Harm, string Text)[] NodeFaultPhrases =
@@ -21,7 +22,8 @@ internal static class FaultText
         return system.Recovery is { } time ? faults + DescribeCrashLimit(system, time) : faults;
     }
 
-    // Servers without disks need a fault-free time before each crash. The exceptions must match the faults that CrashLimit ignores.
+    // Servers without disks declare a Recovery time, which must pass without faults before each crash. CrashLimit enforces that, but
+    // ignores faults of clocks, and crashes and pauses of clients (HarmlessInClients). Keep the exceptions in this text the same.
     private static string DescribeCrashLimit(DeclaredSystem system, TimeSpan time)
     {
         List<string> exceptions = [];
@@ -39,11 +41,11 @@ internal static class FaultText
         string[] names = [.. kinds.Select(kind => kind.Name is "server" or "client" ? $"a {kind.Name}" : $"the {kind.Name}")];
         string who = TraceText.List(names, "or");
         string nodeFaults = JoinPhrases(NodeFaultPhrases, kinds.Key);
-        string calls = JoinPhrases(MessageFaultPhrases, kinds.Key);
+        string messageFaults = JoinPhrases(MessageFaultPhrases, kinds.Key);
         if (nodeFaults.Length > 0)
             yield return $"{char.ToUpperInvariant(who[0])}{who[1..]} can {nodeFaults}. ";
-        if (calls.Length > 0)
-            yield return $"The messages of {(nodeFaults.Length == 0 ? $"calls by {who}" : "its calls")} can be {calls}. ";
+        if (messageFaults.Length > 0)
+            yield return $"The messages of {(nodeFaults.Length == 0 ? $"calls by {who}" : "its calls")} can be {messageFaults}. ";
     }
 
     private static string JoinPhrases((Harm Harm, string Text)[] faults, Harm allowed) =>

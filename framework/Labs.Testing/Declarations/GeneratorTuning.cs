@@ -2,10 +2,15 @@ namespace Labs.Testing;
 
 /// <summary>The main tuning values of the random scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
 /// <remarks>
+/// <para>Each trial runs random steps: a start, a main part that one randomly chosen <i>strategy</i> generates (Rounds, Pairs, or a dense
+/// one), and an end with failovers, restarts and checks. The last scenario, the <i>final search</i>, has the most trials, and makes some of
+/// them <i>large</i>: they repeat steps many times, for example, or let hours pass. A <i>point</i> is a moment within a step, just before a
+/// message arrives or just after a node has sent or saved something.</para>
 /// <para>A value is a probability in percent, unless its name or comment says that it is a count or has another unit. From an array, one
 /// value is picked at random, so a value that is listed twice is twice as likely. <see cref="ClientTuning"/> has the values for keys, texts
 /// and the clients' messages, and many more are literals in the subclasses of <see cref="Moves"/>.</para>
-/// <para>Nearly any change here alters the steps that a seed produces; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>Nearly any change here alters the steps that a seed produces. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run
+/// <c>.ci/long --only declared</c>.</para>
 /// </remarks>
 internal static class GeneratorTuning
 {
@@ -15,7 +20,7 @@ internal static class GeneratorTuning
     public const int TrialsOfAllFaults = 100;
     public const int TrialsOfSearch = 500;
 
-    // The limit on operations per trial. Those that a large trial repeats don't count, because they don't overlap.
+    // The limit on operations per trial. The repetitions of a large trial don't count, because they run one at a time.
     public const int OperationsMax = 70;
 
     // For calls that take an earlier result, such as a version or receipt: the chance to use the newest result, and the chance to fetch a
@@ -23,19 +28,20 @@ internal static class GeneratorTuning
     public const int NewestResultPercent = 70;
     public const int FetchFirstPercent = 85;
 
-    // The chance to pick from all operations. This is the only way to get an update that hardly ever changes the model's state.
+    // Operations usually come from a list of reads or a list of effective writes. This is the chance to pick from all operations instead,
+    // which is the only way to get an update that hardly ever changes the state.
     public const int AnyOperationPercent = 15;
 
     // The chance that a call with two keys gets the same key twice. A transfer from an account to itself is a classic source of bugs.
     public const int SameKeyTwicePercent = 10;
 
-    // The share of search trials in which many other calls run before a client retries, and the most repetitions of those calls. This finds
-    // tables of clients that overflow, and client IDs that collide.
+    // The share of the final search's trials in which a "crowd" of other calls runs before a client retries, and the most repetitions of
+    // those calls. This finds tables of clients that overflow, and client IDs that collide.
     public const int CrowdPercent = 10;
     public const int CrowdMax = 500;
 
-    // The share of search trials in which a server must catch up on many writes, and the most writes. This finds bugs in transfers by
-    // chunks or batches, when one piece is lost, late or repeated.
+    // The share of the final search's trials in which a server must catch up on many writes, and the most writes. This finds bugs in
+    // transfers by chunks or batches, when one piece is lost, late or repeated.
     public const int BacklogPercent = 3;
     public const int BacklogWritesMax = 150;
 
@@ -46,27 +52,34 @@ internal static class GeneratorTuning
     public const int DensePercent = 25;
     public const int DenseWithAllFaults = 55;
 
-    // Counts that bound the length of those strategies. Pairs also uses DenseCallsMax, and Churn also uses StormMessagesMax.
+    // The most calls in a trial of the Storm or Pairs strategy.
     public const int DenseCallsMax = 50;
+
+    // Storm delays, loses and duplicates many messages: its most steps, and the most messages that it disturbs.
     public const int StormStepsMax = 150;
     public const int StormMessagesMax = 1500;
+
+    // Churn makes links and servers fail again and again: its steps, and its most faults. It also delays up to StormMessagesMax messages.
     public const int ChurnSteps = 50;
     public const int ChurnFaultsMax = 150;
+
+    // The number of writes of the PartialWrites strategy, which lets a write reach only some servers.
     public const int PartialWriteCount = 20;
 
     // The chance of the Pairs strategy, which combines two stresses (faults or loads) at a time in an otherwise calm run.
     public const int ServicePairsPercent = 20;
     public const int ProtocolPairsPercent = 35;
 
-    // Once the simulator has run this many events, that strategy begins no further pair.
+    // Once the simulator has run this many events, Pairs begins no further pair.
     public const int PairEventsMax = 1500;
 
-    // The chances that a pair's second stress overlaps the first, that it hits the same node, and that a node's fault begins mid-call.
+    // In Pairs: the chances that the second stress overlaps the first, that it hits the same node, and that a node's fault begins mid-call.
     public const int SecondDuringFirst = 75;
     public const int SecondOnSameNode = 40;
     public const int StressDuringWork = 35;
 
-    // The Rounds strategy: the most rounds in a trial, and the most moves (patterns of steps) in a round with faults.
+    // The usual strategy, Rounds: the most rounds in a trial, and the most moves (patterns of steps) in a round with faults. A round
+    // without faults has from MovesMax to four times as many.
     public const int RoundsMax = 3;
     public const int MovesMax = 6;
 
@@ -74,13 +87,16 @@ internal static class GeneratorTuning
     // a primary, or the head or tail of a chain.
     public const int TargetLeaderPercent = 70;
 
-    // When a server is cut off so that others replace it, it should sometimes learn of that only later. These are the chances that it is
-    // cut off from only some peers, from only the extra nodes such as a master, and that a reply to it is held back.
+    // The next four values apply when a server is cut off so that the others replace it. The chance that it loses only some peers.
     public const int KeepsSomePeers = 40;
+
+    // The chance that the server is cut off only from the extra nodes that the lab provides, such as a master.
     public const int LosesOnlyGiven = 40;
+
+    // The chance to hold back a reply that is already on its way to the server, so that it arrives after the server has been replaced.
     public const int HoldLastReply = 70;
 
-    // The chance to cut the next writer off from that server too. The others can go on sooner if the client doesn't try it first.
+    // The chance to cut off the client that writes next from the server too, so that the client finds the new leader sooner.
     public const int WriterLeaves = 60;
 
     // The chance, for each node, that its faults end after a round.
@@ -101,20 +117,20 @@ internal static class GeneratorTuning
     public const int BadLinksPercent = 5;
     public const int HealthyAgainPercent = 15;
 
-    // The share of search trials that are large in size or duration (see SearchScale).
+    // The share of the final search's trials that are picked to be large.
     public const int LargeTrialPercent = 10;
 
     // The longest time for which all nodes are paused together. This finds state that expires.
     public const int SleepSecondsMax = 1000;
 
-    // In a fault-free scenario with concurrent clients: the chance, at each delivery, send or other effect, to begin another operation that
-    // races with the work in progress.
+    // In a fault-free scenario with concurrent clients: the chance, at each point, to begin another operation that races with the work in
+    // progress.
     public static readonly int[] RaceWithoutFaults = [10, 30, 70];
 
     // The number of pairs of stresses in a trial. A later pair can repair the damage of an earlier one, so some trials have only a few.
     public static readonly int[] PairsInTrial = [1, 3, 6, 6];
 
-    // The budget of simulator events that decides how long a long stress lasts.
+    // In Pairs, a long stress lasts until the simulator has run roughly this many events, so quiet servers get more virtual time.
     public static readonly int[] EventsOfLongTime = [1000, 1500, 2500, 5000];
 
     // The chance to reuse the arguments of a recent call. This finds servers that mistake equal requests of two clients for duplicates.
@@ -123,7 +139,7 @@ internal static class GeneratorTuning
     // The rate of faults in a scenario whose only fault is lost, late or duplicated messages. It is never 0, or the trial might have none.
     public static readonly int[] FaultsPerMilleOfOneKind = [20, 50, 150];
 
-    // A fault in the middle of an operation happens at one of its first N injection points (SearchPoint). These are the choices for N.
+    // A fault in the middle of an operation happens at one of its first N points. These are the choices for N.
     public static readonly int[] StrikePointsMax = [3, 8, 20];
 
     // The share of operations that inspect the state, as opposed to changing it.

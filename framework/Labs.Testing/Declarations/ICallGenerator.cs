@@ -30,12 +30,13 @@ internal interface ICallGenerator
     /// <summary>The number of calls drawn so far. It stays 0 in a protocol without requests.</summary>
     int DrawnCount { get; }
 
+    /// <summary>Whether the client has a call that has not returned.</summary>
     bool IsWaiting(NodeHandle client);
 
     /// <summary>Until the scope is disposed, makes new calls use a key of the latest write, so that they show its effect.</summary>
     Scope UseLastWrittenKey();
 
-    /// <summary>Chooses a new random mix of calls for the next steps (swarm testing).</summary>
+    /// <summary>Chooses a new random mix of calls for the next steps, such as which writes occur and how often clients read.</summary>
     void DrawStyle();
 
     /// <summary>Picks a random client that is ready and not reserved; returns null if there is none.</summary>

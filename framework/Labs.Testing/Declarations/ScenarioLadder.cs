@@ -3,7 +3,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// To offer a new member of Harm to declarations:
+// Harm is the enum of the kinds of fault. To let declarations use a new member:
 // 1. DeclaredSystem ignores all faults outside Harm.All | Harm.Stop, so add the member to that expression.
 // 2. In Faults below, name the scenario that tests the fault.
 // 3. In FaultText, add the words that describe the fault in a lab's README.
@@ -15,7 +15,8 @@ namespace Labs.Testing;
 /// fault alone, all faults together, and a final search with more trials and more variety. All of them run the same generator of random
 /// steps, configured by a <see cref="ScenarioProfile"/>. Each lab's <c>lab.json</c> lists the scenarios by name, so renaming or adding a
 /// scenario breaks existing labs.</remarks>
-/// <param name="run">Runs one trial, given a new instance of the declaration's class.</param>
+/// <param name="system">What the lab's author has declared: the faults, the time limits and the numbers of servers.</param>
+/// <param name="run">Runs one trial, given a new instance of the author's class.</param>
 internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenarios, ScenarioProfile, Task> run)
 {
     // The checks at the end of a trial wait many times, and each wait may take nearly the whole ProgressLimit. So a scenario's limit on
@@ -37,11 +38,13 @@ internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenar
         $"The_{system.Noun}_works_with_{Faults.First(one => one.Fault == fault).Name}";
 
     /// <summary>Adds a scenario without faults. Call it before <see cref="Build"/>.</summary>
+    /// <param name="clients">The largest number of clients that call operations at once.</param>
     public void AddWithoutFaults(string name, int clients = int.MaxValue) =>
         Add(name, system.Parts.WithoutFaults, new(Harm.None, clients), GeneratorTuning.TrialsWithoutFaults);
 
     /// <summary>Adds the scenarios with faults and the final search, and returns all scenarios.</summary>
     /// <remarks>For each scenario that doesn't apply to this declaration, the result gives the reason.</remarks>
+    /// <param name="rules">The requirements that the lab's README states; they are only passed on.</param>
     public GeneratedScenarios Build(IReadOnlyList<Rule> rules)
     {
         Dictionary<string, string> reasonsForAbsence = [];
@@ -63,17 +66,20 @@ internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenar
         return new GeneratedScenarios(_scenarios, reasonsForAbsence, rules) { GroupSizes = system.GroupSizes };
     }
 
-    private void Add(string name, string part, ScenarioProfile rung, int trials)
+    private void Add(string name, string part, ScenarioProfile profile, int trials)
     {
+        // Recovery is the fault-free time that servers without disks get before a crash; null for other servers.
         var longestWait = system.ProgressLimit + (system.Recovery ?? default);
+        // A generated scenario has no method, so it gets the author's source file without a line, and Declared as its body.
         var attribute = new ScenarioAttribute(system.Path, line: 0)
         {
             Part = part,
             Trials = trials,
             // Only the final search varies the number of servers.
-            ServersFrom = [.. system.GroupSizes.Take(rung.IsFinalSearch ? int.MaxValue : 1)],
+            ServersFrom = [.. system.GroupSizes.Take(profile.IsFinalSearch ? int.MaxValue : 1)],
             LimitSeconds = TimeLimits.ScenarioSeconds + (int)(WaitsAtEnd * longestWait.TotalSeconds),
-            Declared = async trial => await run(DeclaredSuite.Create(system.Cluster.GetType(), trial), rung),
+            // system.Cluster is an instance of the author's class. Each trial needs a new one, with its own simulated world.
+            Declared = async trial => await run(DeclaredSuite.Create(system.Cluster.GetType(), trial), profile),
         };
         _scenarios.Add((name, attribute));
     }
@@ -87,8 +93,9 @@ internal sealed record ScenarioProfile(Harm Faults, int Clients = int.MaxValue)
     /// <summary>Whether the scenario also uses the custom steps that the lab's author has defined.</summary>
     public bool HasCustomSteps { get; init; }
 
-    /// <summary>Whether this is the final search. Only that scenario picks trials to be large (see <see cref="SearchScale"/>). In a
-    /// service, it also has more kinds of extra check at the end of a trial (see <see cref="SearchEndings"/>).</summary>
+    /// <summary>Whether this is the final search.</summary>
+    /// <remarks>Only that scenario turns some trials into stress tests (see <see cref="SearchScale"/>). In a service, it also has more
+    /// kinds of extra check at the end of a trial (see <see cref="SearchEndings"/>).</remarks>
     public bool IsFinalSearch { get; init; }
 
     /// <summary>Whether some trials use the <see cref="Pairs"/> strategy, which combines two faults or loads. The scenarios with one kind

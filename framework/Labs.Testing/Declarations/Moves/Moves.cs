@@ -8,10 +8,15 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A <i>move</i> is a method that <i>draws</i> steps: it chooses them at random and runs them at once. The steps are recorded as the
 /// trial's <i>plan</i>. A replay runs only the plan, so a move must change the world only through steps, such as those of
-/// <see cref="Faults"/>, <see cref="Messages"/> and <see cref="Time"/>. A step does nothing if the scenario forbids its fault. To act in
-/// the middle of a step, a move installs a hook, which is called at each <i>point</i> (<see cref="SearchPoint"/>).</para>
+/// <see cref="Faults"/>, <see cref="Messages"/> and <see cref="Time"/>. A step does nothing if the scenario forbids its fault, and a fault
+/// with a duration ends by itself while later steps run. <c>Harm.Cut</c> is a partition, and <c>Harm.Hold</c> delays a message.</para>
+/// <para>To act in the middle of a step, a move installs a hook, which is called at each <i>point</i>: just before a message arrives, or
+/// just after a node has sent or saved something. <c>Messages.Hold</c> names no message, because it delays that of the current point. A
+/// fault of a request or of its reply is allowed if it is allowed for the <c>Caller</c>, the node that sent the request.</para>
 /// <para>This class has no state of its own, so subclasses can create each other freely. They all share one random sequence: adding,
-/// removing or reordering a use of <see cref="Dice"/> changes the plan of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// removing or reordering a use of <see cref="Dice"/> changes the plan of a seed, and then <see cref="Release.SameDeclaredPlansSince"/>
+/// must be raised. <c>Dice.Chance</c> takes a percentage, and in <c>Pick</c> and <c>OneOf</c>, an item listed twice is twice as
+/// likely.</para>
 /// </remarks>
 internal abstract class Moves(MoveContext context)
 {
@@ -24,14 +29,18 @@ internal abstract class Moves(MoveContext context)
 
     protected DeclaredSystem Declared => context.Declared;
 
+    /// <summary>The settings of this scenario, which may allow fewer faults than the declaration.</summary>
     protected ScenarioProfile Profile => context.Rung;
 
+    /// <summary>Generates the workload. A client is <i>ready</i> if it is up, not paused, and has no call under way.</summary>
     protected ICallGenerator Calls => context.Calls;
 
+    /// <summary>Has the steps that turn a trial into a stress test, such as many repetitions or a very long wait.</summary>
     protected SearchScale Scale => context.Scale;
 
     protected PointHooks Hooks => context.Hooks;
 
+    /// <summary>The moves that disturb clients, such as a lost reply that forces a retry.</summary>
     protected ClientMoves<NodeHandle> ClientMoves => context.ClientMoves;
 
     protected SearchFaults Faults => context.Search.Faults;
@@ -40,6 +49,7 @@ internal abstract class Moves(MoveContext context)
 
     protected SearchTime Time => context.Search.Time;
 
+    /// <summary>Injects unaimed faults at random points, in addition to those of the moves.</summary>
     protected RandomFaults RandomFaults => context.Search.RandomFaults;
 
     protected IReadOnlyList<SimulatedNode> Nodes => context.Search.World.Nodes;
@@ -103,6 +113,7 @@ internal abstract class Moves(MoveContext context)
     }
 
     /// <summary>Begins a call, usually a write, and invokes the hook at each point until the step that begins the call is over.</summary>
+    /// <remarks>That step usually lets the call's first messages arrive, but doesn't wait for the answer.</remarks>
     protected void BeginCallWithHook(Action<SearchPoint> hook)
     {
         using var hooked = Hooks.OnPoint(hook);
@@ -125,6 +136,7 @@ internal abstract class Moves(MoveContext context)
             Calls.Await(client, Dice.OneOf(Timeout, FailoverTime));
     }
 
+    // DrawRecovery ends the current faults of each node with the given chance, in percent.
     protected void RecoverAll() => ClientMoves.DrawRecovery(100);
 
     /// <summary>Ends the faults of nodes, links and messages, and switches off random faults at points.</summary>
@@ -164,6 +176,7 @@ internal abstract class Moves(MoveContext context)
         Time.Wait(FailoverTime);
     }
 
+    /// <summary>Crashes a node, and restarts it at once with what it has saved.</summary>
     protected void Restart(SimulatedNode node) => Faults.Crash(node, TimeSpan.Zero);
 
     protected void RestartAll()
@@ -172,7 +185,8 @@ internal abstract class Moves(MoveContext context)
             Restart(server);
     }
 
-    /// <summary>Cuts one direction of the link between a server and a random peer. If it picks the server itself, nothing is cut.</summary>
+    /// <summary>Cuts one direction of the link between a server and a random peer.</summary>
+    /// <remarks>The server itself is among the candidates, so there is one even without peers. If it is picked, nothing is cut.</remarks>
     protected void CutAnyLink(SimulatedNode server)
     {
         var other = Dice.Pick([server, .. PeersOf(server)]);
@@ -182,6 +196,7 @@ internal abstract class Moves(MoveContext context)
             CutLink(other, server);
     }
 
+    /// <summary>Cuts one direction of a link for long enough that a timeout expires.</summary>
     protected void CutLink(SimulatedNode from, SimulatedNode to)
     {
         // A client is sometimes cut off for longer, so that its retry arrives only after several changes of leader.
@@ -198,7 +213,7 @@ internal abstract class Moves(MoveContext context)
             Messages.Hold(DrawTimeBetween(Timeout / 4, 8 * Timeout));
     }
 
-    /// <summary>Until the scope is disposed, holds back a node's requests, or else the replies to them.</summary>
+    /// <summary>Until the scope is disposed, holds back either a node's requests or the replies to them.</summary>
     /// <remarks>The messages stay held afterwards. Release them with <see cref="DeliverHeld"/>, or by recovering the caller.</remarks>
     protected Scope HoldMessages(SimulatedNode caller, bool areReplies) => Hooks.OnMessage((message, _) =>
     {

@@ -4,9 +4,16 @@ namespace Labs.Testing;
 
 /// <summary>Generates random patterns of faults for protocols that have only servers and no clients, such as broadcast or membership, and
 /// for servers that stop for good (crash-stop).</summary>
-/// <remarks>In a protocol, the test gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers.</remarks>
+/// <remarks>
+/// <para>In a protocol, the test gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers. <c>BeginAnyCall</c>
+/// gives a random server a request. <c>PickTarget</c> usually returns the server that seems to be the leader. <c>MakeUnavailable</c>
+/// partitions, crashes or pauses a server, and with <c>Forever</c>, that lasts until <c>Faults.Recover</c>.</para>
+/// <para>A <i>point</i> is a moment in the middle of a server's work: just before a message arrives, or just after an effect such as a
+/// send. Any change in the use of <c>Dice</c> changes the steps of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 internal sealed class PeerMoves(MoveContext context) : Moves(context)
 {
+    // The longest absence of a server, as a multiple of the time after which a typical solution gives up on a peer.
     private const int AbsenceTimeoutsMax = 40;
 
     private int StoppedCount => Servers.Count(server => server.HasStopped);
@@ -18,7 +25,8 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         if (stoppedBefore >= Faults.StopsMax)
             return;
 
-        // A request may finish before the moment chosen for the stop, so try several requests before stopping between requests.
+        // A request may finish before the point chosen for the stop, so make up to four attempts. A quarter of the time, make none. The
+        // fallback stops a server between requests. RandomFaults.Stop also decides whether the server's last messages are lost.
         int attempts = Dice.OneOf(0, 4, 4, 4);
         for (int i = 0; i < attempts && StoppedCount == stoppedBefore; i++)
             StopDuringWork();
@@ -40,7 +48,7 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         WaitLong();
         if (ServersMaySuffer(Harm.Stop) && Dice.Chance(50))
             Array.ForEach(nodes, RandomFaults.Stop);
-        // A partition belongs to the first node of its first group, so this heals all of it.
+        // Separate records the whole partition as a fault of the first node of its first group, so this heals all of it.
         Faults.Recover(nodes[0]);
     }
 
@@ -54,35 +62,39 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         Faults.Recover(server);
     }
 
-    /// <summary>Makes a server unavailable during the trial's large step, which is many repeated requests or a very long wait.</summary>
+    /// <summary>Makes a server unavailable during the large step of a stress test: many repeated requests or a very long wait.</summary>
     public void MissLargeStep()
     {
         var server = PickTarget();
         MakeUnavailable(server, Forever);
         BeginAnyCall();
+        // Repeat the last steps many times, or wait, depending on how this trial was chosen to grow.
         Scale.DrawNow();
         Faults.Recover(server);
     }
 
     private void StopDuringWork()
     {
-        FaultCountdown strike = PrepareStrike(StopAt);
-        // This must be a lambda and not the method group strike.At, because StopAt can replace the strike.
-        using var hooked = Hooks.OnPoint(point => strike.OnPoint(point));
+        FaultCountdown countdown = NewStopCountdown(StopAt);
+        // This must be a lambda and not the method group countdown.OnPoint, because StopAt can replace the countdown.
+        using var hooked = Hooks.OnPoint(point => countdown.OnPoint(point));
         BeginAnyCall();
 
         void StopAt(SearchPoint point)
         {
+            // Stop the sender of the message that is about to arrive, or else the server that has just had an effect.
             RandomFaults.Stop(point.Message?.From ?? point.Node);
             // Often prepare another stop, so that a second server fails while it reacts to the first one's work.
             if (Dice.Chance(70))
-                strike = PrepareStrike(StopAt);
+                countdown = NewStopCountdown(StopAt);
         }
     }
 
-    // Chooses the moment of a stop: just after a server has called its application (as when it delivers a value), when only some requests
-    // of a broadcast have arrived, or at any early point.
-    private FaultCountdown PrepareStrike(Action<SearchPoint> stop)
+    // Chooses the point of a stop. A FaultCountdown(n, matches, stop) calls stop at the n-th matching point. The three cases are:
+    // - Just after a server has called back its application, as when it delivers a value.
+    // - When only some requests of a broadcast have arrived.
+    // - At any of the next few points.
+    private FaultCountdown NewStopCountdown(Action<SearchPoint> stop)
     {
         if (Dice.Chance(30))
             return new FaultCountdown(1, point => point.What == SearchInterceptor.EffectNames[(int)EffectKind.Callback], stop);
@@ -91,5 +103,6 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         return NewFaultCountdown(stop);
     }
 
+    // Magnitude picks from a range so that each order of magnitude is about equally likely.
     private void WaitLong() => Time.Wait(Dice.Magnitude(1, AbsenceTimeoutsMax) * Timeout);
 }

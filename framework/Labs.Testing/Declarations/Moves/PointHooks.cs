@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace Labs.Testing;
 
-/// <summary>The callbacks through which a generator of random steps can inject faults in the middle of a step, at a
-/// <see cref="SearchPoint"/>.</summary>
+/// <summary>The callbacks through which a generator of random steps can inject faults in the middle of a step, at a <i>point</i>: just
+/// before a message arrives, or just after a node has sent or saved something.</summary>
 /// <remarks>A hook stays installed until its scope is disposed. Scopes can nest, and an inner hook doesn't hide an outer one. The array is
 /// immutable, so hooks can be added or removed while <see cref="Run"/> is iterating.</remarks>
 internal sealed class PointHooks

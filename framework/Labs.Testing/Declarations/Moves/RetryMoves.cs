@@ -2,7 +2,14 @@ namespace Labs.Testing;
 
 /// <summary>Generates random situations in which a client's request arrives twice or late, to test that a service executes each operation
 /// only once.</summary>
-/// <remarks>The test can't make a client retry. It loses or holds messages, and the submission's own client code then retries.</remarks>
+/// <remarks>
+/// <para>The test can't make a client retry. It loses or holds messages, and the submission's own client code then retries.</para>
+/// <para>To <i>draw</i> is to choose a step at random and run it at once. <c>Calls.DrawCall</c> begins a random call and usually lets
+/// its first messages arrive, but does nothing if the client is still busy. <c>Calls.Await</c> waits for a client's call,
+/// <c>WriteAndWait</c> lets any client write, and <c>ReadBack</c> reads a key of the latest write. These three wait at most the given time.
+/// <c>FailoverTime</c> is the time that a typical solution needs to work around a fault.</para>
+/// <para>Any change in the random choices changes the steps of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
 internal sealed class RetryMoves(MoveContext context) : Moves(context)
 {
     /// <summary>Loses a reply, and lets the servers fail over or restart before the client can retry.</summary>
@@ -15,7 +22,8 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
     {
         if (Calls.PickReadyClient() is not { } client)
             return;
-        // The client loses its next reply and is cut off. It stays cut off and paused until DrawEndOfRetry.
+        // Setting NextToBeCutOff makes the client lose its next reply, and cuts it off at that moment. The client stays cut off and paused
+        // until DrawEndOfRetry, which also awaits its retry.
         ClientMoves.NextToBeCutOff = client;
         Calls.DrawCall(client, isWrite: true);
         Faults.Pause(client.Node, Forever);
@@ -27,6 +35,8 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
         int drawnBefore = Calls.DrawnCount;
         WriteAndWait(TimeSpan.Zero);
         int stepsOfWrite = Calls.DrawnCount - drawnBefore;
+        // If this trial was chosen to grow by a long time or by repetitions, let that happen now. Otherwise, repeat the write up to
+        // CrowdMax times, with new keys or by restarted clients.
         if (Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
             Scale.DrawNow();
         else if (stepsOfWrite is > 0 and <= 3)
@@ -34,7 +44,7 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
         ClientMoves.DrawEndOfRetry(client);
     }
 
-    /// <summary>Delays a client's request until its retry, or its next operation, has taken effect without the client knowing it.</summary>
+    /// <summary>Delays a client's request until its retry or next write has reached the servers, but has no reply yet.</summary>
     public void OvertakeRequest()
     {
         if (Calls.PickReadyClient() is not { } client)
@@ -62,6 +72,8 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
         ReadBack(FailoverTime);
     }
 
+    // Does one or two of these, as far as the scenario allows: wait, make one server unavailable until the others take over, run operations
+    // with changing servers unavailable, or restart all servers.
     private void ChangeServers()
     {
         List<Action> moves = [ClientMoves.DrawWait];

@@ -6,10 +6,15 @@ namespace Labs.Testing;
 /// old leader, or writes that a failover loses.</summary>
 /// <remarks>
 /// <para>The patterns must suit any solution, so they never know who really leads: <c>PresumedLeader</c> guesses the leader, and
-/// <c>PickTarget</c> usually returns that guess. <c>MakeUnavailable</c> partitions, crashes or pauses a server, and <c>ReadBack</c> reads a
-/// key of the latest write.</para>
-/// <para>A fault that lasts <c>Forever</c> ends when <c>Faults.Recover</c> is called for its node. For a partition, that is the first node
-/// of the first group. Some patterns leave faults in force for the following steps.</para>
+/// <c>PickTarget</c> usually returns that guess. <c>MakeUnavailable</c> partitions, crashes or pauses a server, and <c>ForceTakeover</c>
+/// also waits for the others to take over. A fault that lasts <c>Forever</c> ends when <c>Faults.Recover</c> is called for its node. For
+/// <c>Faults.Separate</c>, that is the first node of the first group. Some patterns leave faults in force for the following steps.</para>
+/// <para><c>Calls.DrawCall</c>, <c>WriteAndWait</c> and <c>ReadBack</c> (which reads a key of the latest write) begin a client's call, and
+/// wait at most the given time for the answer. A typical solution gives up on a peer after <c>Timeout</c>, and works around a fault within
+/// the longer <c>FailoverTime</c>. A <i>point</i> is a moment within a call: just before a message arrives, or just after a send or a save.
+/// A <see cref="FaultCountdown"/> injects its fault at the n-th matching point; <c>NewFaultCountdown</c> picks a small n.</para>
+/// <para><c>Dice.Chance</c> takes a percentage. Adding, removing or reordering a random choice changes the steps of a seed, and then
+/// <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
 /// </remarks>
 internal sealed class RoleMoves(MoveContext context) : Moves(context)
 {
@@ -33,11 +38,12 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         bool isDeposed = false;
 
         // Often choose the first reply to the server, because a server that awaits its peers' replies is about to decide something.
-        var strike = Dice.Chance(50) ? new FaultCountdown(1, IsReplyToServer, DeposeAt) : NewFaultCountdown(DeposeAt);
+        var countdown = Dice.Chance(50) ? new FaultCountdown(1, IsReplyToServer, DeposeAt) : NewFaultCountdown(DeposeAt);
         BeginCallWithHook(point =>
         {
-            strike.OnPoint(point);
+            countdown.OnPoint(point);
             // Hold back replies that were already under way, so that they reach the server long after it has been replaced.
+            // ShouldInject rolls the given percentage, if the scenario allows the fault. Hold delays the message of this point.
             if (isDeposed && IsReplyToServer(point) && ShouldInject(GeneratorTuning.HoldLastReply, Harm.Hold, server))
                 Messages.Hold(Forever);
         });
@@ -54,7 +60,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
 
     /// <summary>Runs a few operations, each with a new random set of servers unavailable, so that roles move and successive quorums may
     /// overlap in only one server.</summary>
-    public void RotateOutages() => Repeat(Dice.Between(2, 4), ShiftOnce);
+    public void RotateOutages() => Repeat(Dice.Between(2, 4), CallWithRandomOutages);
 
     /// <summary>Lets a writer reach only a few servers. Then reads with each server unavailable in turn, so that different quorums must
     /// agree on whether the write has happened.</summary>
@@ -111,6 +117,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     /// <summary>Makes the presumed leader unavailable and reads from the others, which must have all the data.</summary>
     public void FailOver()
     {
+        // Servers without disks may crash only after a fault-free time. For other servers, this does nothing.
         AwaitRecoveryTime();
         var server = PresumedLeader();
         MakeUnavailable(server, Forever);
@@ -145,7 +152,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     public void CatchUpOnMuch()
     {
         var server = Dice.Pick(Servers);
-        // A service that needs all its servers could not complete the writes, so its server stays.
+        // Take the server away only if the writes can complete without it: in a protocol, which has no clients that await answers, or in a
+        // service that tolerates the loss of a server.
         if (!HasClients || Declared.MayBeAway(Declared.Size) > 0)
             MakeUnavailable(server, Forever);
         WriteAndWait(FailoverTime);
@@ -154,7 +162,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         // DrawFill repeats the last step many times with new keys, which is useful only if that step was the write.
         if (Calls.DrawnCount > before)
             Scale.DrawFill(GeneratorTuning.BacklogWritesMax);
-        // Switch on random faults, and make them more likely at the returning server.
+        // Switch on unaimed faults at points (DrawStyle), and make them more likely at the returning server (Pivot).
         RandomFaults.DrawStyle();
         RandomFaults.Pivot = server;
         Faults.Recover(server);
@@ -167,6 +175,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         AwaitRecoveryTime();
         var crash = NewFaultCountdown(point =>
         {
+            // point.Node is about to receive a message, or has just sent or saved something. It may be a client.
             var server = Servers.Contains(point.Node) ? point.Node : PickTarget();
             Faults.Crash(server, Dice.OneOf(TimeSpan.Zero, Timeout, FailoverTime));
         });
@@ -175,8 +184,9 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         ReadBack(FailoverTime);
     }
 
-    private void ShiftOnce()
+    private void CallWithRandomOutages()
     {
+        // MayBeAway is the number of unavailable servers with which the system must still answer.
         int count = Math.Max(1, Declared.MayBeAway(Declared.Size));
         var away = Dice.Shuffled(Servers)[..count];
         foreach (var server in away)
@@ -204,8 +214,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         return staleClients;
     }
 
-    // Cuts a server off from its peers, but not from the clients: from only the extra nodes (such as a master), from some peers, or from
-    // all. Occasionally, or if no cut is possible, it makes the server unavailable altogether.
+    // Cuts a server off from other nodes, but not from the clients. Its "peers" are the other servers, and the extra nodes that the lab
+    // provides, such as a master. The branches, in order: fall back on any outage, cut only the extra nodes, cut some peers, cut all peers.
     private void Isolate(SimulatedNode server)
     {
         var peers = PeersOf(server);
