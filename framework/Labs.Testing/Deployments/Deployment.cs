@@ -14,11 +14,11 @@ namespace Labs.Testing;
 /// disk. The user can then type commands at a prompt, run a load test with injected faults, or run some of the lab's scenarios on the
 /// processes (see <see cref="RealRun"/>).</para>
 /// <para>A lab's test assembly, its <i>suite</i>, has at most one concrete subclass, with a public parameterless constructor. A lab that
-/// declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/> needs no subclass, because
-/// <see cref="Find(Assembly)"/> derives a deployment from the declaration. A lab with neither a subclass nor a declaration can't be run as
-/// a service.</para>
+/// has a <i>declaration</i>, a <see cref="Service{TClerk, TState}"/> or <see cref="Protocol{TServer}"/> from which its tests are generated,
+/// needs no subclass: <see cref="Find(Assembly)"/> derives a deployment from that. A lab with neither can't be run as a service.</para>
 /// <para>Each process creates its own instance, so fields are not shared between servers. The <c>Start...</c> methods run in the process of
-/// the node that they start, and get the loaded submission as a <see cref="Subject"/>.</para>
+/// the node that they start, and get the loaded submission as a <see cref="Subject"/>. Where such a method has two overloads,
+/// <c>labs run</c> calls the one with <see cref="ServiceOptions"/>, which by default calls the other.</para>
 /// </remarks>
 public abstract class Deployment
 {

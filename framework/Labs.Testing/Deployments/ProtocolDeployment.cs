@@ -20,8 +20,8 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
-    // A NewNumber parameter takes a positive number that no request has had before. In a simulation, Labs chooses the number. At the
-    // prompt, the user types it, so this word parses it, and _usedNumbers serves to reject a repetition.
+    // A NewNumber parameter takes a positive number that no request has had before. In a simulation, Labs chooses the number, so the
+    // declared word can't parse one. At the prompt, the user types the number, TypedNumber parses it, and _usedNumbers catches a repeat.
     private static readonly StepWord<int> TypedNumber = StepWord.Number(1, int.MaxValue);
 
     // This declaration has no submission and an arbitrary number of servers, so it can only describe the protocol. StartServer creates
@@ -36,19 +36,23 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
 
     public override bool CanRestart => _protocol.Faults.HasFlag(Harm.Crash);
 
+    // GroupSizes lists the numbers of servers with which the lab is tested, the usual one first.
     public override int ServersMax => _protocol.GroupSizes.Max();
 
     public override int ServersDefault => _protocol.GroupSizes[0];
 
-    // ScenarioLadder.NameOf gives the name of the generated scenario that tests one fault in isolation.
+    // Maps each fault that the user may inject to the scenarios that simulate it. ScenarioLadder.NameOf gives the name of the generated
+    // scenario that tests one fault in isolation.
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults => SimulatedEquivalents
         .Where(fault => _protocol.Faults.HasFlag(fault.Harm))
         .GroupBy(fault => fault.Kind, fault => ScenarioLadder.NameOf(_protocol, fault.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
+    // The reason that the user is given on asking for any other fault.
     public override string Weakness => "its README doesn't allow this fault";
 
-    // Each request becomes a command. Its first argument, N, is the server that gets the request.
+    // Each request becomes a command. Its first argument, N, is the server that gets the request. If the last parameter has strings,
+    // it takes the rest of the line.
     public override IReadOnlyList<ServiceCommand> Commands => _protocol.Requests.ConvertAll(request => new ServiceCommand(
         string.Join(' ', [request.Name, "N", .. request.Words.Select(ServiceDeployment.ParameterOf)]),
         $"gives server N the request {request.Name}",
@@ -57,10 +61,11 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         var protocol = CreateDeclaration(type, subject, node.GroupSize);
+        // Print the upcalls, and create the student's server.
         protocol.Recorder.Print = Console.WriteLine;
         object server = protocol.Servers.Start(node);
         node.Handle((TypedRequest typed) => PerformAsync(protocol, server, node.Id, typed));
-        // A view is a value that the declaration reads from the student's server.
+        // The status shows the views: the values that the declaration reads from the student's server.
         return () => new ServerStatus(string.Join(", ", protocol.Recorder.ViewTexts.Select(text => text(server)).DefaultIfEmpty("is up")));
     }
 
@@ -70,6 +75,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) => async call =>
     {
+        // Read parses a text, and returns whether it is valid (IsRight) and its value.
         var (isServer, id) = StepWord.Number(0, servers.Count - 1).Read(call.Arguments[0]);
         if (!isServer)
             return new CommandReply(CommandOutcome.Invalid, $"'{call.Arguments[0]}' is not a server; write 0 to {servers.Count - 1}");
@@ -85,7 +91,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     };
 
     // Lists the numbers that were typed for NewNumber parameters. Malformed ones are skipped, because the server reports them. Each
-    // declaration has its own single NewNumber and OtherServer objects, so such a parameter is recognized by reference.
+    // declaration object has its own NewNumber word, so compare by reference with the declaration that the request came from.
     private List<int> NewNumbersIn(TypedRequest typed)
     {
         var words = _protocol.Requests.First(declared => declared.Name == typed.Name).Words;
@@ -107,10 +113,12 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
             bool fits = word.TryRead(text, out inputs[i]) || word.TryRead(StepWord.Text.Write(text), out inputs[i]);
             if (!fits)
                 return new CommandReply(CommandOutcome.Invalid, $"'{text}' doesn't fit into {typed.Name}; write {word.Expected}");
+            // An OtherServer parameter takes the number of any server but the one that gets the request.
             if (ReferenceEquals(word, protocol.OtherServer) && id.Equals(inputs[i]))
                 return new CommandReply(CommandOutcome.Invalid, $"server {id} can't name itself in {typed.Name}; write another server");
         }
 
+        // Join packs the inputs into the single value that CallAsync takes.
         await request.CallAsync(server, request.Join(inputs));
         return new CommandReply(CommandOutcome.Done, "done");
     }

@@ -21,8 +21,7 @@ namespace Labs.Testing;
 /// <param name="servers">Controls the real processes.</param>
 public sealed class RealRun(Deployment deployment, IRealServers servers) : IStandIns
 {
-    // The interval of the polling loop.
-    private static readonly TimeSpan Step = 1.Milliseconds();
+    private static readonly TimeSpan PollInterval = 1.Milliseconds();
 
     // All real servers are already running when the scenario begins.
     private static readonly State InitialState = new(1, false);
@@ -48,9 +47,10 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     public TrialResult Run(Scenario scenario, ulong seed, CancellationToken cancel)
     {
         _cancel = cancel;
-        var controlThread = new Thread(Operate) { IsBackground = true, Name = "operator" };
+        var controlThread = new Thread(RunControlThread) { IsBackground = true, Name = "operator" };
         controlThread.Start();
-        // A probe inspects the state of the student's objects, which are not in this process.
+        // This Subject replaces the submission: the runner calls IStandIns.Begin before the scenario starts, and IStandIns.Create for each
+        // object that the scenario asks for. Probes are off, because they inspect the student's objects, which are not in this process.
         var result = TrialRunner.Run(scenario, new Subject(this), seed, new TrialOptions { Probing = Probing.Never });
         _processActions.CompleteAdding();
         controlThread.Join();
@@ -89,16 +89,17 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     object IStandIns.Create(Type contract, object[] arguments) => deployment.CreateStandIn(contract, arguments, this);
 
     /// <summary>Starts the polling loop that connects the simulated world to the real processes. It runs until the trial ends.</summary>
+    /// <remarks><c>Tester</c> is the simulated node on which the scenario itself runs. An exception from the loop ends the trial.</remarks>
     void IStandIns.Begin(World world) => world.Tester.Start(async () =>
     {
         var clock = Stopwatch.StartNew();
         while (true)
         {
-            await world.Tester.Delay(Step);
+            await world.Tester.Delay(PollInterval);
             MirrorFaults(world);
             // A simulated delay takes no real time, so sleep whenever the virtual clock is ahead.
             if (world.Now > clock.Elapsed)
-                Thread.Sleep(Step);
+                Thread.Sleep(PollInterval);
             while (_completions.TryDequeue(out var complete))
                 complete();
             if (servers.Failure is { } failure)
@@ -113,6 +114,7 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     // Compares the simulated servers and links with their last mirrored state, and queues the actions that make the real ones match.
     private void MirrorFaults(World world)
     {
+        // Only the servers are mirrored, not the clients or coordinators.
         var nodes = world.Nodes.Where(node => node.Address == Deployment.ServerAddress(node.Id)).ToList();
         var changes = nodes.Select(node => (node.Id, Before: _mirroredStates.GetValueOrDefault(node.Id, InitialState), Now: StateOf(node)))
             .Where(change => change.Before != change.Now)
@@ -127,6 +129,7 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
         foreach (var (id, _, now) in changes)
             _mirroredStates[id] = now;
 
+        // A link that is cut in only one direction counts as not connected, so the real link is cut in both.
         var cuts = nodes.SelectMany(one => nodes.Where(other => one.Id < other.Id && !world.Network.IsConnected(one, other))
             .Select(other => (one.Id, other.Id))).ToHashSet();
         if (cuts.SetEquals(_mirroredCuts))
@@ -144,8 +147,7 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
 
     private static State StateOf(SimulatedNode node) => node.IsUp ? new State(node.Incarnation, node.IsPaused) : new State(0, false);
 
-    // The body of the control thread.
-    private void Operate()
+    private void RunControlThread()
     {
         foreach (var action in _processActions.GetConsumingEnumerable())
         {

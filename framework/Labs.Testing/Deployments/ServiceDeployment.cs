@@ -15,6 +15,8 @@ namespace Labs.Testing;
 /// <para>Operations are sent between processes and saved in history files, so <see cref="Encode"/> reduces each to its name and its
 /// arguments as JSON. Before such an operation can be checked, <see cref="InModel"/> must link it to the model again. Histories that
 /// earlier releases saved must stay readable.</para>
+/// <para>Each process has its own instance. In the clients' process, <see cref="StartClient"/> returns the function that calls the clerk.
+/// The prompt (<see cref="StartCommands"/>) and the load test (<see cref="LoadAsync"/>) reach that function through <c>perform</c>.</para>
 /// </remarks>
 public sealed class ServiceDeployment : Deployment
 {
@@ -25,6 +27,7 @@ public sealed class ServiceDeployment : Deployment
         Converters = { new JsonStringEnumConverter() },
     };
 
+    // Pairs each fault of a real process with the simulated fault that the declaration must allow for it.
     private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
@@ -53,22 +56,24 @@ public sealed class ServiceDeployment : Deployment
     /// <inheritdoc/>
     public override int ServersMax => _service.GroupSizes.Max();
 
-    /// <inheritdoc/>
+    /// <summary>The first of the numbers of servers with which the lab is tested.</summary>
     public override int ServersDefault => _service.GroupSizes[0];
 
     /// <summary>The names of the declared nodes that are neither servers nor clients.</summary>
-    public override IReadOnlyList<string> Coordinators => [.. _service.ExtraNodes.Select(given => given.Name)];
+    public override IReadOnlyList<string> Coordinators => [.. _service.ExtraNodes.Select(extra => extra.Name)];
 
     /// <inheritdoc/>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; }
 
-    /// <inheritdoc/>
+    /// <summary>The reason that the user is given on asking for a fault that is not in <see cref="Faults"/>.</summary>
     public override string Weakness => "its README doesn't allow this fault";
 
-    /// <inheritdoc/>
+    /// <summary>How long the servers must run undisturbed between two faults; null if faults may overlap.</summary>
     public override TimeSpan? Recovery => _service.Recovery;
 
-    /// <inheritdoc/>
+    /// <summary>One command for each operation.</summary>
+    /// <remarks>If the last parameter has strings and is not a key, it takes the rest of the line. A <i>key</i> is a parameter that names
+    /// the part of the state that the operation touches.</remarks>
     public override IReadOnlyList<ServiceCommand> Commands => [.. _service.Operations.Select(operation => new ServiceCommand(
         string.Join(' ', TypedWordsOf(operation).Select(ParameterOf).Prepend(operation.Name)),
         $"calls the clerk's operation {operation.Name}",
@@ -90,7 +95,7 @@ public sealed class ServiceDeployment : Deployment
     public override void StartCoordinator(Subject subject, INode node, string name, ServiceOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        CreateDeclaration(_declaringClass, subject, options.Servers).ExtraNodes.First(given => given.Name == name).Start(node);
+        CreateDeclaration(_declaringClass, subject, options.Servers).ExtraNodes.First(extra => extra.Name == name).Start(node);
     }
 
     /// <inheritdoc/>
@@ -102,6 +107,7 @@ public sealed class ServiceDeployment : Deployment
         return async encoded =>
         {
             var (operation, input) = Decode(encoded);
+            // Decode found the operation in _service, which has no submission. So call its namesake in this client's own declaration.
             var answer = await service.Operations.First(declared => declared.Name == operation.Name).CallAsync(clerk, input);
             _knownResults.Learn(node.Id, operation, input, answer);
             return InModel(encoded) with { Value = answer.Text };
@@ -131,8 +137,8 @@ public sealed class ServiceDeployment : Deployment
     /// ready.</summary>
     public Operation FirstOperation()
     {
-        // Sorting by role prefers reads, which leave the state alone. An operation without an outcome in the initial state would block,
-        // like taking from an empty queue. If all of them would, fall back to the first operation.
+        // Sorting by role puts reads first, which leave the state alone. Outcomes lists the results that the model allows in a state. If
+        // there are none, the call would block, like taking from an empty queue. If every operation would block, fall back to the first.
         var first = _service.Operations.OrderBy(operation => operation.Role)
             .FirstOrDefault(one => one.Outcomes(_service.Initial, ExampleInput.For(one.Words)).Length > 0, _service.Operations[0]);
         return Encode(first, ExampleInput.For(first.Words));
@@ -156,14 +162,15 @@ public sealed class ServiceDeployment : Deployment
     public Operation InModel(Operation operation)
     {
         var (declared, input) = Decode(operation);
-        // Only the key and the meaning are needed, so the client's number and the start time can be 0.
+        // CreateEntry builds a history entry without calling the service. The zeros are the client's number and start time, both unused.
         var entry = declared.CreateEntry(0, input, 0);
         return operation with { Key = entry.Key, ModelCall = entry.ModelCall };
     }
 
     /// <summary>Like <see cref="InModel"/>, but also accepts a result in the format of the history files of release 1.4.0.</summary>
-    /// <remarks>The checker compares results as text. So if the recorded text is how 1.4.0 wrote an allowed value, the model is made to
-    /// allow exactly that text.</remarks>
+    /// <remarks>The checker compares the recorded result with each allowed result as text. <c>RuntimeContentText.Matches</c> tells whether
+    /// 1.4.0 would have written an allowed value as the recorded text. If so, the recorded text replaces that value's current
+    /// text.</remarks>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModelWithEarlierTexts(Operation operation)
     {
@@ -187,8 +194,8 @@ public sealed class ServiceDeployment : Deployment
     private static ServiceDeclaration CreateDeclaration(Type type, Subject subject, int servers) =>
         ((IDeclaredService)DeclaredSuite.Create(type, subject, servers)).Declaration;
 
-    // For example, put("a", 1) gets the Name put and the Input "a", 1, which is a JSON array without its brackets. The client, the key and
-    // the times are only placeholders.
+    // Input is a JSON array without its brackets, so it looks like the text between the parentheses of put("a", 1). The constructor's
+    // client, key and times are only placeholders, and Defined marks an operation of the lab's own model.
     private static Operation Encode(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)
     {
         Name = operation.Name,

@@ -11,7 +11,8 @@ namespace Labs.Testing;
 /// already mix them well.</param>
 internal sealed record Stress(string Name, Harm Fault, int Weight)
 {
-    /// <summary>The minimum duration of a long stress, as a multiple of the lab's timeout.</summary>
+    /// <summary>The minimum duration of a long stress, as a multiple of the time after which a typical solution gives up on another
+    /// node.</summary>
     public const int LongTimeouts = 20;
 
     /// <summary>The smallest number of losses or requests in a row that counts as many.</summary>
@@ -34,6 +35,8 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
 
     public static Stress Idleness { get; } = new("long idle time", Harm.None, 1) { IsLong = true };
 
+    /// <summary>Every stress.</summary>
+    /// <remarks>A <i>cut</i> is a network partition. A crashed node restarts, whereas a <i>stop</i> is permanent.</remarks>
     public static IReadOnlyList<Stress> All { get; } =
     [
         Loss,
@@ -63,12 +66,13 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
     /// <summary>Lists the stresses that the current scenario allows.</summary>
     public static List<Stress> AllowedIn(MoveContext context)
     {
-        // HasFlag(Harm.None) is always true, so this keeps all loads.
+        // Faults.Allowed is the union of the faults that any node may suffer. HasFlag(Harm.None) is always true, so this keeps all loads.
         var allowed = All.Where(stress => context.Search.Faults.Allowed.HasFlag(stress.Fault)).ToList();
         if (!context.Calls.HasCalls)
             allowed.Remove(ManyRequests);
 
-        // Only the lab's final search uses long texts, so that a solution that can't handle them loses only that scenario's points.
+        // A long text needs a call with a string parameter (HasTexts). Rung describes the current scenario. Only the lab's final random
+        // scenario uses long texts, so that a solution that can't handle them loses only that scenario's points.
         if (!context.Calls.HasTexts || !context.Rung.IsFinalSearch)
             allowed.Remove(LongText);
         return allowed;

@@ -8,6 +8,9 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>Faults come from two sources. <see cref="DrawStep"/> injects them between the clients' calls. <see cref="Disturb"/> injects them
 /// just before a message arrives, so that a server often fails exactly when it has something new to tell.</para>
+/// <para>The inherited helpers, and the actions of <c>Faults</c>, <c>Messages</c> and <c>Time</c>, take effect at once, and are recorded as
+/// replayable steps. They skip a fault that the scenario forbids, and <c>ShouldInject</c> is false for such a fault. <c>PickTarget</c>
+/// prefers the presumed leader. <c>Timeout</c> is the time after which a typical solution gives up on another node.</para>
 /// <para>Each trial picks its own rates, some of them 0, and its own subset of faults (swarm testing). Adding or reordering a random
 /// choice, even in the constructor, changes the steps that a seed produces.</para>
 /// </remarks>
@@ -17,16 +20,18 @@ internal sealed class Churn : Moves, IStrategy
     private readonly int _percentAtCommonMessage;
     private readonly int _percentAtRareMessage;
 
-    // The chances, before each call, to restart a server, to cut a link, and to make a server unavailable.
+    // The chances, before each call, to restart a server, to cut a link, and to make a server unavailable (partitioned, crashed or paused).
     private readonly int _restartPercent;
     private readonly int _cutPercent;
-    private readonly int _absencePercent;
+    private readonly int _unavailablePercent;
 
     // The chance to delay any message, even a heartbeat, by up to a timeout.
     private readonly int _jitterPercent;
 
     private readonly IReadOnlyList<Action<SearchMessage>> _faultsAtMessages;
     private readonly Dictionary<string, int> _countsByType = [];
+
+    // Budgets for the faults that messages trigger, and for the jitter.
     private int _faultsLeft = GeneratorTuning.ChurnFaultsMax;
     private int _jittersLeft = GeneratorTuning.StormMessagesMax;
 
@@ -37,14 +42,16 @@ internal sealed class Churn : Moves, IStrategy
         _percentAtRareMessage = Dice.OneOf(_percentAtCommonMessage, 50, 50);
         _restartPercent = Dice.OneOf(0, 10, 30);
         _cutPercent = Dice.OneOf(10, 25);
-        _absencePercent = Dice.OneOf(0, 10, 25);
+        _unavailablePercent = Dice.OneOf(0, 10, 25);
         _jitterPercent = Dice.OneOf(0, 0, 10, 25);
+        // SomeOf picks a subset that is never empty. Listing a fault twice makes it more likely. Delay holds a message for some time.
         _faultsAtMessages = Dice.SomeOf<Action<SearchMessage>>(
-            CutReverseLink, CutReverseLink, Delay, Delay, IsolateSender, SendEndpointAway, RestartSender);
+            CutReverseLink, CutReverseLink, Delay, Delay, IsolateSender, MakeServerUnavailable, RestartSender);
     }
 
     public void Draw()
     {
+        // Keep the calls on one key, so that reads reveal a lost write.
         using var sameKey = Calls.UseLastWrittenKey();
         using var disturbed = Hooks.OnMessage(Disturb);
         Repeat(GeneratorTuning.ChurnSteps, DrawStep);
@@ -57,8 +64,9 @@ internal sealed class Churn : Moves, IStrategy
             Restart(server);
         if (Dice.Chance(_cutPercent))
             CutAnyLink(PickTarget());
-        if (Dice.Chance(_absencePercent))
+        if (Dice.Chance(_unavailablePercent))
             MakeUnavailable(PickTarget(), DrawOutageTime());
+        // CustomMoves are extra steps that the lab's author has defined.
         if (Context.CustomMoves.Count > 0 && Dice.Chance(10))
             Dice.Pick(Context.CustomMoves).Invoke();
         BeginAnyCall();
@@ -66,6 +74,7 @@ internal sealed class Churn : Moves, IStrategy
     }
 
     // Called just before each message arrives. isNew is false if the message repeats an earlier one, as a heartbeat does.
+    // Messages.Hold delays that message. Caller is the node that sent the request, even if the message is the reply.
     private void Disturb(SearchMessage message, bool isNew)
     {
         if (_jittersLeft > 0 && ShouldInject(_jitterPercent, Harm.Hold, message.Caller))
@@ -95,7 +104,7 @@ internal sealed class Churn : Moves, IStrategy
 
     private void CutReverseLink(SearchMessage message) => CutLink(message.To, message.From);
 
-    private void SendEndpointAway(SearchMessage message) => MakeUnavailable(ServerOf(message), DrawOutageTime());
+    private void MakeServerUnavailable(SearchMessage message) => MakeUnavailable(ServerOf(message), DrawOutageTime());
 
     private void RestartSender(SearchMessage message)
     {

@@ -6,8 +6,12 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>It draws (chooses at random, and runs) two <see cref="Stress"/>es, which are kinds of fault or load, in an otherwise calm run. The
 /// second begins during the first or just after it, on the same node or on another. Calls run throughout, to expose any damage.</para>
+/// <para><c>StressMoves.Begin</c> starts a stress, and returns an action that must be invoked to end it. A long stress lasts until then, so
+/// this class must let the time pass. <c>Timeout</c> is the time after which a typical solution gives up on another node, and
+/// <c>FailoverTime</c> the longer time that it needs to work around a fault.</para>
 /// <para>A trial knows only its seed, so trials can't divide the ordered pairs among themselves. Each samples a few, and
-/// <see cref="PairCoverageMeter"/> measures which ones were covered.</para>
+/// <see cref="PairCoverageMeter"/> measures which ones were covered. Adding or reordering a use of <c>Dice</c> changes the steps that a
+/// seed produces. <c>Dice.Chance</c> takes a percentage.</para>
 /// </remarks>
 internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 {
@@ -18,6 +22,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 
     private readonly StressMoves _stresses = new(context);
 
+    // The number of events that the simulator has run, as a measure of the trial's cost so far.
     private long Events => Context.Search.World.Kernel.Events;
 
     // A stopped server never comes back, so after a stop, the run would not be calm for another pair.
@@ -43,12 +48,13 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 
     private void DrawPair(Stress first, Stress second)
     {
-        // Let the servers recover from the previous pair, and give them some data that they could lose.
+        // Let the servers recover from the previous pair, if the lab requires a fault-free time between crashes. Then choose a new mix of
+        // calls (DrawStyle), and give the servers some data that they could lose.
         AwaitRecoveryTime();
         Calls.DrawStyle();
         Repeat(Dice.Between(0, 2), () => WriteAndWait(FailoverTime));
         Time.Wait(DrawTimeBetween(Timeout / 4, FailoverTime));
-        if (Choose(_stresses.VictimsOf(first)) is not { } node)
+        if (ChooseVictim(_stresses.VictimsOf(first)) is not { } node)
             return;
 
         using var sameKey = Dice.Chance(70) ? Calls.UseLastWrittenKey() : null;
@@ -57,7 +63,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         else
             DrawSequence(first, second, node);
 
-        // Read at once, because the damage may be visible to clients only for a short time.
+        // Read the last written key at once, because the damage may be visible only for a short time. A lab without clients has no reads.
         if (HasClients)
             ReadBack(FailoverTime);
         if (Dice.Chance(50))
@@ -65,11 +71,12 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         AwaitAnswer();
     }
 
+    // Begins the second stress while the first is in force, and ends the two in random order.
     private void DrawOverlap(Stress first, Stress second, SimulatedNode node)
     {
         var endFirst = _stresses.Begin(first, node);
         var other = ChooseSecondVictim(second, node);
-        WorkNear(other);
+        BeginCallsNear(other);
 
         // If the first stress is long, its long wait comes either before the second stress begins, or afterwards.
         bool isSecondLate = first.IsLong && Dice.Chance(40);
@@ -79,7 +86,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
             WaitAtMost(Timeout);
 
         var endSecond = _stresses.Begin(second, other);
-        WorkNear(node);
+        BeginCallsNear(node);
         bool needsLongTime = second.IsLong || (first.IsLong && !isSecondLate);
         WaitDuringStress(needsLongTime);
 
@@ -99,7 +106,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     private void DrawAlone(Stress stress, SimulatedNode node)
     {
         var end = _stresses.Begin(stress, node);
-        WorkNear(node);
+        BeginCallsNear(node);
         WaitDuringStress(stress.IsLong);
         end();
     }
@@ -112,11 +119,11 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         if (victims.Contains(first) && Dice.Chance(GeneratorTuning.SecondOnSameNode))
             return first;
         victims.Remove(first);
-        return Choose(victims) ?? first;
+        return ChooseVictim(victims) ?? first;
     }
 
-    // Prefers the presumed leader. Returns null if there is no candidate.
-    private SimulatedNode? Choose(List<SimulatedNode> victims)
+    // Prefers the result of PickTarget, which is usually the presumed leader. Returns null if there is no candidate.
+    private SimulatedNode? ChooseVictim(List<SimulatedNode> victims)
     {
         var server = PickTarget();
         if (victims.Contains(server) && Dice.Chance(70))
@@ -124,8 +131,9 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         return victims.Count > 0 ? Dice.Pick(victims) : null;
     }
 
-    // A given pair occurs only a few times in all the trials of a grade, so there should nearly always be a call that it can harm.
-    private void WorkNear(SimulatedNode node)
+    // Begins calls in the background, from the given node if that is a client. A given pair occurs only a few times while a submission is
+    // graded, so there should nearly always be a call that it can harm. CustomMoves are extra steps that the lab's author has defined.
+    private void BeginCallsNear(SimulatedNode node)
     {
         if (Dice.Chance(90))
             _stresses.BeginCallAt(node);
@@ -150,8 +158,8 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     }
 
     // Waits for as long as a budget of simulator events allows, so that quiet servers get up to an hour, and servers that keep retrying get
-    // hundreds of attempts. The cost is unknown in advance. So this waits for the minimum time of a long stress, and then extrapolates from
-    // the events used so far, for as long as it can afford to at least double the total.
+    // hundreds of attempts. The cost is unknown in advance, so the wait grows in rounds. The first round is the minimum time of a long
+    // stress. Each later round extrapolates from the events used so far, and runs only if the budget can at least double the total time.
     private void WaitLong()
     {
         int eventBudget = Dice.Pick(GeneratorTuning.EventsOfLongTime);
@@ -160,6 +168,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         var targetTime = Stress.LongTimeouts * Timeout;
         while (targetTime >= 2 * passed)
         {
+            // LetTimePass is a wait during which no new faults are injected. The empty list means that it pauses no node.
             Scale.Steps.LetTimePass(RoundUpToSeconds(targetTime - passed), []);
             passed = targetTime;
             long affordableFactor = eventBudget / Math.Max(1, Events - start);

@@ -4,9 +4,15 @@ namespace Labs.Testing;
 
 /// <summary>A strategy for random tests that makes the replicas diverge in many ways: each write reaches only some servers, and the server
 /// that accepted it fails at once.</summary>
-/// <remarks>The test doesn't know the solution's protocol, so it first watches one write to guess which type of message replicates it. It
-/// then blocks (loses or delays) only that type, on a random set of links, so that other traffic, such as elections, can go on. Now and
-/// then it lifts all faults, so that the servers must reconcile their copies.</remarks>
+/// <remarks>
+/// <para>The test doesn't know the solution's protocol, so it first watches one write to guess which type of message replicates it. It then
+/// blocks (loses or delays) only that type, on a random set of links, so that other traffic, such as elections, can go on. In each round,
+/// either the server that received an operation fails, or all faults end, so that the servers must reconcile their copies.</para>
+/// <para><c>Timeout</c> is the time after which a typical solution gives up on another node, and <c>FailoverTime</c> the longer time that
+/// it needs to work around a fault. <c>ShouldInject</c> takes a percentage, and is false if the node may not suffer that fault now.</para>
+/// <para>To <i>draw</i> is to choose a replayable step at random and run it at once. Adding or removing a use of <c>Dice</c>, even one
+/// whose result is ignored, changes the steps that a seed produces.</para>
+/// </remarks>
 internal sealed class PartialWrites(MoveContext context) : Moves(context), IStrategy
 {
     // Whether each directed link is blocked. This is decided, with a chance of _blockedPercent, at the link's first message after a reset.
@@ -18,17 +24,18 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
 
     public void Draw()
     {
+        // Keep the calls on one key, so that the writes conflict, and reads reveal which of them survived.
         using var sameKey = Calls.UseLastWrittenKey();
         string? type = GuessReplicationType();
         int calmPercent = Dice.OneOf(10, 30);
         int restartPercent = Dice.OneOf(0, 0, 30);
         bool delaysMessages = !Faults.Allowed.HasFlag(Harm.Lose) || Dice.Chance(50);
         using var blocking = Hooks.OnMessage((message, _) => Block(message, type, delaysMessages));
-        Repeat(GeneratorTuning.PartialWriteCount, () => DrawChange(calmPercent, restartPercent));
+        Repeat(GeneratorTuning.PartialWriteCount, () => DrawRound(calmPercent, restartPercent));
     }
 
-    // Runs a write, and returns the type of a message that it causes, preferably one between servers. Heartbeats are ignored. Returns null
-    // if there was no message, and then nothing is ever blocked.
+    // Runs a write, and returns the type of a message that it causes, preferably one between servers. Returns null if there was no message,
+    // and then nothing is ever blocked. isNew is false for a message that repeats an earlier one, which filters out the heartbeats.
     private string? GuessReplicationType()
     {
         List<SearchMessage> seen = [];
@@ -45,6 +52,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         return Dice.OneOf(messages[^1], Dice.Pick(messages)).Type;
     }
 
+    // Called just before each message arrives; Messages.Lose acts on that message. Repeated messages are blocked like new ones.
     private void Block(SearchMessage message, string? type, bool delaysMessages)
     {
         var link = (message.From, message.To);
@@ -63,29 +71,30 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         _blockedPercent = percent;
     }
 
-    private void DrawChange(int calmPercent, int restartPercent)
+    private void DrawRound(int calmPercent, int restartPercent)
     {
-        // Sometimes keep the same links blocked, because a server that misses several writes in a row may be dropped from the group.
+        // Usually block a new set of links. Otherwise a server misses several writes in a row, and may be dropped from the group.
         if (_blockedPercent == 0 || Dice.Chance(70))
             ResetBlockedLinks(Dice.OneOf(30, 30, 50, 100));
         // Null means that no server fails this time: the round is a calm one, or no server has accepted the operation.
-        var acceptor = Dice.Chance(calmPercent) ? null : Offer();
+        var receiver = Dice.Chance(calmPercent) ? null : BeginOperation();
         if (_absentServer is not null)
             Faults.Recover(_absentServer);
         _absentServer = null;
 
-        if (acceptor is null)
+        if (receiver is null)
         {
             LetServersAgree();
         }
-        else if (ShouldInject(restartPercent, Harm.Crash, acceptor))
+        else if (ShouldInject(restartPercent, Harm.Crash, receiver))
         {
-            Restart(acceptor);
+            Restart(receiver);
         }
         else
         {
-            _absentServer = acceptor;
-            MakeUnavailable(acceptor, Dice.OneOf(Forever, DrawOutageTime()));
+            // Partition, crash or pause the server. A fault that lasts Forever ends at the Faults.Recover of the next round.
+            _absentServer = receiver;
+            MakeUnavailable(receiver, Dice.OneOf(Forever, DrawOutageTime()));
         }
     }
 
@@ -98,15 +107,17 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
     }
 
     // Lets a client begin an operation, usually a write. Returns the server that answers it or keeps it waiting; null if none does.
-    private SimulatedNode? Offer()
+    private SimulatedNode? BeginOperation()
     {
         if (Calls.PickReadyClient() is not { } client)
             return null;
         int earlierMessages = Messages.All.Count;
         bool isWrite = Dice.Chance(80);
+        // DrawCall waits for the answer for at most the given time. After that, the operation goes on in the background.
         Calls.DrawCall(client, isWrite, within: Dice.Chance(25) ? FailoverTime : TimeSpan.Zero);
 
-        // The client may have to try several servers. Wait until it has its answer, or until a server is sitting on its request.
+        // The client may have to try several servers. Wait until it has its answer, or until a server is sitting on its request:
+        // IsAwaited means that the client still waits for the reply to that request.
         var waited = TimeSpan.Zero;
         while (Calls.IsWaiting(client) && LastRequest()?.IsAwaited != true)
         {
@@ -116,13 +127,13 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
             waited += Timeout / 4;
         }
 
-        var acceptor = LastRequest()?.To;
+        var receiver = LastRequest()?.To;
         if (Dice.Chance(30))
             BeginAnyCall();
         // Sometimes pause the client, so that it doesn't retry the unfinished operation right away.
         if (Calls.IsWaiting(client) && ShouldInject(60, Harm.Pause, client.Node))
             Faults.Pause(client.Node, Dice.Between(FailoverTime / 2, 2 * FailoverTime));
-        return acceptor;
+        return receiver;
 
         // The latest request that the client has sent during this operation to any server but _absentServer.
         SearchMessage? LastRequest() => Messages.All.Skip(earlierMessages)
