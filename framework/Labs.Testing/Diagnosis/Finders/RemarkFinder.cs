@@ -12,6 +12,7 @@ internal static class RemarkFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
+        // Only remarks made at the instant of the failure belong to the failed check.
         var notes = scene.Index.Events.Where(note => note.Variant == EventVariant.Remark && note.At == scene.FailureEvent.At);
         List<Evidence> rows = [.. notes.Select(note => Row(scene, note))];
         if (rows.Find(row => row.Event.Event == EventKind.Save) is { } save && LargestCollections(scene, save.Node) is { } largest)
@@ -21,8 +22,10 @@ internal static class RemarkFinder
 
     private static Evidence Row(FailureScene scene, TraceEvent note)
     {
-        // A remark is recorded when the check fails, and reuses WaitDetail for its subject: Nodes[0] is the node, Lasted is how long ago it
-        // happened, and Event is the ID of the event in question, or 0.
+        // A remark's own node and time are those of the check. Its subject is stored in the event's Wait property, although nothing waits:
+        // - Nodes[0] is the node that the remark is about.
+        // - Lasted is how long before the remark the thing happened.
+        // - Event is the ID of the event in question, or 0.
         var about = note.Wait!;
         string node = about.Nodes![0];
         var at = note.At - about.Lasted!.Value;
@@ -30,6 +33,7 @@ internal static class RemarkFinder
         var rowEvent = citedEvent ?? scene.Index.Events.LastOrDefault(one => one.At == at && one.Node == node) ?? note;
         // All saves usually go through one small helper method, so the line that called the helper is more informative.
         var line = citedEvent?.Caller ?? citedEvent?.Source;
+        // Origin says whose code the text can reveal, so that a report can hide rows about our secret solution of an earlier lab.
         return new Evidence(note.Value!, rowEvent) { At = at, Node = node, Source = line, Caller = null, Origin = EvidenceOrigin.Suite };
     }
 
@@ -37,6 +41,8 @@ internal static class RemarkFinder
     // node is down, or has no collection with several items.
     private static Evidence? LargestCollections(FailureScene scene, string node)
     {
+        // A path is a number that identifies a field or anything nested in it, such as _log[2].Term. PartsOf lists a path's direct
+        // children, and TreeOf the path with all its descendants. StateOf gives the node's values at the time of the failure.
         var fields = scene.Fields;
         var state = scene.StateOf(node);
         var collections =

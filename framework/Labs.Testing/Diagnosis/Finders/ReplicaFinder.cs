@@ -7,7 +7,9 @@ namespace Labs.Testing;
 /// 0</c>. This also exposes a field that is missing from snapshots, because the replica that restores a snapshot then differs from the
 /// replica that made it.</para>
 /// <para>This class guesses which of the student's fields are replicated, and words the result. <see cref="ReplicaComparison"/> does the
-/// comparison. For <i>paths</i> (single values within fields) and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
+/// comparison. A <i>path</i> is a number that identifies a field or anything nested in it. A <i>step</i> is a recorded set of changes to
+/// one node's fields. It carries two log indexes, each 0 if there is none: <c>Applied</c> is the last index that the node has been given,
+/// and <c>Restored</c> is that of the last snapshot it was given.</para>
 /// </remarks>
 internal sealed class ReplicaFinder(FailureScene scene)
 {
@@ -22,6 +24,7 @@ internal sealed class ReplicaFinder(FailureScene scene)
         List<int> fields = [.. _fields.TopLevelFields.Where(IsReplicated)];
         if (FirstDifferenceIn(fields) is not { } first)
             yield break;
+        // The kind Divergence lets the report mark this row as the likely cause.
         yield return DescribeDifference(first) with { Kind = FactKind.Divergence };
 
         // The first difference may be harmless, as in a counter, and hide the real one. So search the remaining fields, too.
@@ -29,9 +32,12 @@ internal sealed class ReplicaFinder(FailureScene scene)
             yield return DescribeDifference(second);
     }
 
-    // The student may use one class as both server and state machine, so some of its fields are local: the server's id, which never
-    // changes, or the waiting callers, which change outside of commands. A field therefore counts as replicated only if it holds no task,
-    // and if over two thirds of its changes happen in methods of the lab's interface (step.Method), such as the one that executes commands.
+    // Whether a top-level field is part of the replicated state. The student may use one class as both server and state machine, so some of
+    // its fields are local: the server's id, which never changes, or the waiting callers, which change outside of commands. A field
+    // therefore counts only if all of these hold:
+    // - It belongs to a state machine object, and the recording left out none of its parts.
+    // - It holds no task or channel.
+    // - Over two thirds of its changes happen in methods of the lab's interface (step.Method), such as the one that executes commands.
     private bool IsReplicated(int field)
     {
         bool holdsTask = _fields.TreeOf(field).Any(path => _fields.Paths[path].IsWait);
@@ -59,6 +65,7 @@ internal sealed class ReplicaFinder(FailureScene scene)
         return paths.Count == 0 ? null : new Difference(earlier, later, paths);
     }
 
+    // Whether a path lies inside the item for the failed operation's key, such as _table["k"], or inside the item for the key's shard.
     private bool IsAboutFailure(int path) =>
         scene.Key is { } key && _fields.AncestryOf(path).Any(outer => key.IsEntry(outer) || key.IsEntryOfShard(outer));
 
@@ -70,6 +77,8 @@ internal sealed class ReplicaFinder(FailureScene scene)
         string where = earlier.Node == later.Node ? "before its restart" : $"on {scene.Formatter.NameNode(earlier.Node)}";
         string comparison = $"{_fields.NameOf(path)} is {later.DescribeBeside(path, earlier)}, "
             + $"but at the same index it was {earlier.DescribeBeside(path, later)} {where}{SnapshotClause(earlier)}";
+        // RowOfStep says what made the code run, such as: runs Apply("a") at index 4. The comparison is printed below that text. Setting
+        // StepIndex and clearing Input makes the report merge this row only with rows about the same step.
         var row = new TurnRows(scene).RowOfStep(later.StepIndex, [comparison, .. NameOtherPaths(paths)], [path]);
         string text = DescribeHowReached(later, row.Text);
         return row with { Text = text, StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };

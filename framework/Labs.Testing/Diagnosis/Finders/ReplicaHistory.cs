@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// next crash. Comparing these sequences reveals replicas that differ at the same log index.</summary>
 /// <remarks>Each state is reduced to a hash of the machine's fields. A student's server need not execute a command as soon as it gets it,
 /// so its state at an index may be provisional. <see cref="QueuesCommands"/> and <see cref="DelaysCommands"/> detect such designs, so that
-/// the comparison can allow for them.</remarks>
+/// the comparison can allow for them. For example, a server gets indexes 5 and 6 together, and executes both afterwards. Its machine then
+/// seems not to change at index 5, and to change twice at index 6.</remarks>
 internal sealed class ReplicaHistory
 {
     // For each hash, the step of the last state with that hash.
@@ -15,7 +16,7 @@ internal sealed class ReplicaHistory
 
     /// <param name="stepIndexes">The incarnation's steps in order, at least one. A step is the changes that the node's code made without a
     /// pause.</param>
-    /// <param name="compared">The <see cref="FieldHistory"/> paths of the values that make up a state.</param>
+    /// <param name="compared">The values that make up a state, as <i>paths</i>: numbers that identify fields or their parts.</param>
     public ReplicaHistory(FieldHistory fields, IReadOnlyList<int> stepIndexes, IReadOnlySet<int> compared)
     {
         // The first step records only the differences from the previous incarnation, so start from that incarnation's last state.
@@ -27,13 +28,13 @@ internal sealed class ReplicaHistory
             // The hash is the XOR of the hashes of all values, so it can be updated by XORing the old values out and the new values in.
             hash ^= HashOf(fields.StateBefore(stepIndex), changed) ^ HashOf(fields.StateAfter(stepIndex), changed);
             var previous = States.LastOrDefault();
+            // Applied is the last log index that the machine has been given, or 0 before the first command.
             if (previous?.LogIndex == step.Applied && changed.Count == 0)
                 continue;
-            // Applied is the log index, or 0 before the first command. Given the test above, a state at the same index means that fields
-            // changed.
-            bool isAtSameIndex = previous?.LogIndex == step.Applied && step.Applied > 0;
-            QueuesCommands |= isAtSameIndex && previous!.IsChange;
-            DelaysCommands |= isAtSameIndex && previous!.At < step.At;
+            // An unchanged machine was skipped above, so here the same index means that fields have changed.
+            bool changesAtSameIndex = previous?.LogIndex == step.Applied && step.Applied > 0;
+            QueuesCommands |= changesAtSameIndex && previous!.IsChange;
+            DelaysCommands |= changesAtSameIndex && previous!.At < step.At;
             bool isChange = changed.Count > 0 && !step.IsStart;
             States.Add(new MachineState(this, stepIndex, step.At, step.Applied, hash) { IsChange = isChange });
             _lastStepIndexes[hash] = stepIndex;
@@ -72,6 +73,7 @@ internal sealed class ReplicaHistory
         ulong hash = 0;
         foreach (int path in paths)
         {
+            // TextOf is null for a value that doesn't exist in this state, such as a removed item.
             if (state.TextOf(path) is { } text)
                 hash ^= MessageCodec.Hash(MemoryMarshal.AsBytes($"{path} {text}".AsSpan()));
         }

@@ -8,8 +8,9 @@ namespace Labs.Testing;
 /// <para>A stale result often comes from a server that replied without confirmation from its peers, or that had been replaced as leader. So
 /// a row says, for example, <c>answers Get with GetReply(Value=""), without asking another server</c>, with the detail <c>it is leader in
 /// term 2, but server 1 is leader in term 3</c>.</para>
-/// <para>A handler gets confirmation in one of two ways. It calls its peers itself, or it calls a method of the lab that this lab builds
-/// on, which returns null if it fails. The trace records the return of such a method as an <i>exit</i> event.</para>
+/// <para>A handler gets confirmation in one of two ways. It may call its peers itself, and <c>OfHandlers</c> lists those calls, along with
+/// any file accesses. Or it calls a method of an earlier lab that this lab builds on, which returns null if it fails. The trace records the
+/// return of such a method as an <i>exit</i> event, and <c>LastExitInHandler</c> finds the last one before the reply.</para>
 /// <para>Every call that is passed to this class must have a <see cref="TracedCall.Reply"/>.</para>
 /// </remarks>
 internal sealed class ReplyRows(FailureScene scene)
@@ -28,8 +29,8 @@ internal sealed class ReplyRows(FailureScene scene)
     /// <summary>Makes a row with the given text for a call's reply, pointing to the source line that produced the reply's value.</summary>
     public static Evidence RowAtReply(RunIndex index, TracedCall call, string text)
     {
-        // If the handler's last method merely forwarded another method's result (Wait.What then names that method), the exit event has the
-        // line that produced the result, which is more useful than the line that replies.
+        // Usually the row points to the line that replies. But if the handler's last exit merely forwarded another method's result, that
+        // exit has the line that produced the result, which is more useful. Such an exit names the other method in Wait.What.
         var origin = call.LastExitInHandler(index) is { Source: not null, Wait.What: [_, ..] } forwarded ? forwarded : call.Reply!;
         // A cached reply was created earlier, so its line did not run for this call and would mislead.
         return origin.Variant == EventVariant.MadeEarlier
@@ -37,8 +38,8 @@ internal sealed class ReplyRows(FailureScene scene)
             : new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
     }
 
-    /// <summary>Whether the server got confirmation from its peers before it replied, or had no peer to ask. A handler that takes time to
-    /// reply, but makes no call itself, is assumed to have waited for its peers.</summary>
+    /// <summary>Whether the server got confirmation from its peers before it replied, or had no peer to ask.</summary>
+    /// <remarks>A handler that takes time to reply, but makes no call itself, is assumed to have waited for its peers.</remarks>
     public bool IsConfirmed(TracedCall call)
     {
         if (IsAnsweredAtOnce(call))
@@ -65,6 +66,7 @@ internal sealed class ReplyRows(FailureScene scene)
     // must be checked because a role is only the server's own belief.
     private string[] DescribeRole(TraceEvent reply)
     {
+        // A condition is a node's status at some moment: its role, its epoch, and whether it is down. Not every lab records roles.
         if (_index.ConditionAfter(reply) is not { Epoch: { } epoch, RoleName: not null } server)
             return [];
         string role = $"it is {server.RoleName} in {epoch.Name} {epoch.Text}";
@@ -79,7 +81,7 @@ internal sealed class ReplyRows(FailureScene scene)
     private bool HasPeerToAsk(TraceEvent reply) =>
         PeersAt(reply).Any(peer => peer.RoleName is not null && peer.EpochNumber >= _index.ConditionAfter(reply)?.EpochNumber);
 
-    // Returns the role, epoch and other status of each of the group's other servers that is up at the time of an event.
+    // Returns the conditions of the group's other servers that are up at the time of an event.
     private IEnumerable<NodeCondition> PeersAt(TraceEvent happened) => _index.Nodes
         .Where(node => node != happened.Node && TracedEvents.AreInSameGroup(node, happened.Node))
         .Select(node => _index.ConditionAt(node, happened.Id))

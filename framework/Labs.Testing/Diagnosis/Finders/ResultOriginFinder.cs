@@ -9,8 +9,10 @@ namespace Labs.Testing;
 /// <para>For example, the client gets the row <c>GetAsync returns ""</c>, and the server <c>answers Get with GetReply(Value=""), without
 /// asking another server</c>. The same is then shown for the earlier write that the result contradicts. If the failure is not about a
 /// result, the finder only lists the calls of the operation in question, <see cref="FailureScene.FollowedOperation"/>.</para>
-/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug. So the row of code that merely forwards a value
-/// should not get that kind.</para>
+/// <para>An operation's <i>actions</i> are its remote calls and file accesses. <see cref="CallTree"/> makes rows of them, and of what the
+/// handlers of those calls did. An <i>exit</i> is the event of a return from a method of the lab's interfaces.</para>
+/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug, so code that merely forwards a value should not get
+/// that kind. <c>IsCited</c> makes the report quote a row's source code. A <c>Background</c> row is dropped from a long report.</para>
 /// </remarks>
 internal sealed class ResultOriginFinder(FailureScene scene)
 {
@@ -24,6 +26,7 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         // If the run stalled, the explanation of the stall (scene.Chain) already lists the calls of the stuck operation.
         if (scene.FollowedOperation is not { } operation || operation == scene.Chain?.Operation)
             return [];
+        // scene.Operation is the operation whose result is wrong or missing. If there is one, it is also the followed operation.
         bool hasWrongResult = scene.IsFailedCheck && scene.Operation?.End is not null;
         if (!hasWrongResult)
             return [.. Title(operation), .. _tree.Rows(_actions.OfOperation(operation))];
@@ -65,8 +68,10 @@ internal sealed class ResultOriginFinder(FailureScene scene)
 
     private Evidence ReturnRow(TracedOperation operation, TraceEvent exit, bool hasReply)
     {
-        var row = new Evidence($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit) { Kind = FactKind.Result,
-            IsCited = !operation.IsRead };
+        var row = new Evidence($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit)
+        {
+            Kind = FactKind.Result, IsCited = !operation.IsRead
+        };
         // In a read, the client library merely forwards the server's reply, so its line is not worth showing.
         return operation.IsRead && hasReply ? row with { Relevance = Relevance.Background, Source = null } : row;
     }
@@ -81,7 +86,8 @@ internal sealed class ResultOriginFinder(FailureScene scene)
 
     private Evidence SuiteReturnRow(TraceEvent exit) => new($"its call of {exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit);
 
-    // The rows for the earlier write that the wrong result should have reflected: the reply to that write, and its calls.
+    // The rows for the earlier write that the wrong result should have reflected: the reply to that write, and its calls. WriteBefore
+    // prefers an earlier operation that the check also marked as wrong, and otherwise takes the last write of the key that was read.
     private IEnumerable<Evidence> EarlierWriteRows(TracedOperation wrong)
     {
         if (OperationLocator.WriteBefore(_index, wrong) is not { } write)
@@ -89,10 +95,11 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         var actions = _actions.OfOperation(write);
         if (LastAnswered(actions) is not { } lastCall)
             return [];
-        // One background row is enough if the write arrived exactly once, the check didn't object to it, and the server waited for its
-        // peers. An unanswered attempt counts too if it arrived, because it may have been executed.
+        // Count how often the write reached a server. The network may have duplicated the answered request, and an unanswered attempt may
+        // have been executed, too.
         int arrivals = actions.Where(action => action.Call?.Send == lastCall.Send || action.Fate != CallFate.Answered)
             .Sum(action => action.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
+        // One background row is enough if the write arrived once, the check didn't object to it, and the server waited for its peers.
         bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(lastCall);
         if (isOrdinary)
             return [_replies.RowOf(lastCall, $"an earlier {FormatMessage(lastCall.Send)}") with { Relevance = Relevance.Background }];
@@ -110,20 +117,22 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         var earlier = _index.Events.Where(happened => happened.Id < wrong.Begin.Id && happened.Node == wrong.Begin.Node);
         if (earlier.LastOrDefault(happened => IsExitOfStudent(happened) && happened.Value is null) is not { } exit)
             return [];
-        var change = new TracedOperation(_index.ActivityEventsOf(exit.Activity, exit.Node).First()) { End = exit };
-        var rows = _tree.Rows(_actions.OfOperation(change)).Where(row => shownRows.TrueForAll(shown => shown.Event != row.Event));
+        // The trace has no operation for that call, so build one that begins with the first event of the call's activity (logical thread).
+        var write = new TracedOperation(_index.ActivityEventsOf(exit.Activity, exit.Node).First()) { End = exit };
+        var rows = _tree.Rows(_actions.OfOperation(write)).Where(row => shownRows.TrueForAll(shown => shown.Event != row.Event));
         return rows.Prepend(new Evidence($"{exit.Type} returns", exit) { IsCited = true });
     }
 
-    // Returns the call that was answered last; null if there is none. It is also null if a method of the test suite made that call, because
-    // the student's code then saw only that method's result.
+    // Returns the call that was answered last; null if there is none. It is also null if a method of the test suite made that call
+    // (SuiteResult), because the student's code then saw only that method's result. A duplicated request is handled twice, so AsAnswered
+    // keeps only the arrival and the reply that completed the call.
     private TracedCall? LastAnswered(List<OperationAction> actions)
     {
         var last = actions.Where(action => action.Fate == CallFate.Answered).MaxBy(action => action.Call!.ReplyArrival!.Id);
         return last is { SuiteResult: null } ? last.Call!.AsAnswered(_index) : null;
     }
 
-    // The reply to "call" gets a row of its own. Clear the call's fate, so that its row doesn't repeat the reply.
+    // A call's row normally ends with its fate, such as the reply that it got. The reply to "call" has a row of its own, so clear its fate.
     private static List<OperationAction> WithoutReplyOf(TracedCall? call, List<OperationAction> actions) =>
         actions.ConvertAll(action => action.Event == call?.Send ? action with { Fate = CallFate.None } : action);
 

@@ -9,10 +9,12 @@ namespace Labs.Testing;
 /// shows the command that made the change <c>_shards[3].IsFrozen: false -> true</c>. To keep the report short, each group is represented by
 /// one of its servers.</para>
 /// <para>The student's field names are unknown, so the shard's data is recognized as items of collections that are indexed by shard number.
-/// For <i>paths</i> (single values within fields) and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
+/// A <i>path</i> is a number that identifies a field or anything nested in it, and its <i>parts</i> are its direct children. A <i>step</i>
+/// is a recorded set of changes to one node's fields. States are taken at <c>scene.FocusEvent</c>, usually the wrong reply.</para>
 /// </remarks>
 internal sealed class ShardFinder(FailureScene scene)
 {
+    // These only limit the length of the report.
     private const int GroupsMax = 3;
     private const int PathsPerRowMax = 4;
     private const int CommandsMax = 2;
@@ -57,6 +59,7 @@ internal sealed class ShardFinder(FailureScene scene)
     // The node's position in scene.Nodes, which lists the most important node first. Nodes that are not listed rank last.
     private int RankInFailure(string node) => scene.Nodes.TakeWhile(other => other != node).Count();
 
+    // The last index of the replicated log that the node has been given; 0 for a node without a log, such as a client.
     private int LogIndexOf(string node) => _fields.Steps[scene.StateOf(node).StepIndex].Applied;
 
     // Finds the last command that changed the shard's status in a server's group, or null if there is none. Every replica executes the
@@ -69,7 +72,8 @@ internal sealed class ShardFinder(FailureScene scene)
         return commands.Count == 0 ? null : commands.MaxBy(stepIndex => _fields.Steps[stepIndex].Applied);
     }
 
-    // Restarts and restored snapshots don't count, because they only repeat the changes of earlier commands.
+    // Restarts and restored snapshots don't count, because they only repeat the changes of earlier commands. Restored is the log index of
+    // the node's last snapshot, so Applied exceeds it only once a later command has arrived.
     private bool IsCommandBeforeFailure(FieldStep step) =>
         !step.IsStart && step.Applied > step.Restored && step.Event <= scene.FocusEvent.Id;
 
@@ -89,6 +93,7 @@ internal sealed class ShardFinder(FailureScene scene)
             Origin = EvidenceOrigin.TestedLab,
             Details = [.. nodes.Select(scene.StateOf).Where(state => Entries.Exists(state.Has)).Select(HoldingsOf)],
             FieldPaths = Entries,
+            // Unless the failure is a timeout, a long report may leave this row out.
             Relevance = scene.IsStall ? Relevance.Supporting : Relevance.Background,
         };
 

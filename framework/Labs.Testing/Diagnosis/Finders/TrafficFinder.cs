@@ -5,33 +5,39 @@ namespace Labs.Testing;
 
 /// <summary>Tells a student which nodes and source lines sent most of the messages, when a run has exceeded a budget of calls or
 /// bytes.</summary>
-/// <remarks>The input is <see cref="CountedTraffic"/>, whose rows are totals by sender, message type and source line, largest first. Totals
-/// that differ only in the line are merged, and reported at the line with the largest share. For example: <c>sends GetView 100 times in all
-/// from 22.530 s to 22.693 s</c>.</remarks>
+/// <remarks>
+/// <para>The input is <see cref="CountedTraffic"/>, which covers the period that the budget measured (<c>From</c>, <c>To</c>). Its rows are
+/// totals by sender, message type and source line, largest first. Rows that differ only in the line are merged into a <i>flow</i>, which is
+/// reported at the line with the largest share. For example: <c>sends GetView 100 times in all from 22.530 s to 22.693 s</c>.</para>
+/// <para>Only the flow with the largest row is <c>Supporting</c> evidence. The others are <c>Background</c>, which a long report leaves
+/// out, or <c>Aside</c>, which only a verbose report shows.</para>
+/// </remarks>
 internal static class TrafficFinder
 {
-    private const int SendersMax = 4;
+    private const int FlowsMax = 4;
 
-    // In a budget of bytes, a sender is shown only in verbose reports if it has less than the largest row's bytes divided by this number.
-    private const int SmallShareDivisor = 4;
+    // In a budget of bytes, a flow is an Aside if the largest row has more than this many times as many bytes.
+    private const int LargestToSmallRatio = 4;
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
         if (scene.Run.Traffic is not { Rows: [var largest, ..] } traffic)
             yield break;
-        // A budget of calls doesn't count replies, so any reply among the totals shows that this is a budget of bytes.
+        // The input doesn't say which kind of budget it is for, but only a budget of bytes counts replies. One that has counted no reply is
+        // treated like a budget of calls.
         bool countsBytes = traffic.Rows.Any(row => row.IsReply);
-        foreach (var rowsOfSender in traffic.Rows.GroupBy(row => (row.Sender, row.Type, row.IsReply)).Take(SendersMax))
+        foreach (var flow in traffic.Rows.GroupBy(row => (row.Sender, row.Type, row.IsReply)).Take(FlowsMax))
         {
-            var row = rowsOfSender.First();
-            var sum = row with { Count = rowsOfSender.Sum(one => one.Count), Bytes = rowsOfSender.Sum(one => one.Bytes) };
+            var row = flow.First();
+            var sum = row with { Count = flow.Sum(one => one.Count), Bytes = flow.Sum(one => one.Bytes) };
             if (!countsBytes && IsCoveredByOperation(scene, traffic, row))
                 continue;
-            var example = ExampleOf(scene.Index, traffic, row) ?? scene.FailureEvent;
-            var fact = new Evidence(Total(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
-            bool isSmall = countsBytes && SmallShareDivisor * sum.Bytes < largest.Bytes;
-            // Usually only the total is shown. The largest sender's row also quotes an example message, unless the report lists the calls
-            // of an operation (scene.Followed), which include the example already.
+            var example = TypicalMessageOf(scene.Index, traffic, row) ?? scene.FailureEvent;
+            // Source is the line that sent the messages, and Caller is the line that called its method.
+            var fact = new Evidence(DescribeTotal(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
+            bool isSmall = countsBytes && LargestToSmallRatio * sum.Bytes < largest.Bytes;
+            // Show only the total, at the end of the period, in three cases: this is not the largest flow, no example message was found (so
+            // there is no Peer, or recipient), or the report lists the calls of an operation, which include the example already.
             if (row != largest || example.Peer is null || scene.FollowedOperation is not null)
             {
                 var relevance = row == largest ? Relevance.Supporting : Relevance.Background;
@@ -39,6 +45,7 @@ internal static class TrafficFinder
                 continue;
             }
 
+            // Quote the example, with the total below it. The kind Traffic lets the report mark this row as the likely cause.
             string text = $"sends {FormatMessage(example)} to {scene.Formatter.NameNode(example.Peer)}";
             yield return fact with { Text = text, Details = [fact.Text], Kind = FactKind.Traffic };
         }
@@ -46,17 +53,17 @@ internal static class TrafficFinder
 
     /// <summary>Returns a typical message of the largest sender, or null if the trace has none.</summary>
     public static TraceEvent? FindTypicalMessage(RunResult run, RunIndex index) =>
-        run.Traffic is { Rows: [var largest, ..] } traffic ? ExampleOf(index, traffic, largest) : null;
+        run.Traffic is { Rows: [var largest, ..] } traffic ? TypicalMessageOf(index, traffic, largest) : null;
 
-    // Whether all these messages were sent by the operation whose calls the report lists anyway. That list already gives their total, and
-    // the pauses between them, too. This can't be established if events were dropped from the trace (TraceHasGaps).
+    // Whether all of a flow's requests come from the followed operation, whose calls the report lists anyway. That list already gives their
+    // number, and the pauses between them, too. This can't be established if events were dropped from the trace (TraceHasGaps).
     private static bool IsCoveredByOperation(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row) =>
         scene is { FollowedOperation: { } operation, Formatter.TraceHasGaps: false } && operation.Begin.Node == row.Sender
         && scene.Index.Calls.Select(call => call.Send)
             .Where(sent => sent.Node == row.Sender && sent.Type == row.Type && sent.At >= traffic.From && sent.At <= traffic.To)
             .All(sent => sent.Activity == operation.Activity);
 
-    private static string Total(CountedTraffic traffic, CountedTraffic.Row row)
+    private static string DescribeTotal(CountedTraffic traffic, CountedTraffic.Row row)
     {
         string times = row.Count == 1 ? "once" : $"{AmountRule.Write(row.Count)} times in all";
         string bytes = row.Bytes == 0 ? "" : $" ({AmountRule.Write(row.Bytes)} bytes)";
@@ -65,7 +72,7 @@ internal static class TrafficFinder
 
     // Picks a message that is typical of the waste: among those of at least average size, the middle one in time. The first messages would
     // be poor examples, because they are often necessary.
-    private static TraceEvent? ExampleOf(RunIndex index, CountedTraffic traffic, CountedTraffic.Row row)
+    private static TraceEvent? TypicalMessageOf(RunIndex index, CountedTraffic traffic, CountedTraffic.Row row)
     {
         var kind = row.IsReply ? EventKind.Reply : EventKind.Send;
         var candidates = index.Events

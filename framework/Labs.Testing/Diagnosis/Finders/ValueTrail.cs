@@ -8,8 +8,9 @@ namespace Labs.Testing;
 /// say where the value went.</summary>
 /// <remarks>
 /// <para>Every student names and structures the fields differently, so this class searches the recorded fields for the value's text. It
-/// finds <c>"c3"</c> both in <c>_log[2].Command</c> and as the key of <c>_pending["c3"]</c>. For <i>paths</i> (single values within fields)
-/// and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
+/// finds <c>"c3"</c> both in <c>_log[2].Command</c> and as the key of <c>_pending["c3"]</c>.</para>
+/// <para>A <i>path</i> is a number that identifies a field or anything nested in it. An <i>item</i> is a path for an element of a
+/// collection. A <i>step</i> is a recorded set of changes to one node's fields, and maps each changed path to its new text.</para>
 /// <para>If the recording is too incomplete to tell whether the value is gone, no node is said to hold it, and so no loss is
 /// reported.</para>
 /// </remarks>
@@ -17,7 +18,9 @@ internal sealed class ValueTrail
 {
     // A shorter number would match by chance, for example the id of a server.
     private const int DigitsMin = 3;
-    private const int ShownMax = 16;
+
+    // A report shortens a value of more than twice this length, to about this many characters from its start and half as many from its end.
+    private const int ShownHeadLength = 16;
 
     private readonly FieldHistory _fields;
 
@@ -34,7 +37,7 @@ internal sealed class ValueTrail
         bool isNumber = value.All(char.IsAsciiDigit);
         if (value.Length >= DigitsMin && (isNumber || value.StartsWith('"')))
             _spellings.Add(value);
-        string shown = value.Length <= 2 * ShownMax ? value : Shortening.InMiddle(value, ShownMax, tail: ShownMax / 2);
+        string shown = value.Length <= 2 * ShownHeadLength ? value : Shortening.InMiddle(value, ShownHeadLength, tail: ShownHeadLength / 2);
         Name = _spellings.Contains(value) ? shown : FieldText.Quote(shown);
 
         var changes = fields.Steps.SelectMany(step => step.Changes).Where(change => _spellings.Contains(change.Value));

@@ -6,13 +6,16 @@ namespace Labs.Testing;
 /// <remarks>A key has an <i>entry</i> in each of the student's tables that mention it, and a value may move between them, for example from
 /// <c>_locks["k"]</c> to <c>_values["k"]</c>. So a server counts as holding the value if its text, with quotation marks, appears anywhere
 /// in these entries.</remarks>
-/// <param name="changes">The changes of the key's entries, oldest first. Those before the write, or on its client, are ignored.</param>
+/// <param name="changes">The changes of the key's entries, oldest first, each with the node's fields before and after it. Changes before
+/// the write, or on its client, are ignored.</param>
 /// <param name="call">The event with which the client began the write.</param>
 internal sealed class WriteTrail(FailureScene scene, List<EntryChange> changes, TraceEvent call, string value)
 {
     private const int ChangesAtEachEnd = 2;
 
+    // The entries and every value nested in them, such as _values["k"].Version, each identified by a number (a path).
     private readonly List<int> _paths = [.. changes.Select(change => change.Entry).Distinct().SelectMany(scene.Fields.TreeOf)];
+
     private readonly List<EntryChange> _changes = changes.FindAll(change => change.Node != call.Node && change.Step.Event >= call.Id);
     private readonly string _quotedValue = FieldText.Quote(value);
 
@@ -35,7 +38,7 @@ internal sealed class WriteTrail(FailureScene scene, List<EntryChange> changes, 
         _changes.Take(ChangesAtEachEnd).Union(_changes.TakeLast(ChangesAtEachEnd));
 
     // Whether a server holds the value, possibly with more appended. The value must end at a separator: "1 2 3" extends "1 2", but "1 23"
-    // doesn't.
+    // doesn't. ContentOf gives a string in full and without quotation marks, whereas TextOf gives it quoted and possibly shortened.
     private bool HoldsOrExtends(NodeState state) =>
         Holds(state) || _paths.Select(path => scene.Contents.ContentOf(state, path) ?? "").Any(content =>
             content.Length > value.Length

@@ -6,11 +6,13 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>The protocol's messages are unknown here, so votes are recognized by their pattern. A <i>round</i> is one request that a node
 /// sends to several peers at the same instant, and the <i>votes</i> are the identical replies after which the node decides. A vote is
-/// represented by its whole call. Its row in the failure report is, for example, <c>gets RequestVote(Term=2, ...) from server 1; answers
-/// VoteGranted=true</c>.</para>
-/// <para>The failed check cites the events that it is about, and the citations other than the decision tell which vote is suspect. A
-/// citation without a value is a rival decision, such as a second leader in the same term, so some peer has voted twice. A citation with a
-/// value, such as a command that the new leader lacks, points to a voter that held this value.</para>
+/// represented by its whole call, whose events are <c>Send</c>, <c>Receive</c>, <c>Reply</c> and <c>ReplyArrival</c>. Its row shows the
+/// voter's <i>turn</i> (its handling of one input): <c>gets RequestVote(Term=2, ...) from server 1; answers VoteGranted=true</c>.</para>
+/// <para>The failed check <i>cites</i> the events that it is about, each with or without a value. The decision is the latest citation
+/// without a value, or else the event that the check rejects. The other citations tell which vote is suspect. One without a value is a
+/// rival decision, such as a second leader in the same term, so some peer has voted twice. One with a value, such as a command that the new
+/// leader lacks, points to a voter that held this value.</para>
+/// <para>Rows of the kinds <c>Vote</c> and <c>Reset</c> may be marked as the likely bug, so a harmless vote must not get them.</para>
 /// </remarks>
 internal sealed class WrongVoteFinder(FailureScene scene)
 {
@@ -18,10 +20,11 @@ internal sealed class WrongVoteFinder(FailureScene scene)
     private const int VoteFieldChangesMax = 3;
 
     private readonly FieldHistory _fields = scene.Fields;
-    private readonly TurnRows _text = new(scene);
+    private readonly TurnRows _turnRows = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
+        // Only a wrong state is explained here. scene.Operation is set if the failure is about an operation's result instead.
         if (!scene.IsFailedCheck || scene.Operation is not null || scene.OffendingEvent is not { } offending)
             return [];
         var decision = scene.Citations.FirstOrDefault(citation => citation.Value is null)?.Event ?? offending;
@@ -39,8 +42,9 @@ internal sealed class WrongVoteFinder(FailureScene scene)
         return suspectVotes.DefaultIfEmpty(RowOf(lastVote) with { Relevance = relevance });
     }
 
-    // Returns the votes that led to an event, in order of arrival. The list is empty if the node's last input before the event was not the
-    // arrival of a reply (an Answer). Equal Content means an equal request and an equal reply.
+    // Returns the votes that led to an event, in order of arrival. The list is empty unless the node's last input before the event was the
+    // arrival of a reply (an Answer). AsAnswered is null for an unanswered call, and otherwise drops the events of duplicates, so each vote
+    // has all four events. Equal ContentHashes mean an equal request and an equal reply.
     private List<TracedCall> RoundBefore(TraceEvent happened)
     {
         var input = scene.Turns.OfEvent(happened).Input
@@ -57,6 +61,7 @@ internal sealed class WrongVoteFinder(FailureScene scene)
     // be in its election, and not in the round just before the decision.
     private List<TracedCall>? ElectionBefore(TraceEvent decision)
     {
+        // A condition is a period with one role and status, which began at the event Since. Go back to where the current leadership began.
         var conditions = scene.Index.ConditionsOf(decision.Node).Where(condition => condition.Since.Id <= decision.Id);
         var elected = conditions.Reverse().TakeWhile(condition => condition.Role == StateRole.Leads).LastOrDefault()?.Since;
         return elected is null ? null : RoundBefore(elected);
@@ -79,8 +84,9 @@ internal sealed class WrongVoteFinder(FailureScene scene)
         return [RowOf(vote).WithDetail($"it held {trail.Name} until {DescribeLossTime(trail.GainsAndLossesUpTo(voter)[^1])}")];
     }
 
-    // Whether the voter lost the value before it voted. A loss in a crash counts only if the voter held the value when it last
-    // communicated, because correct code also loses what it has received just before a crash.
+    // Whether the voter lost the value before it voted. A loss in a crash counts only if the voter held the value when it last communicated
+    // (LastRevealedState), because correct code also loses what it has received just before a crash. lossIndex identifies a step, which is
+    // one recorded set of changes to a node's fields.
     private bool HasLostRevealedValue(ValueTrail trail, NodeState voter) => trail.GainsAndLossesUpTo(voter) is [.., int lossIndex]
         && (Restart.FindInStep(scene, lossIndex) is not { } restart || trail.IsIn(restart.LastRevealedState));
 
@@ -120,9 +126,9 @@ internal sealed class WrongVoteFinder(FailureScene scene)
         return rivalRound.Where(call => call.Target == candidate).Select(RowOf);
     }
 
-    // Guesses which turn between a peer's two votes made it forget the first: the turn that changed the most fields that may store a vote.
-    // Since that is only a guess, a restart wins a tie, and is shown even if another turn is chosen. But a restart that preserved the vote
-    // is never blamed as the reset.
+    // Guesses which turn between a peer's two votes made it forget the first (the reset): the turn that changed the most vote fields. A
+    // restart counts only the fields that it cleared or set back, and wins a tie. Since all this is only a guess, a restart that is not
+    // chosen still gets a row, but without the kind Reset.
     private IEnumerable<Evidence> ResetRows(TraceEvent firstVote, TraceEvent secondRequest)
     {
         var voteFields = LikelyVoteFields(firstVote, secondRequest);
@@ -130,9 +136,9 @@ internal sealed class WrongVoteFinder(FailureScene scene)
             scene.Turns.LastTurnsBefore(secondRequest.Node, secondRequest).TakeWhile(turn => turn.Event.Id > firstVote.Id).ToList();
         var reset = between.Where(turn => VoteChanges(turn).Count > 0).MaxBy(turn => (VoteChanges(turn).Count, IsRestart(turn)));
         if (reset is not null)
-            yield return _text.RowOf(reset, VoteChanges(reset)) with { Kind = FactKind.Reset };
+            yield return _turnRows.RowOf(reset, VoteChanges(reset)) with { Kind = FactKind.Reset };
         if ((reset is null || !IsRestart(reset)) && between.Find(IsRestart) is { } restart)
-            yield return _text.RowOf(restart);
+            yield return _turnRows.RowOf(restart);
 
         List<FieldChange> VoteChanges(InputTurn turn) => FieldChange.ListInTurn(turn, _fields)
             .FindAll(change => voteFields.Contains(change.Path) && (!IsRestart(turn) || RestoresEarlierValue(change, firstVote)));
@@ -147,7 +153,7 @@ internal sealed class WrongVoteFinder(FailureScene scene)
             .Any(stepIndex => !_fields.StateAfter(stepIndex).Differences(change.Path, change.After).Any());
 
     // Guesses which fields store a vote, such as _votedFor: the second request changes them, and they have rarely changed since the first
-    // vote. Times and tasks are excluded (IsRoutine covers those and Booleans).
+    // vote. Times and tasks are excluded. IsRoutine is true for those, but also for Booleans, which may well store a vote.
     private List<int> LikelyVoteFields(TraceEvent firstVote, TraceEvent secondRequest)
     {
         var changes =
@@ -164,7 +170,7 @@ internal sealed class WrongVoteFinder(FailureScene scene)
     // Describes the turn in which the voter handled the request. Of the reply, it quotes only the flags, such as VoteGranted=true.
     private Evidence RowOf(TracedCall vote)
     {
-        var turn = _text.RowOf(scene.Turns.OfEvent(vote.Receive!));
+        var turn = _turnRows.RowOf(scene.Turns.OfEvent(vote.Receive!));
         string flags = RecordText.ClassifyingParts(vote.Reply!.Value ?? "");
         return flags.Length == 0 ? turn : turn with { TextSuffix = $"; answers {flags}" };
     }

@@ -4,14 +4,16 @@ namespace Labs.Testing;
 
 /// <summary>Computes a dynamic backward slice: the earlier changes of fields on which some events, such as a wrong reply, depend.</summary>
 /// <remarks>
-/// <para>A <see cref="InputTurn"/>, a node's handling of one input, changes fields in <i>steps</i> (see <see cref="FieldHistory"/>). The
-/// search is breadth first, along two kinds of edges: from a value that a turn read to the step that set it, and from a message that a turn
-/// handled to its sender. Each edge adds 1 to the distance.</para>
+/// <para>A <i>turn</i> (<see cref="InputTurn"/>) is a node's handling of one input. It changes fields in <i>steps</i>, each an
+/// uninterrupted stretch of code. A <i>path</i> is a number that identifies one value in those fields. The search is breadth first, along
+/// two kinds of edges: from a value that a turn read to the step that set it, and from a message that a turn handled to its sender. Each
+/// edge adds 1 to the distance.</para>
 /// <para>For example, a leader commits after reading <c>_match[1]</c>. The step that set this number is at distance 1. That step handled a
 /// follower's reply, whose sending is at distance 2, so the steps that set what the follower read for its reply are at distance 3.</para>
 /// </remarks>
 internal sealed class BackwardSlice(FailureScene scene)
 {
+    // Just enough to cross one message, as in the example above.
     private const int DistanceMax = 3;
 
     // Limits the work for a submission with a large state.
@@ -20,8 +22,9 @@ internal sealed class BackwardSlice(FailureScene scene)
     private readonly DependencyRule _rule = new(scene);
 
     /// <summary>Lists the steps on which some events depend, or none if the fields were not recorded to the end of the run.</summary>
-    /// <remarks>The most suspicious steps come first. Ties go to the nearer step, then to a step that sets more than Booleans, times and
-    /// tasks, and then to the later step.</remarks>
+    /// <remarks>The most suspicious steps come first, such as one in which a late message set a value back. <see cref="Suspicion"/> is
+    /// declared in that order. Ties go to the nearer step, then to a step that sets more than Booleans, times and tasks (<i>routine</i>
+    /// values), and then to the later step.</remarks>
     /// <param name="actions">At least one event, the most important first. The others start one edge further away.</param>
     public List<SliceStep> FindStepsBehind(IReadOnlyList<TraceEvent> actions)
     {
@@ -29,7 +32,7 @@ internal sealed class BackwardSlice(FailureScene scene)
             return [];
         var steps = DependenciesBehind(actions).GroupBy(dependency => dependency.StepIndex, MergeIntoStep);
         var ranked = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
-        return [.. ranked.ThenBy(SetsOnlyFlags).ThenByDescending(step => step.StepIndex)];
+        return [.. ranked.ThenBy(SetsOnlyRoutineValues).ThenByDescending(step => step.StepIndex)];
     }
 
     private List<Dependency> DependenciesBehind(IReadOnlyList<TraceEvent> actions)
@@ -40,6 +43,7 @@ internal sealed class BackwardSlice(FailureScene scene)
         HashSet<int> followedSteps = [];
         for (int distance = 1; distance <= DistanceMax; distance++)
         {
+            // For each value read, OfReads returns its last change, and any earlier rollback from which the value has not recovered.
             var found = points.SelectMany(point => _rule.OfReads(point.Reads)).ToList();
             dependencies.AddRange(found.Select(dependency => dependency with { Distance = distance }));
 
@@ -54,7 +58,8 @@ internal sealed class BackwardSlice(FailureScene scene)
         return dependencies;
     }
 
-    private bool SetsOnlyFlags(SliceStep step) => step.Paths.All(path => FieldChange.InStep(step.StepIndex, path, scene.Fields).IsRoutine);
+    private bool SetsOnlyRoutineValues(SliceStep step) =>
+        step.Paths.All(path => FieldChange.InStep(step.StepIndex, path, scene.Fields).IsRoutine);
 
     // Several dependencies may lead to one step. Keep its strongest suspicion, and all the paths that share this suspicion.
     private static SliceStep MergeIntoStep(int stepIndex, IEnumerable<Dependency> dependencies)

@@ -4,9 +4,14 @@ namespace Labs.Testing;
 
 /// <summary>Explains why a node replied, sent or returned what it did, by showing the fields that it read beforehand and the code that had
 /// set them.</summary>
-/// <remarks>For example, if a server keeps rejecting a client, one row of the failure report says <c>for that reply, reads _isLeader =
-/// false</c>, and another row shows the <see cref="InputTurn"/> (the handling of one message, call or timer) that set this field. Unlike
-/// <see cref="SliceFinder"/>, this class goes back only to the direct setters.</remarks>
+/// <remarks>
+/// <para>For example, if a server keeps rejecting a client, one row of the failure report says <c>for that reply, reads _isLeader =
+/// false</c>, and another row shows the <i>turn</i> (the handling of one message, call or timer) that set this field. Unlike
+/// <see cref="SliceFinder"/>, this class goes back only to the direct setters.</para>
+/// <para>A <i>path</i> is a number that identifies a field or anything nested in it. <c>FieldOf</c> gives its top-level field,
+/// <c>AncestryOf</c> the path and all that contain it, and <c>TreeOf</c> the path and all inside it. A <i>step</i> is a recorded set of
+/// changes within a turn.</para>
+/// </remarks>
 internal sealed class DecisionFinder(FailureScene scene)
 {
     private const int SettersMax = 2;
@@ -14,8 +19,9 @@ internal sealed class DecisionFinder(FailureScene scene)
     private readonly FieldHistory _fields = scene.Fields;
     private readonly SliceRows _rows = new(scene);
 
-    /// <summary>For an operation that never returns, explains the last reply in its chain of waits that no slow handler held up. That reply
-    /// is typically a rejection.</summary>
+    /// <summary>For an operation that never returns, explains the reply that holds it up, which is typically a rejection.</summary>
+    /// <remarks><c>scene.Chain</c> lists what the operation waits for, what that waits for, and so on, as <i>clues</i>. The reply in
+    /// question is the last clue in which a handler simply replied, without waiting for anything itself.</remarks>
     public IEnumerable<Evidence> FindForRefusal()
     {
         if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsReplyOnly) is not { } refusal)
@@ -25,7 +31,7 @@ internal sealed class DecisionFinder(FailureScene scene)
 
     /// <summary>Explains the caller's side of a failed operation that called another group of nodes, as a client calls its
     /// servers.</summary>
-    /// <remarks>It doesn't apply to a worker's task, or if the failure is an exception.</remarks>
+    /// <remarks>It doesn't apply to the task of a MapReduce worker, or if the failure is an exception.</remarks>
     public IEnumerable<Evidence> FindForCaller()
     {
         if (scene.FollowedOperation is not { } work || scene.WorkerTask is not null || scene.ThrowEvent is not null)
@@ -64,17 +70,19 @@ internal sealed class DecisionFinder(FailureScene scene)
         return rollbacks.Count == 0 ? [] : [new TurnRows(scene).RowOf(turn, rollbacks)];
     }
 
-    // Returns a row with the values that the code read before an action, followed by rows for the changes that had set them; or nothing if
-    // no read is worth showing. "purpose" opens the first row's text. The last value read has usually decided, and "reads" lists it first,
-    // so of equally suspicious setters, that value's setter is preferred.
+    // Returns a row with the values that the code read before an action, followed by rows for the changes that had set them. Returns
+    // nothing if no read is worth showing. "purpose" opens the first row's text.
     private IEnumerable<Evidence> Explain(TraceEvent action, string purpose, Predicate<FieldRead> isWanted)
     {
         var turn = scene.Turns.OfEvent(action);
         var reads = scene.Reads.BeforeEvent(action, turn).FindAll(read => !IsConfiguration(read) && isWanted(read));
+        // The empty row only collects the text of the reads (Reads) and the paths that this text shows (FieldPaths).
         var row = _rows.WithReads(new Evidence("", action), turn, reads);
         if (row.Reads is null)
             return [];
         var decision = row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
+        // Keep the steps that directly set a shown value (distance 1), the most suspicious first. Ties follow the order of "reads", which
+        // begins with the last value read, because that value has usually decided.
         var setters = new BackwardSlice(scene).FindStepsBehind([action])
             .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(row.FieldPaths).Any())
             .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
@@ -83,8 +91,8 @@ internal sealed class DecisionFinder(FailureScene scene)
         return setters.Prepend(decision);
     }
 
-    // A value that only constructors set is configuration, and explains nothing. Booleans, 0 and null are exceptions, because the bug may
-    // be that the code forgot to change them. A change in which the whole field first appears counts as construction, too.
+    // A value that only constructors set is configuration, and explains nothing. A change in which the whole field first appears counts as
+    // construction, too. But a Boolean, 0 or null is never configuration, because the bug may be that the code forgot to change it.
     private bool IsConfiguration(FieldRead read) =>
         read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
         && _fields.StepsThatChange(read.State.Node, read.Path)

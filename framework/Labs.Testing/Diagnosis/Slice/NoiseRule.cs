@@ -5,8 +5,9 @@ namespace Labs.Testing;
 /// <summary>Recognizes fields that would only distract from the cause of a failure: times, tasks, and members that keep changing while
 /// nothing happens, such as a counter of heartbeats.</summary>
 /// <remarks>A change is <i>idle</i> if it happens during a remote call that merely repeats the previous call, with the same request and
-/// reply (<see cref="RunIndex.RepeatedCallEventIds"/>). Changes are counted by <see cref="FieldHistory.ShapeOf">shape</see>, so
-/// <c>_peers[0].Count</c> and <c>_peers[1].Count</c> are one member.</remarks>
+/// reply (<see cref="RunIndex.RepeatedCallEventIds"/>). A <i>path</i> is a number that identifies one value in the fields. Changes are
+/// counted by the path's <i>shape</i>, which ignores indexes and keys, so <c>_peers[0].Count</c> and <c>_peers[1].Count</c> are one
+/// member.</remarks>
 internal sealed class NoiseRule(RunIndex index, FieldHistory fields)
 {
     // A member is noise only if its idle changes are both numerous and a sizeable share of all its changes. A few idle changes may be the

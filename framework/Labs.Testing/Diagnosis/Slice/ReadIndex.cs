@@ -5,12 +5,13 @@ namespace Labs.Testing;
 /// <summary>Looks up which field values a node's code had read at some point, and which earlier changes had produced them, so that a
 /// failure can be traced back through its data.</summary>
 /// <remarks>
-/// <para>Only values that a <see cref="InputTurn"/> (a node's handling of one input) inherits from earlier turns count as its reads. If a
-/// handler reads <c>_term</c>, sets <c>_votedFor</c>, reads <c>_votedFor</c> and replies, its only read is <c>_term</c>. Also omitted are
-/// the fields of a lab that this lab builds on, and collections that were recorded only in part. Each list starts with the read that most
-/// likely decided what the code did.</para>
-/// <para>The run records reads in batches (<see cref="FieldReads"/>). A batch is placed in time by the last event and the last <i>step</i>
-/// before it. For steps (recorded changes) and <i>paths</i> (single values within fields), see <see cref="FieldHistory"/>.</para>
+/// <para>Only values that a <i>turn</i> (a node's handling of one input) inherits from earlier turns count as its reads. If a handler reads
+/// <c>_term</c>, sets <c>_votedFor</c>, reads <c>_votedFor</c> and replies, its only read is <c>_term</c>. Also omitted are the fields of a
+/// lab that this lab builds on, and collections that were recorded only in part. Each list starts with the read that most likely decided
+/// what the code did.</para>
+/// <para>A <i>path</i> is a number that identifies a field or anything nested in it, and a <i>step</i> is a recorded set of changes within
+/// a turn. The run records reads in batches (<see cref="FieldReads"/>). A batch is placed in time by the ID of the last event before it
+/// (<c>AfterEvent</c>), and by the index of the last step before it (<c>AfterStep</c>).</para>
 /// </remarks>
 internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
 {
@@ -20,9 +21,9 @@ internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
     /// <summary>Lists what a turn had read before one of its events.</summary>
     public List<FieldRead> BeforeEvent(TraceEvent action, InputTurn turn)
     {
-        // Outputs, throws and returns are recorded at the moment when they happen. A state change, such as a new role, is instead attached
-        // to the turn's input or placed before its other events. So for such events, take the reads up to the turn's last change of a
-        // field.
+        // Outputs (such as sends and saves), throws and returns are recorded at the moment when they happen, so they can be ordered against
+        // the reads. Other events, such as a change of role, are attached to the turn's input or placed before its other events. For those,
+        // take the reads up to the turn's last change of a field.
         bool hasPlaceInTurn = action.HasRole(EventRoles.Output) || action.Event is EventKind.Throw or EventKind.Exit;
         if (hasPlaceInTurn)
             return ReadsOf(turn, batch => batch.AfterEvent < action.Id);
@@ -45,6 +46,7 @@ internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
             .ToList();
 
         // Code that reads both _log and _log[3] depends on the list's length and on that item, but not on changes inside the other items.
+        // So find the paths that contain another read. AncestryOf begins with the path itself, hence the Skip.
         var containers = recorded.SelectMany(read => fields.AncestryOf(read.Path).Skip(1)).ToHashSet();
         var reads = recorded.Select(read =>
             containers.Contains(read.Path) ? ReadWithoutParts(read.Path, read.State) : ReadWithParts(read.Path, read.State));
@@ -64,13 +66,14 @@ internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
             batch.Paths.Select(path => (path, new NodeState(fields, batch.Node, batch.AfterStep)));
     }
 
-    // Here, a change anywhere inside the value, such as in one of its items, counts as a change of the value.
+    // Makes a read that depends on every change inside the value, such as in one of its items.
     private FieldRead ReadWithParts(int path, NodeState state) => new(path, state, [.. ChangesUpTo(state, path)]);
 
-    // Here, only a change of the path's own recorded text counts. For a collection, that text is its number of items.
+    // Makes a read that depends only on changes of the path's own recorded text. For a collection, that text is its number of items.
     private FieldRead ReadWithoutParts(int path, NodeState state) =>
         new(path, state, [.. ChangesUpTo(state, path).Where(stepIndex => fields.Steps[stepIndex].Changes.ContainsKey(path))]);
 
+    // Lists the steps, up to a state, that changed a path or anything inside it. Steps that changed only times there are left out.
     private IEnumerable<int> ChangesUpTo(NodeState state, int path)
     {
         var key = (state.Node, path);

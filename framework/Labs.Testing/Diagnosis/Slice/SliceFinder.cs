@@ -5,25 +5,28 @@ namespace Labs.Testing;
 /// <summary>Traces a failure back through the student's data for the report: the code that failed, the values that it read, and the earlier
 /// code that set those values.</summary>
 /// <remarks>
-/// <para>A <see cref="InputTurn"/> is a node's handling of one input, and a <i>step</i> is a recorded set of changes to fields within a
-/// turn. If a leader commits too early, one row shows that turn, with <c>reads _match[1] = 5</c>, and another row shows the step that set
-/// this number. Correct code resets votes, compacts logs and gets late messages all the time, so such a change is shown only if the failure
-/// depends on a value that it set.</para>
-/// <para><see cref="SliceStart"/> chooses the events (<i>actions</i>) to start from, <see cref="BackwardSlice"/> follows their reads and
-/// messages, and <see cref="SuspicionRule"/> rates the changes found. This class chooses which of them become rows.</para>
+/// <para>A <i>turn</i> is a node's handling of one input, and a <i>step</i> is a recorded set of changes to fields within a turn. If a
+/// leader commits too early, one row shows that turn, with <c>reads _match[1] = 5</c>, and another row shows the step that set this number.
+/// Correct code resets votes, compacts logs and gets late messages all the time, so such a change is shown only if the failure depends on a
+/// value that it set.</para>
+/// <para><see cref="SliceStart"/> chooses the events (<i>actions</i>) to start from, and <see cref="BackwardSlice"/> follows their reads
+/// and messages. It returns steps, the most suspicious first. A step is <i>suspicious</i> if it lost a value in a restart, set a value
+/// back, or handled a late or duplicate message. This class chooses which steps become rows. A row's <see cref="FactKind"/> decides whether
+/// it may be marked as the cause, and a <c>Background</c> row is dropped from a long report.</para>
 /// <para><c>SliceTests</c> has the cases. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
 /// <c>FieldUseTests</c>.</para>
 /// </remarks>
 internal sealed class SliceFinder(FailureScene scene)
 {
-    private const int SuspiciousMax = 2;
-    private const int UnsuspiciousMax = 2;
+    private const int SuspiciousStepsMax = 2;
+    private const int UnsuspiciousStepsMax = 2;
 
-    // Beyond this many reads and messages, nearly every step of the run is connected with the failure, including some irrelevant restart.
+    // A step's distance counts the reads and messages between it and the failure. Beyond this limit, nearly every step of the run is
+    // connected with the failure, including some irrelevant restart. Only the strongest suspicion is exempt from the limit.
     private const int DistanceMax = 2;
 
-    private readonly TurnRows _text = new(scene);
-    private readonly SliceRows _rows = new(scene);
+    private readonly TurnRows _turnRows = new(scene);
+    private readonly SliceRows _sliceRows = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
@@ -45,11 +48,12 @@ internal sealed class SliceFinder(FailureScene scene)
         var near = steps.FindAll(step => step.Distance <= DistanceMax || step.Suspicion == Suspicion.UndoneByOldMessage);
         return
         [
-            .. near.Where(step => step.Suspicion != Suspicion.None).Take(SuspiciousMax),
-            .. near.Where(step => step.Suspicion == Suspicion.None).Take(UnsuspiciousMax),
+            .. near.Where(step => step.Suspicion != Suspicion.None).Take(SuspiciousStepsMax),
+            .. near.Where(step => step.Suspicion == Suspicion.None).Take(UnsuspiciousStepsMax),
         ];
     }
 
+    // For something that a node did wrong, such as committing too early or throwing an exception.
     private List<Evidence> ForWrongAction(IReadOnlyList<TraceEvent> actions, List<SliceStep> shown)
     {
         var failing = actions[0];
@@ -60,10 +64,11 @@ internal sealed class SliceFinder(FailureScene scene)
         return [.. ActionRows(actions, turnRow), .. SenderRow(failing), .. StepRows(shown, onlyPolls ? FactKind.LastSetter : null)];
     }
 
-    // The failure may not be about this action at all, so neither its turn nor its setter gets a kind that could be marked as the cause.
+    // For an action that is only a guess at what went wrong. Neither its turn nor its setter gets a kind that could be marked as the cause.
     private List<Evidence> ForGuessedAction(IReadOnlyList<TraceEvent> actions, List<SliceStep> shown) =>
         [.. ActionRows(actions, TurnRow(actions[0], shown)), .. StepRows(shown, setterKind: null)];
 
+    // For an operation's wrong result that can't be traced by its key, such as a view.
     private List<Evidence> ForWrongAnswer(TraceEvent answer, List<SliceStep> shown)
     {
         var turnRow = TurnRow(answer, shown) with { Kind = FactKind.FailingTurn };
@@ -72,15 +77,15 @@ internal sealed class SliceFinder(FailureScene scene)
         return turnRow.DetailLines.Count > 0 ? [turnRow, .. stepRows] : [.. stepRows];
     }
 
-    // A timeout or a lost key is usually about something that didn't happen, which leaves no read to follow. So the only thing to show is a
-    // value that a restart or an old message has destroyed.
+    // For a timeout (a stall) or a lost key. These are usually about something that didn't happen, which leaves no read to follow. So the
+    // only thing to show is a value that a restart or an old message has destroyed.
     private List<Evidence> ForLoss(List<SliceStep> steps)
     {
         if (steps.Find(step => step.Suspicion is Suspicion.UndoneByOldMessage or Suspicion.LostInRestart) is not { } loss)
             return [];
         // Every restart loses something, such as a role, that later messages depend on. So in a timeout, such a loss is weak evidence.
         bool isRoutine = scene.IsStall && loss.Suspicion == Suspicion.LostInRestart;
-        return [_rows.RowOf(loss) with { Relevance = isRoutine ? Relevance.Background : Relevance.Supporting }];
+        return [_sliceRows.RowOf(loss) with { Relevance = isRoutine ? Relevance.Background : Relevance.Supporting }];
     }
 
     // Describes the failing turn. The values that the shown steps set are listed first, so that the reader can connect the rows.
@@ -89,7 +94,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var turn = scene.Turns.OfEvent(failing);
         var setByShown = shown.SelectMany(step => step.Paths).ToHashSet();
         var reads = scene.Reads.BeforeEvent(failing, turn).OrderByDescending(read => setByShown.Contains(read.Path));
-        var row = _rows.WithReads(_text.RowOf(turn), turn, reads);
+        var row = _sliceRows.WithReads(_turnRows.RowOf(turn), turn, reads);
         var changes = row.Changes.Where(change => !scene.Noise.IsNoise(change.Path));
         return row with
         {
@@ -103,12 +108,12 @@ internal sealed class SliceFinder(FailureScene scene)
     private List<Evidence> ActionRows(IReadOnlyList<TraceEvent> actions, Evidence firstTurnRow)
     {
         var outputs = actions.Select(ObservedActionRow.Of).OfType<Evidence>();
-        var otherTurns = actions.Skip(1).Where(action => !IsRequestOfScenario(action)).Select(scene.Turns.OfEvent).Select(_text.RowOf);
+        var otherTurns = actions.Skip(1).Where(action => !IsRequestOfScenario(action)).Select(scene.Turns.OfEvent).Select(_turnRows.RowOf);
         return IsRequestOfScenario(actions[0]) ? [.. outputs, .. otherTurns] : [.. outputs, firstTurnRow, .. otherTurns];
     }
 
-    // Whether the action is a request that the scenario made in a declared protocol. No code of the student led to it, so there is no turn
-    // to explain.
+    // Whether the action is a request that the scenario made, in a lab whose tests are generated from a declaration of its protocol
+    // (Declared). No code of the student led to it, so there is no turn to explain.
     private bool IsRequestOfScenario(TraceEvent action) =>
         action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.OfEvent(action) is { Input: null, StepIndexes: [] };
 
@@ -122,20 +127,20 @@ internal sealed class SliceFinder(FailureScene scene)
         if (!onlyShowsMessage || turn.FindSendEvent(scene.Index) is not { } sending)
             return [];
         var sender = scene.Turns.OfEvent(sending);
-        var row = _rows.WithReads(_text.RowOf(sender), sender, scene.Reads.BeforeEvent(sending, sender));
+        var row = _sliceRows.WithReads(_turnRows.RowOf(sender), sender, scene.Reads.BeforeEvent(sending, sender));
         return [row with { Kind = FactKind.LastSetter }];
     }
 
-    // The main step is the first suspicious step, or else the direct setter of a value that the failing turn read. Only the main step is
-    // shown with its own reads, and the others are background. If the failing turn merely passed a value on, the caller supplies a
-    // setterKind: the direct setter then gets that kind, and is never background.
+    // Makes a row for each step. The main step is the first suspicious step, or else the direct setter of a value that the failing turn
+    // read. Only the main step is shown with its own reads, and the others are background.
+    // setterKind is null unless the failing turn merely passed a value on. The direct setter then gets that kind, and is never background.
     private IEnumerable<Evidence> StepRows(List<SliceStep> shown, FactKind? setterKind)
     {
         var directSetter = shown.Find(step => step is { Suspicion: Suspicion.None, Distance: 1 });
         var mainStep = shown.Find(step => step.Suspicion != Suspicion.None) ?? directSetter;
         foreach (var step in shown)
         {
-            var row = step == mainStep ? _rows.WithReads(step) : _rows.RowOf(step);
+            var row = step == mainStep ? _sliceRows.WithReads(step) : _sliceRows.RowOf(step);
             if (step == directSetter && setterKind is { } kind)
                 yield return row with { Kind = kind };
             else
@@ -143,9 +148,10 @@ internal sealed class SliceFinder(FailureScene scene)
         }
     }
 
-    // A turn that answers without changing anything only reports what an earlier turn decided, so the setter is of interest. There are two
-    // exceptions. In a key/value store that never held the key, the last change was for another key. And if the operation made several
-    // calls, any of them may be the wrong one.
+    // Whether an answer only reports what an earlier turn decided, so that the setter is of interest. All of these must hold:
+    // - The answering turn changed nothing but Booleans, times and tasks.
+    // - The operation is not a get, put or append. Here such an operation's key was never stored, so the last change was for another key.
+    // - The operation made at most one call. Of several calls, any may be the wrong one.
     private bool IsPlainQuery(TraceEvent answer)
     {
         var operation = scene.Operation!;

@@ -4,12 +4,13 @@ namespace Labs.Testing;
 
 /// <summary>Turns the results of a <see cref="BackwardSlice"/> into rows of a failure report, which show what the student's code changed
 /// and what it read.</summary>
-/// <remarks>A <see cref="InputTurn"/> is a node's handling of one input, and a <i>step</i> is a recorded set of changes within a turn. Each
-/// changed value is identified by a <i>path</i>; see <see cref="FieldHistory"/>.</remarks>
+/// <remarks>A <i>turn</i> is a node's handling of one input, and a <i>step</i> is a recorded set of changes within a turn. A <i>path</i> is
+/// a number that identifies a field or anything nested in it. A row's text says what made the code run, such as <c>gets Push(Number=7) from
+/// server 1</c>, and its reads and changes are printed below that.</remarks>
 internal sealed class SliceRows(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
-    private readonly TurnRows _text = new(scene);
+    private readonly TurnRows _turnRows = new(scene);
 
     /// <summary>Describes a step, listing only those of its changes on which the failure depends.</summary>
     public Evidence RowOf(SliceStep step)
@@ -17,11 +18,13 @@ internal sealed class SliceRows(FailureScene scene)
         List<FieldChange> changes = [.. step.Paths.SelectMany(path => ChangesIn(step.StepIndex, path)).DistinctBy(change => change.Path)];
         var paths = changes.ConvertAll(change => change.Path);
         var turn = scene.Turns.OfStep(step.StepIndex);
-        // If the turn began with a call of a method (Enter), describe that call, which says more than the log index that OfStep may give.
-        var row = turn.Input?.Event == EventKind.Enter ? _text.RowOf(turn, changes) : _text.RowOfStep(step.StepIndex, [], []);
+        // Get the row's text. RowOfStep names the command and its log index if the step executed one, and otherwise the turn's input. But
+        // if the turn began with a call of a method (Enter), that call says more.
+        var row = turn.Input?.Event == EventKind.Enter ? _turnRows.RowOf(turn, changes) : _turnRows.RowOfStep(step.StepIndex, [], []);
         return row with
         {
-            // Undoing lets the report mark the row as the likely cause, so it is reserved for a direct dependency.
+            // The kind Undoing lets the report mark the row as the likely cause. So it is reserved for a late or duplicate message that set
+            // back a value which the failing turn itself read (distance 1).
             Kind = step is { Suspicion: Suspicion.UndoneByOldMessage, Distance: 1 } ? FactKind.Undoing : FactKind.Other,
             Changes = changes,
             FieldPaths = paths,
@@ -41,6 +44,7 @@ internal sealed class SliceRows(FailureScene scene)
     /// one.</remarks>
     public Evidence WithReads(Evidence row, InputTurn turn, IEnumerable<FieldRead> reads)
     {
+        // AncestryOf adds the paths that contain each changed path, so a change of _log[2] also counts as a change of _log.
         var changed = turn.StepIndexes.SelectMany(index => _fields.Steps[index].Changes.Keys).SelectMany(_fields.AncestryOf).ToHashSet();
         var shown = reads.Where(read => !changed.Contains(read.Path) && MayHaveDecided(read)).ToList();
         if (shown.Count == 0)
@@ -49,7 +53,8 @@ internal sealed class SliceRows(FailureScene scene)
         return row with { Reads = text, FieldPaths = [.. row.FieldPaths, .. paths] };
     }
 
-    // Times count as noise because they change constantly. They are still shown as reads, since a deadline may have decided the turn.
+    // Noise is what changes constantly: times, tasks, and the likes of heartbeat counters. Of these, only times are shown as reads, since a
+    // deadline may have decided the turn.
     private bool MayHaveDecided(FieldRead read) => _fields.Paths[read.Path].IsTime || !scene.Noise.IsNoise(read.Path);
 
     // A collection is recorded as its size, so it looks unchanged if only an item changed. In that case, list the parts that differ.

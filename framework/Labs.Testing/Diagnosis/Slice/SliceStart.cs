@@ -4,6 +4,9 @@ namespace Labs.Testing;
 
 /// <summary>Chooses, for each kind of failure, the events from which <see cref="SliceFinder"/> traces the failure back through the
 /// student's data, and what the report needs from that search.</summary>
+/// <remarks>The search follows the values that the code read before these events, so a good start is the moment at which a node acted on
+/// wrong data. A check often fails much later. <c>scene.FirstSymptom</c> is the first sign of trouble, and <c>scene.OffendingEvent</c> is
+/// the event on a node that led to that sign. <c>scene.Citations</c> are the events that the failed check pointed to.</remarks>
 /// <param name="Actions">The events, the most important first; empty if the failure has no event at a node.</param>
 internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal Goal)
 {
@@ -14,14 +17,17 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return From(SliceGoal.Action, [scene.ThrowEvent]);
-        // An operation has a wrong result. But if a probe saw a wrong state earlier (an Explanation), that is a better start.
+        // An operation has a wrong result, so start from the server's reply or the operation's end (FocusEvent). But skip this case if a
+        // probe, the student's hook for showing state, saw a wrong state earlier (an Explanation), because that is a better start.
         if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
-        // The check rejected a worker's task as a whole, so the mistake need not be at the task's end.
+        // The check rejected a MapReduce worker's task as a whole, so the mistake need not be at the task's end.
         if (scene.WorkerTask is { } task)
             return From(SliceGoal.Guess, [task.End]);
         if (scene.OffendingEvent is { } offending)
             return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. scene.Citations.Select(cited => cited.Event)]);
+        // A limit was exceeded, and the report has no operation whose calls it could list. If it is a limit on traffic, start from a
+        // typical one of the counted messages.
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.FollowedOperation is null)
             return From(SliceGoal.Action, [TrafficFinder.FindTypicalMessage(scene.Run, scene.Index)]);
 
@@ -39,23 +45,25 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         return cause is { Event: EventKind.Start, Incarnation: > 1 } && cause.At == offending.At ? cause : offending;
     }
 
-    // A check may cite the last message that a node received, although it objects to something that the node did later. So an earlier
-    // arrival that changed no visible state is only a guess.
+    // A check may cite the last message that a node received, although it objects to something that the node did later. So the arrival of a
+    // request (Receive) or a reply (Answer) is only a guess if it came before the symptom, and changed no state that the suite watches,
+    // such as the node's term.
     private static SliceGoal GoalFor(TraceEvent offending, FailureScene scene)
     {
         bool isPlainArrival = offending is { Event: EventKind.Receive or EventKind.Answer, State: null };
         return isPlainArrival && offending.At < scene.FirstSymptom.At ? SliceGoal.Guess : SliceGoal.Action;
     }
 
-    // A stall (a timeout) has no wrong event. Start from the clues of its chain of waits, in reverse because the last clue is nearest to
-    // the cause, and without the middle of long lists of calls (SummaryRow). Add each node's last output: the calls of a stall repeat, so
-    // the last one has read the final values.
+    // A stall (a timeout) has no wrong event, so start from two lists:
+    // - The clues of scene.Chain, which say what the late work waits for, what that waits for, and so on. They are reversed because the
+    //   last clue is nearest to the cause. Clues in the middle of a long list of calls have a SummaryRow, and are skipped.
+    // - The last output, such as a send, of each node involved. The calls of a stall repeat, so the last one has read the final values.
     private static IEnumerable<TraceEvent?> LastEventsOfStall(FailureScene scene)
     {
         var clues = (scene.Chain?.Clues ?? []).Where(clue => clue.SummaryRow is null).Reverse().Select(clue => clue.Event);
-        var messages =
+        var lastOutputs =
             scene.Nodes.Select(node => scene.Index.Events.LastOrDefault(one => one.Node == node && one.HasRole(EventRoles.Output)));
-        return [.. clues, .. messages];
+        return [.. clues, .. lastOutputs];
     }
 
     // If the operation's key appears in the student's tables, KeyFinder tells its history, and little is left for the slice to add.
