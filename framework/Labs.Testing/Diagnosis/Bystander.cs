@@ -2,8 +2,8 @@ namespace Labs.Testing;
 
 /// <summary>Recognizes evidence that only happens to be near a failed operation, so that a report never marks it as the cause.</summary>
 /// <remarks>Clients run many operations at once. If a get of "a" returns a stale value, then a change of "b", or the handling of another
-/// client's request, may look suspicious but is unrelated. Nor is the client to blame if it merely returns what its server
-/// replied.</remarks>
+/// client's request, may look suspicious but is unrelated. Nor is the client to blame if it merely returns what its server replied. The
+/// failed operation is <see cref="FailureScene.FollowedOperation"/>, and a <i>fact</i> is one row of the report.</remarks>
 internal static class Bystander
 {
     /// <summary>Whether a fact is about another key, another operation, or a client that merely forwards a server's reply.</summary>
@@ -22,7 +22,8 @@ internal static class Bystander
         return isOfOtherKey || IsOfOtherOperation(scene.Index, operation, fact);
     }
 
-    // Whether the fact is about a call that another operation made.
+    // Whether the fact is about a remote call that another operation made. An Activity numbers the logical thread that performs an
+    // operation, and is 0 if there is none. A call from any other thread, such as a server's heartbeat loop, doesn't count.
     private static bool IsOfOtherOperation(RunIndex index, TracedOperation operation, Evidence fact)
     {
         if (index.CallOf(fact.Input ?? fact.Event)?.Send is not { Activity: > 0 } send || send.Activity == operation.Activity)
@@ -36,12 +37,14 @@ internal static class Bystander
     {
         if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)
             return false;
-        var actions = new ActionExtractor(index).OfOperation(operation).FindAll(action => action.Call is { IsWithinGroup: false });
-        if (actions.FindLast(action => action.Fate == CallFate.Answered) is not { } lastAnswered)
+        // The calls that the operation made to other groups of nodes, as a client does to its servers, oldest first.
+        var calls = new ActionExtractor(index).OfOperation(operation).FindAll(action => action.Call is { IsWithinGroup: false });
+        if (calls.FindLast(action => action.Fate == CallFate.Answered) is not { } lastAnswered)
             return false;
-        bool isResend = actions.Exists(action => action.Event.Type == lastAnswered.Event.Type && action.Fate != CallFate.Answered);
-        // Even after a resend, the returning line has interpreted nothing if an inner class sent the request on its behalf (Outer), or if
-        // it returns no value.
+        bool isResend = calls.Exists(action => action.Event.Type == lastAnswered.Event.Type && action.Fate != CallFate.Answered);
+        // After a resend, the client usually decides the result. But the returning line still only forwards the reply in two cases:
+        // - Another of the student's classes sent the request for it, as a client stub does for a lock. Only then is Outer set.
+        // - The line returns no value.
         return !isResend || lastAnswered.Event.Outer is not null || fact.Event.Value is null;
     }
 }

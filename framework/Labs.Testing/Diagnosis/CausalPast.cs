@@ -21,7 +21,8 @@ internal sealed class CausalPast
             Extend(node, scene.FailureEvent.At);
         foreach (var happened in EventsOfFailure(scene))
             Extend(happened.Node, happened.At);
-        // Go backwards, so that a horizon which a later message extends is known when the earlier arrivals are examined.
+        // Go backwards, so that a horizon which a later message extends is known when the earlier arrivals are examined. Receive is the
+        // arrival of a request, and Answer that of a reply. An arrival's cause is the event that sent the message.
         foreach (var arrival in _index.Events.Reverse().Where(happened => happened.Event is EventKind.Receive or EventKind.Answer))
         {
             if (Includes(arrival.Node, arrival.At) && _index.CauseOf(arrival) is { } sent)
@@ -32,11 +33,13 @@ internal sealed class CausalPast
     /// <summary>Whether what a node did at a given time can have influenced the failure.</summary>
     public bool Includes(string node, TimeSpan time) => _horizons.TryGetValue(HorizonKeyOf(node), out var horizon) && time <= horizon;
 
-    // A stall (a lack of progress) and an exceeded limit on messages have no single wrong event. So everything counts that the nodes of the
-    // stall, or the senders of those messages, did until the run failed.
+    // A stall (a lack of progress) and an exceeded limit on messages have no single wrong event. So all that the nodes involved did until
+    // the run failed counts. Run.Traffic lists the messages that exceeded a limit, and is null for any other failure.
     private static IEnumerable<string> NodesInvolvedUntilEnd(FailureScene scene) =>
         scene.IsStall ? scene.Nodes : scene.Run.Traffic?.Rows.Select(row => row.Sender) ?? [];
 
+    // The events that are known to be part of the failure: the one at which the report inspects the fields, the one that triggered the
+    // failure, the return of the wrong result, and those that the failed check pointed to. Only events on servers and clients count.
     private static IEnumerable<TraceEvent> EventsOfFailure(FailureScene scene)
     {
         var cited = scene.Citations.Select(citation => citation.Event);
@@ -50,7 +53,7 @@ internal sealed class CausalPast
             _horizons[HorizonKeyOf(node)] = time;
     }
 
-    // If the nodes of a group don't call each other, they still interact through the suite: through its model of a log, through files, or
-    // through a history. No message shows that influence, so the whole group shares one horizon.
+    // If the nodes of a group, such as raft/0 and raft/1, never call each other (HasPeers is false), they still interact through the test
+    // suite: through its fake log, through files, or through a history. No message shows that influence, so the group shares one horizon.
     private string HorizonKeyOf(string node) => _index.HasPeers(node) ? node : TracedEvents.GroupOf(node);
 }

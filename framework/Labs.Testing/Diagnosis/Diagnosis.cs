@@ -18,11 +18,12 @@ namespace Labs.Testing;
 /// <param name="Evidence">The facts, the most relevant one first.</param>
 internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evidence)
 {
-    // Every finder runs for every failure, and returns nothing if it doesn't apply to the failure's shape, such as a stall or a wrong
-    // result. The order breaks ties: among equally relevant facts, those of an earlier finder come first.
+    // Every finder runs for every failure, and returns nothing if it doesn't apply to the failure's shape, such as a stall (a timeout) or a
+    // wrong result. The order breaks ties: among equally relevant facts, those of an earlier finder come first.
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
         RemarkFinder.Find,
+        // The links of a stall's chain of waits. WithChanges adds the changed fields to the links that ask for them.
         scene => (scene.Chain?.Clues ?? []).Select(new TurnRows(scene).WithChanges),
         TimerFinder.Find,
         ExceptionFinder.Find,
@@ -48,23 +49,23 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>The type name of the last exception that a finder or the search for waits threw; null if none threw.</summary>
     public string? Error { get; private init; }
 
-    /// <summary>The evidence that a report shows if it has room.</summary>
+    /// <summary>The evidence that an ordinary report shows if it has room. Only a verbose report shows the asides.</summary>
     public IEnumerable<Evidence> ShownRows => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
-    /// <summary>The rows of a verbose report: all evidence, with folded rows of calls expanded. The lead stays as it is.</summary>
-    /// <remarks>Equal calls stay folded, and a very long list of calls begins with a summary.</remarks>
+    /// <summary>The rows of a verbose report: all evidence, with each row that sums up several calls replaced by its calls.</summary>
+    /// <remarks>The <see cref="Lead"/> is never replaced, because it carries the mark.</remarks>
     public IEnumerable<Evidence> VerboseRows =>
         Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.VerboseRows ?? [evidence]);
 
     /// <summary>The most relevant of the known causes; null if there is none.</summary>
     public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
 
-    /// <summary>The row that a report marks as the likely cause. It is <see cref="Cause"/> if causes of that kind point at the bug reliably
-    /// enough, and otherwise null.</summary>
+    /// <summary>The row that a report marks as the likely cause; null if there is no cause, or if its kind is too unreliable.</summary>
+    /// <remarks><see cref="Trust.Turn"/> means that the buggy code usually ran on the row's node at the row's time.</remarks>
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
-    // The rows that were chosen before RedactForeignCode filtered the evidence, filtered in the same way; null in an unfiltered diagnosis.
-    private List<Evidence>? FilteredRows { get; init; }
+    // The result of ChooseRows in a copy that RedactForeignCode has made; null in any other diagnosis.
+    private List<Evidence>? RedactedRows { get; init; }
 
     /// <summary>Explains a run. Returns null if the run has no trace.</summary>
     public static Diagnosis? Of(RunResult run) => run.Trace.Count == 0 ? null : Create(run, WaitChain.Of, Finders);
@@ -101,20 +102,22 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         }
     }
 
-    /// <summary>Sorts evidence for a timeline. At the same event, the row about the whole turn comes first.</summary>
+    /// <summary>Sorts evidence for a timeline.</summary>
+    /// <remarks>At the same event, the row about the whole <i>turn</i> (a node's reaction to one input) comes first.</remarks>
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
         [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.DescribesTurn)];
 
     /// <summary>Returns the facts for which a report has room. Reports, files and pictures all show this same selection.</summary>
-    public List<Evidence> ChooseRows() => FilteredRows ?? RowLimit.ForTimeline(ShownRows);
+    public List<Evidence> ChooseRows() => RedactedRows ?? RowLimit.ForTimeline(ShownRows);
 
     /// <summary>Returns a copy without the source lines and messages of code that isn't the student's, such as our secret solution of an
     /// earlier lab.</summary>
     public Diagnosis RedactForeignCode(Func<SourceLine, bool> isOwn)
     {
-        var own = new EvidenceRedactor(Scene.Index, isOwn);
-        return this with { Evidence = OwnOf(Evidence), FilteredRows = OwnOf(ChooseRows()) };
+        var redactor = new EvidenceRedactor(Scene.Index, isOwn);
+        // Choose the rows before redacting them, because ChooseRows can replace facts with a summary row, which must be redacted, too.
+        return this with { Evidence = Redacted(Evidence), RedactedRows = Redacted(ChooseRows()) };
 
-        List<Evidence> OwnOf(IEnumerable<Evidence> facts) => [.. facts.Select(own.Redact).OfType<Evidence>()];
+        List<Evidence> Redacted(IEnumerable<Evidence> facts) => [.. facts.Select(redactor.Redact).OfType<Evidence>()];
     }
 }

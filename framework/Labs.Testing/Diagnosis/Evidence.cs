@@ -2,12 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>One fact about a failed run, which the report shows as a row of its timeline.</summary>
+/// <summary>One fact about a failed run, which the report shows as a row of its timeline unless it is merged or left out.</summary>
 /// <remarks>
 /// <para>A fact must be true, but need not be a cause of the failure. For example, a row may say that server 0
 /// <c>gets Push(Number=7) from server 1</c>, and list the change <c>_highest: 3 -> 7</c> and a source line below that.</para>
-/// <para>Many facts describe a <see cref="InputTurn"/>: all that a node's code does at one instant because of one input, such as a message.
-/// A turn changes the student's fields in <i>steps</i>, each an uninterrupted stretch of code.</para>
+/// <para>Many facts describe a <i>turn</i> (<see cref="InputTurn"/>): all that a node's code does at one instant because of one input, such
+/// as a message. A turn changes the student's fields in <i>steps</i>, each an uninterrupted stretch of code.</para>
+/// <para>Finders create facts from the trace. <see cref="Ranking"/> then sorts them, <see cref="RowMerge"/> merges the facts about one
+/// occurrence into a single instance, and <see cref="RowLimit"/> chooses what fits. For a result file, <see cref="EvidenceRedactor"/>
+/// finally hides what would reveal our solutions.</para>
+/// <para>If you add a property, combine it in <c>RowMerge.Merge</c>, or else a merged row has the value of only one of its facts. If the
+/// property holds a source line, also clear it in <see cref="EvidenceRedactor.Redact"/>.</para>
 /// </remarks>
 /// <param name="Text">What the node does, in the present tense and without a subject, such as <c>restarts</c>.</param>
 /// <param name="Event">The trace event that shows the fact.</param>
@@ -21,8 +26,8 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The node's address; empty for a fact about several nodes, whose text has its own subject.</summary>
     public string Node { get; init; } = Event.IsAtNode() ? Event.Node : "";
 
-    /// <summary>A clause after the text, such as <c>; so do servers 1 and 2</c>. It can survive when <see cref="RowMerge"/> replaces the
-    /// text with that of another fact.</summary>
+    /// <summary>A clause after the text, such as <c>; so do servers 1 and 2</c>.</summary>
+    /// <remarks>A merged row has the first non-empty suffix among its facts, even if it takes its text from another fact.</remarks>
     public string TextSuffix { get; init; } = "";
 
     /// <summary>More about the same fact. Each text begins a new line.</summary>
@@ -44,26 +49,31 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
     public SourceLine? Caller { get; init; } = Event.Caller;
 
-    /// <inheritdoc cref="TraceEvent.Outer"/>
+    /// <summary>If one of the student's classes sent the request for another, as a client stub does for a lock, the calling line in the
+    /// outermost class; otherwise null.</summary>
     public SourceLine? OuterCaller { get; init; } = Event.Outer;
 
     // What decides whether the row is shown, and whether it is marked as the likely cause. See Ranking and EvidenceRedactor.
 
+    /// <summary>The part that the fact may have played in the failure. It decides the fact's rank, and whether the fact can be a cause. The
+    /// default, <see cref="FactKind.Other"/>, never is a cause.</summary>
     public FactKind Kind { get; init; }
 
     public Relevance Relevance { get; init; } = Relevance.Supporting;
 
     public EvidenceOrigin Origin { get; init; }
 
-    /// <summary>Whether the fact, a link in the explanation of a stall, only says what a handler replied, and names nothing that the
-    /// handler waited for.</summary>
+    /// <summary>Whether the fact only says what a request handler replied, and names nothing that the handler waited for.</summary>
+    /// <remarks>This is used only for a timeout, which a report explains as a chain of waits: A waits for B, which waits for C. If the
+    /// chain ends in such a fact, none of the waits counts as a cause.</remarks>
     public bool IsReplyOnly { get; init; }
 
     /// <summary>Whether the fact is known to be among the failure's causes. Only <see cref="Ranking"/> sets this.</summary>
     public bool IsCause { get; init; }
 
-    // What the row is about. RowMerge makes one row of the facts with the same StepIndex. Facts that have an Input or are about a
-    // whole turn share a row if they have the same Node, At and Input.
+    // What the fact is about, which decides how facts are merged. A fact may set any combination of StepIndex, Input and DescribesTurn:
+    // - With a StepIndex, it is merged with the other facts about that step.
+    // - Otherwise, with an Input or DescribesTurn, it is merged with other such facts that have the same Node, At and Input.
 
     /// <summary>If the text describes a single step, such as the execution of a command, its index in <see cref="FieldHistory.Steps"/>;
     /// otherwise null.</summary>
@@ -78,23 +88,23 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// ran.</remarks>
     public bool DescribesTurn { get; init; }
 
-    /// <summary>Whether the fact says no more than that the node's code ran.</summary>
+    /// <summary>Whether the fact says no more than that the node's code ran. Such a fact is dropped unless it has a source line.</summary>
     public bool IsBlankTurn => this is { DescribesTurn: true, Input: null, StepIndex: null, DetailLines.Count: 0 };
 
-    /// <summary>The fields that the fact names, as indexes into <see cref="FieldHistory.Paths"/>. <see cref="RowMerge"/> uses them to avoid
-    /// describing a field twice.</summary>
+    /// <summary>The fields that the fact names. Each number stands for one value, such as <c>_table["k"].Version</c>, and is an index into
+    /// <see cref="FieldHistory.Paths"/>.</summary>
     public IReadOnlyList<int> FieldPaths { get; init; } = [];
 
     // How a report lays the row out.
 
-    /// <summary>Whether the failure's message refers to this fact, so that the other rows make no sense without it.</summary>
+    /// <summary>Whether the failure's message refers to this fact. A report then quotes its code, unless it describes a turn.</summary>
     public bool IsCited { get; init; }
 
     /// <summary>The row's level of indentation: the number of nested request handlers between the failed operation and this fact.</summary>
     public int Depth { get; init; }
 
-    /// <summary>For a row in the middle of a long list of calls, the summary row that replaces the whole middle if the report is too long;
-    /// otherwise null. All rows of that middle share the same summary.</summary>
+    /// <summary>The row that can replace this row and its neighbors if the report is too long; null if there is none.</summary>
+    /// <remarks>For example, in a list of ten calls, the second to the seventh may all have the same summary row.</remarks>
     public Evidence? SummaryRow { get; init; }
 
     /// <summary>For a row that stands for one or more calls, the expanded rows that a verbose report shows instead; otherwise
@@ -106,12 +116,12 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 }
 
 /// <summary>Says whose code a row's text can reveal, so that <see cref="EvidenceRedactor"/> knows which rows it may have to hide.</summary>
-/// <remarks>A student may run on top of our solution of an earlier lab, which must stay secret. Only the text is at risk, because details
-/// that name fields are always about the student's code.</remarks>
+/// <remarks>A student's code may run on top of the course's reference solution of an earlier lab, which must stay secret. A row's details
+/// and changes need no such care, because the fields that they name are always the student's. Keep <see cref="AnyLab"/> first: it is the
+/// default, and the only value with which a row can be hidden.</remarks>
 internal enum EvidenceOrigin
 {
-    /// <summary>The text quotes a message, a call or a wait of any lab. It is hidden if the event has a line of code that isn't the
-    /// student's.</summary>
+    /// <summary>The text may quote a message, a call or a wait of any lab's code. It is hidden if that code isn't the student's.</summary>
     AnyLab,
 
     /// <summary>The text names only the student's methods and fields, even if an earlier lab's code has called them.</summary>

@@ -1,9 +1,12 @@
 namespace Labs.Testing;
 
 /// <summary>Classifies the facts in a failure report by the part that they may have played in the failure.</summary>
-/// <remarks>The kind decides how high a fact ranks, and whether it can be marked as the likely cause. The order of the members doesn't
-/// matter for that: <see cref="Ranking"/> lists the kinds that can explain each shape of failure, and an unlisted kind is never a cause. A
-/// <i>stall</i> is a failure for lack of progress. For <i>turn</i>, see <see cref="InputTurn"/>.</remarks>
+/// <remarks>
+/// <para>The kind decides how high a fact ranks, and whether it can be marked as the likely cause. The order of the members doesn't matter
+/// for that: <see cref="Ranking"/> lists the kinds that can explain each shape of failure, and an unlisted kind is never a cause.</para>
+/// <para>A <i>stall</i> is a failure for lack of progress. A <i>turn</i> is all that a node's code does at one instant because of one
+/// input, such as a message.</para>
+/// </remarks>
 internal enum FactKind
 {
     /// <summary>A fact of no special kind.</summary>

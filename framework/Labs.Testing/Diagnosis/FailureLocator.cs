@@ -5,10 +5,12 @@ namespace Labs.Testing;
 /// <summary>Searches the trace of a failed run for the events and the client operation that the failed check is about.</summary>
 /// <remarks>
 /// <para>A check often fails long after the mistake was made, so this class tells three events apart. For example, a server corrupts its
-/// state (the <i>offending event</i>). A probe shows the wrong state (the <i>first symptom</i>). Seconds later, a check of the scenario
-/// fails (the <i>failure event</i>).</para>
-/// <para>A check can point to the events it objects to by <i>citing</i> them. Where it doesn't, they are inferred from the causal links and
-/// times in the trace.</para>
+/// state (the <i>offending event</i>). A <i>probe</i>, the student's optional hook for exposing state, shows the wrong state (the <i>first
+/// symptom</i>). Seconds later, a check of the scenario fails (the <i>failure event</i>).</para>
+/// <para>A check can point to the events it objects to by <i>citing</i> them. Where it doesn't, they are inferred from the trace. Events
+/// are numbered in order (<c>Id</c>), and many can share a virtual time (<c>At</c>). An event's <i>cause</i> is the event that led to it:
+/// for a message's arrival the sending, and otherwise the event at which the code was called or began to wait. <c>IsAtNode</c> is true for
+/// events on servers and clients, and false for those of the scenario and the network.</para>
 /// </remarks>
 internal sealed class FailureLocator
 {
@@ -50,10 +52,11 @@ internal sealed class FailureLocator
         if (!HasEarlierSymptom && Citations.Count > 0)
             return Citations[0].Event;
 
-        // Follow the symptom's causes back, but only within the same instant and not past a deviation. An earlier cause is just what
-        // happened to precede a wait of the scenario.
+        // Follow the symptom's causes back, but only within the same instant, and not past a Deviates event (an injected fault, a delay, or
+        // a step of a randomized test). An earlier cause is just what happened to precede a wait of the scenario.
         var directCauses = _index.CausesOf(FirstSymptom).Prepend(FirstSymptom)
             .TakeWhile(cause => cause.At == FirstSymptom.At && cause.Event != EventKind.Deviates);
+        // Failing that, take the last thing that a node did in the same iteration of the simulator's event loop.
         var earlierInIteration = _index.Events.Where(other => other.Iteration == FirstSymptom.Iteration && other.Id < FirstSymptom.Id);
         return directCauses.FirstOrDefault(TracedEvents.IsAtNode)
             ?? earlierInIteration.LastOrDefault(TracedEvents.IsAtNode)
@@ -67,13 +70,14 @@ internal sealed class FailureLocator
         if (_run.Failure is not { Kind: FailureKind.Exception, Place: { } place })
             return null;
         var line = new SourceLine(place.File, place.Line);
-        // If the student's line called into the lab's contract, the event has the contract's line instead, so only its time identifies it.
+        // Failure.Place is the student's line. If that line called the lab's API, which threw, the event has the API's line instead. Then
+        // only the event's time identifies it.
         return _index.Events.LastOrDefault(thrown => thrown.Event == EventKind.Throw && thrown.Source == line)
             ?? ExceptionFinder.FindLastThrow(_index.Events.Where(other => other.At == FailureEvent.At && other.Id < FailureEvent.Id));
     }
 
-    // A check cites an event by recording a note whose cause is that event. The value is normally in the note, but an event of a declared
-    // protocol carries its own in Type.
+    // A check cites an event by recording a note whose cause is that event. The command or value in question is normally in the note. But a
+    // Declared event, which belongs to a protocol whose tests are generated from a specification, has the value in its own Type.
     private IEnumerable<Citation> FindCitations() =>
         from note in _index.Events
         where note.Variant == EventVariant.Citation && note.At == FailureEvent.At && note.Id < FailureEvent.Id
@@ -89,7 +93,8 @@ internal sealed class FailureLocator
         if ((_index.Last(EventKind.Conflict) ?? _index.Last(EventKind.Returned)) is { } marker)
             return OperationOf(marker);
 
-        // Without a marker, assume that a safety check which cites nothing is about the result that came just before it.
+        // Without a marker, assume that a safety check which cites nothing is about the result that came just before it. A Return event is
+        // the end of a client's operation.
         if (_run.Failure?.Kind != FailureKind.Safety || Citations.Count > 0)
             return null;
         var cause = _index.CauseOf(FailureEvent);
@@ -100,12 +105,13 @@ internal sealed class FailureLocator
         return followsCallIntoSuite ? null : InferOperationFromExit();
     }
 
+    // Each event of an operation has in Call the number of the event that began the operation.
     private TracedOperation? OperationOf(TraceEvent happened) =>
         _index.Operations.FirstOrDefault(operation => operation.Begin.Id == happened.Call);
 
-    // Builds an operation from a method's Enter and Exit events, for a call that the suite did not record as an operation. We can be sure
-    // that the check was about this result only if no other method returned at that instant, and the return and the failure have the same
-    // cause.
+    // Builds an operation for a call that the suite did not record as one. Enter and Exit are the call and the return of a student's
+    // method. Both have the method's name in Type, and the same Activity (logical thread). We can be sure that the check was about this
+    // result only if no other method returned at that instant, and the return and the failure have the same cause.
     private TracedOperation? InferOperationFromExit()
     {
         var exits = _index.Events.Where(happened => happened.Event == EventKind.Exit && happened.At == FailureEvent.At).ToList();
@@ -118,6 +124,7 @@ internal sealed class FailureLocator
 
     private TraceEvent FindFirstSymptom()
     {
+        // Failure.Cause, unlike an event's cause, is a wrong state that a probe showed earlier. The Explanation event marks that moment.
         if (_run.Failure?.Cause is not null && _index.Last(EventKind.Explanation) is { } wrongState)
             return wrongState;
         // The suite may check a client's result long after it was returned.

@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Works out what a failure is about (its events, operation, key and nodes), as the common starting point of all the finders,
-/// which search the trace for evidence.</summary>
+/// <summary>Works out what a failure is about (its events, operation, key and nodes), as the common starting point of all the
+/// <i>finders</i>, the classes that search the trace for facts to show in the failure report.</summary>
 /// <remarks>
 /// <para>The moment at which a check fails is rarely the interesting one. For example, a client's get returns a stale value.
 /// <see cref="Operation"/> and <see cref="FollowedOperation"/> are that get. The server's <see cref="Reply"/> is the
@@ -11,15 +11,17 @@ namespace Labs.Testing;
 /// history, at the end of the run, is the <see cref="FailureEvent"/>.</para>
 /// <para>A <i>stall</i>, a failure for lack of progress, has no wrong event. Its focus is the failure event, and its
 /// <see cref="OffendingEvent"/>, <see cref="Reply"/> and <see cref="WorkerTask"/> are null. The late work,
-/// <see cref="WaitChain.Operation"/>, is always <see cref="FollowedOperation"/>, but is the <see cref="Operation"/> only if a client
-/// invoked it. <see cref="FailureShape"/> says which members matter for other failures.</para>
+/// <see cref="WaitChain.Operation"/>, becomes the <see cref="FollowedOperation"/>. It is also the <see cref="Operation"/> if it is a
+/// client's operation, and not a direct call from the scenario.</para>
+/// <para>Events are numbered in order (<c>Id</c>), and most have a <i>cause</i>, the earlier event that led to them. <see cref="Index"/>
+/// answers questions about the events, and <see cref="Fields"/> about the student's fields.</para>
 /// </remarks>
 internal sealed class FailureScene
 {
     // How many events of a chain of causes are searched for the reply and for the nodes involved.
     private const int CausesSearchedMax = 12;
 
-    private readonly FailureLocator _check;
+    private readonly FailureLocator _locator;
 
     /// <param name="chain">What the stalled run is waiting for; null if it didn't stall, or if that is unknown.</param>
     public FailureScene(RunResult run, WaitChain? chain)
@@ -30,22 +32,24 @@ internal sealed class FailureScene
         Formatter = new PhraseFormatter(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
-        _check = new FailureLocator(run);
+        _locator = new FailureLocator(run);
 
-        // IsStall, FailureEvent and Throw need only Run and _check, so they can be read from here on.
+        // IsStall, FailureEvent and ThrowEvent can be read from here on. Don't read Key or Past yet: they depend on what is set below.
         if (IsStall)
         {
             Operation = chain?.Operation is { Begin.Event: EventKind.Invoke } ofClient ? ofClient : null;
+            // If no operation is stuck, follow the one whose return led directly to the failed check, as after a test of speed.
             FollowedOperation = chain?.Operation ?? OperationLocator.AwaitedJustBefore(Index, FailureEvent);
             FocusEvent = FailureEvent;
             Nodes = NodesOfStall();
         }
         else
         {
-            Operation = _check.WrongOperation;
+            Operation = _locator.WrongOperation;
             WorkerTask = OperationLocator.CitedTask(Index, FailureEvent);
+            // UpToException returns what a client or a worker did until it threw, and null for any other failure.
             FollowedOperation = Operation ?? WorkerTask ?? OperationLocator.UpToException(Index, ThrowEvent) ?? WorkOverBudget();
-            OffendingEvent = WorkerTask?.End ?? _check.FindOffendingEvent();
+            OffendingEvent = WorkerTask?.End ?? _locator.FindOffendingEvent();
             (Reply, FocusEvent, Nodes) = LookBackFrom(Operation?.End ?? OffendingEvent ?? FailureEvent, Operation);
         }
     }
@@ -85,16 +89,16 @@ internal sealed class FailureScene
 
     /// <summary>Whether the run failed for lack of progress, and no wrong result or wrong state explains that.</summary>
     /// <remarks><c>Explanation</c> is a wrong state that was seen through a probe, the student's optional hook for showing state.</remarks>
-    public bool IsStall => Run is { Failure.Kind: FailureKind.Liveness, Explanation: null } && _check.WrongOperation?.End is null;
+    public bool IsStall => Run is { Failure.Kind: FailureKind.Liveness, Explanation: null } && _locator.WrongOperation?.End is null;
 
     /// <summary>Whether a check rejected a result or a state, or timed out, as opposed to an exception or an exceeded limit.</summary>
     public bool IsFailedCheck => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
     /// <inheritdoc cref="FailureLocator.FailureEvent"/>
-    public TraceEvent FailureEvent => _check.FailureEvent;
+    public TraceEvent FailureEvent => _locator.FailureEvent;
 
     /// <summary>The first sign of trouble: a wrong state shown by a probe, or else a client's wrong result, or else the failure.</summary>
-    public TraceEvent FirstSymptom => _check.FirstSymptom;
+    public TraceEvent FirstSymptom => _locator.FirstSymptom;
 
     /// <summary>The event on a node that led to the first symptom; null if there is none, as in a stall or for an exceeded limit.</summary>
     public TraceEvent? OffendingEvent { get; }
@@ -107,13 +111,13 @@ internal sealed class FailureScene
     public TraceEvent FocusEvent { get; }
 
     /// <summary>The event that threw the exception which failed the run; null if there is none.</summary>
-    public TraceEvent? ThrowEvent => _check.FindThrow();
+    public TraceEvent? ThrowEvent => _locator.FindThrow();
 
-    /// <summary>The protocol's event that obliged a server to do something which it never did; null if there is none.</summary>
+    /// <summary>In a stall, the event that obliged a server to react, as a broadcast obliges it to deliver; otherwise null.</summary>
     public TraceEvent? DemandEvent => Chain?.Run.DemandEvent;
 
     /// <summary>The events that the failed check pointed to (<i>cited</i>), the latest first.</summary>
-    public IReadOnlyList<Citation> Citations => _check.Citations;
+    public IReadOnlyList<Citation> Citations => _locator.Citations;
 
     /// <summary>The operation whose result is wrong or missing; null if there is none.</summary>
     public TracedOperation? Operation { get; }
@@ -132,9 +136,11 @@ internal sealed class FailureScene
     /// <summary>The key of <see cref="Operation"/>; null if there is no such operation, or if it has no key.</summary>
     public OperationKey? Key => field ??= OperationKey.Of(Operation, Fields, Index);
 
+    /// <summary>The part of the run that can have influenced the failure.</summary>
     public CausalPast Past => field ??= new CausalPast(this);
 
-    /// <summary>The scenario's announced phase when the run went wrong; null if there is none, or if that time is unknown.</summary>
+    /// <summary>The phase that the scenario was in when the run went wrong, such as "the leader is cut off"; null if the scenario had
+    /// announced none, or if that time is unknown.</summary>
     public Announcement? AnnouncedPhase
     {
         get
@@ -160,7 +166,8 @@ internal sealed class FailureScene
     {
         var condition = Index.ConditionAt(node, FocusEvent.Id);
         int lastStep = StateOf(node).StepIndex;
-        // After a restart, the recorded fields are still the old incarnation's until the new one has recorded a change.
+        // A step is one recorded change of fields, and Incarnation counts a node's starts. After a restart, the recorded fields are still
+        // those from before the crash until the new incarnation has recorded a step.
         bool isConstructed = lastStep >= 0 && Fields.Steps[lastStep].Incarnation >= (condition?.Start?.Incarnation ?? 0);
         return condition is { IsDown: false } && isConstructed && Fields.Nodes.Contains(node);
     }
@@ -178,15 +185,17 @@ internal sealed class FailureScene
     private bool IsStillRunning(TracedOperation operation) => operation.End is null
         && !Index.ConditionsOf(operation.Begin.Node).Any(later => later.IsDown && later.Since.Id > operation.Begin.Id);
 
-    // The order is: the first node that the scenario waited for, the nodes in the chain of waits, their peers, and the other awaited nodes.
-    // The chain is read from its end, which is nearest to the cause. Clues that are only circumstances come last.
+    // The order is: the first node that the scenario waited for, the nodes in the chain of waits, the nodes at the other end of their
+    // messages, and the other awaited nodes. The chain's links (Clues) are read from its end, which is nearest to the cause. Links that are
+    // only context (Circumstance) come last.
     private List<string> NodesOfStall()
     {
         var nearestFirst = (Chain?.Clues ?? []).Reverse().OrderBy(clue => clue.Kind == FactKind.Circumstance);
         var events = nearestFirst.Select(clue => clue.Event).Where(TracedEvents.IsAtNode).ToList();
         var peers = events.Select(happened => happened.Peer).OfType<string>();
-        var late = Index.Last(EventKind.Expects)?.Wait?.Nodes ?? [];
-        return [.. late.Take(1).Concat(events.Select(happened => happened.Node)).Concat(peers).Concat(late).Distinct()];
+        // An Expects event begins the scenario's wait that never ended, and lists the nodes that didn't meet its condition.
+        var awaited = Index.Last(EventKind.Expects)?.Wait?.Nodes ?? [];
+        return [.. awaited.Take(1).Concat(events.Select(happened => happened.Node)).Concat(peers).Concat(awaited).Distinct()];
     }
 
     // Follows the causes of a wrong event back, but not past the start of its operation, to find the server's reply and the nodes involved.
@@ -205,8 +214,8 @@ internal sealed class FailureScene
         return (reply, focus, [.. causes.Prepend(focus).Where(TracedEvents.IsAtNode).Select(cause => cause.Node).Distinct()]);
     }
 
-    // For a limit on traffic, the operation behind a typical counted message. For another limit, such as one on speed, the operation that
-    // ended just before the check. Null for other failures.
+    // For an exceeded limit on messages or bytes (Run.Traffic is set), the operation behind a typical message. For another limit, such as
+    // one on speed, the operation that ended just before the check. Null for other failures.
     private TracedOperation? WorkOverBudget()
     {
         if (Run.Traffic is not null)
@@ -223,8 +232,9 @@ internal sealed class FailureScene
             return FirstSymptom;
         if (Operation is { IsWrong: true })
             return Operation.End;
-        // A history of operations is checked after the fact, so its failure event doesn't tell when things went wrong. Such a check doesn't
-        // always mark the wrong result, and a long trace may have dropped that result.
+        // A history of operations is checked for linearizability after the fact, so its failure event doesn't tell when things went wrong.
+        // Such a failure has the topic Order, or a Conflict event that marks a wrong result. If that result were known, we would have
+        // returned it above, but the check doesn't always mark one, and a long trace may have dropped it.
         bool isOfHistory = Run.Failure.Violation.Topic == ViolationTopic.Order || Index.Last(EventKind.Conflict) is not null;
         return isOfHistory ? null : FailureEvent;
     }

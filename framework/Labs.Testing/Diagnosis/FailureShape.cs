@@ -8,7 +8,7 @@ internal enum FailureShape
     /// if there is any.</summary>
     Stall,
 
-    /// <summary>A stall in which a node never does what an event of a protocol obliges it to do. <c>Demand</c> is that event.</summary>
+    /// <summary>A stall in which a node never does what a protocol's event, <c>DemandEvent</c>, obliges it to do.</summary>
     UnmetDemand,
 
     /// <summary>A check rejected the result of <c>Operation</c>, such as a stale read. <c>Reply</c> led to that result.</summary>
@@ -22,6 +22,6 @@ internal enum FailureShape
     /// </summary>
     OverBudget,
 
-    /// <summary>Anything else, such as an exception or an endless loop. After an exception, <c>Throw</c> is its event.</summary>
+    /// <summary>Anything else, such as an exception or an endless loop. After an exception, <c>ThrowEvent</c> is its event.</summary>
     FailedCode,
 }

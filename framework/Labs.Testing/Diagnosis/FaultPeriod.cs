@@ -3,8 +3,8 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>The period during which a node had a lasting fault, such as a pause. Reports mention it if it is near the failure.</summary>
-/// <param name="End">The event that ended or changed the fault; null if the fault still holds at
-/// <see cref="FailureScene.FocusEvent"/>.</param>
+/// <param name="End">The event that ended or changed the fault; null if the fault still holds at <see cref="FailureScene.FocusEvent"/>, the
+/// moment of the failure that the report examines.</param>
 internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
 {
     // A fault stays relevant for this long after its end, because the work that it delayed or made stale takes effect only then.
@@ -22,6 +22,7 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
         var periods = earlier.Select((change, position) => new FaultPeriod(change, earlier.ElementAtOrDefault(position + 1)));
         // Skip periods of zero length. They arise when a scenario changes several links, one after the other, at the same instant.
         var last = periods.LastOrDefault(period => isFault(period.Begin) && period.End?.At != period.Begin.At);
+        // The failing work begins with the failed operation or, without one, with the scenario's wait that timed out.
         var workStart = scene.FollowedOperation?.Begin ?? scene.Chain?.Run.ScenarioWait ?? scene.FocusEvent;
         return last?.End?.At < workStart.At - Aftermath ? null : last;
     }

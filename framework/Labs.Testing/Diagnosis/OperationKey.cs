@@ -16,8 +16,8 @@ internal sealed class OperationKey
     {
         Text = text;
         _fields = fields;
-        // Decide whether the key 0 is named ["0"] or [0]. A key/value store has strings as keys, so its key must not match the first item
-        // of a list. Other services may have numeric keys, so for them look whether the quoted name occurs anywhere.
+        // Decide whether the key 0 is named ["0"] or [0]. A key/value store's keys are strings, so its key must not match the first item of
+        // a list. Other services may have numeric keys, so their key counts as a string only if the quoted name occurs somewhere.
         string quoted = $"[{FieldText.Quote(text)}]";
         bool isStringKey = isOfStore || fields.Paths.Any(path => path.Name == quoted);
         _entryName = isStringKey ? quoted : $"[{text}]";
@@ -36,7 +36,8 @@ internal sealed class OperationKey
         if (operation?.Begin is not { Event: EventKind.Invoke, Type: { } key } begin)
             return null;
         var allKeys = index.Operations.Select(other => other.Begin.Type).OfType<string>();
-        // If an operation has several keys, the check's Conflict event names the key that is wrong.
+        // If an operation has several keys, the Conflict event, with which a check marked it as wrong, names the key at fault. Only the
+        // get, put and append of a key/value store have a Kind.
         return new OperationKey(operation.Conflict?.Type ?? key, isOfStore: begin.Operation?.Kind is not null, fields, allKeys);
     }
 

@@ -4,9 +4,13 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Formats the nodes, times, counts and messages in a failure report, so that all of its rows use the same notation.</summary>
-/// <remarks>The trace of a long run has <i>gaps</i> where events were dropped. A count is then only a lower bound, and "never" can't be
+/// <remarks>
+/// <para>The trace of a long run has <i>gaps</i> where events were dropped. A count is then only a lower bound, and "never" can't be
 /// proved. Rows must stay true, so build such claims with <see cref="FormatCount"/>, <see cref="InAllSuffix"/> and
-/// <see cref="GapCaveat"/>.</remarks>
+/// <see cref="GapCaveat"/>.</para>
+/// <para>A node's address is its group and its number, such as <c>raft/0</c>. <see cref="NodeNames.ReplaceAddresses"/> turns the addresses
+/// in a text into names, such as <c>client 0</c>, but keeps those of servers if the run has several groups of servers.</para>
+/// </remarks>
 internal sealed class PhraseFormatter(RunIndex index)
 {
     // The only group of servers, whose addresses can be written as "server 0"; null if that would be ambiguous.
@@ -43,6 +47,7 @@ internal sealed class PhraseFormatter(RunIndex index)
     public static string FormatMessage(TraceEvent happened) => ShortText.Of(happened.Value ?? happened.Type ?? "");
 
     /// <summary>Says what a method returns and how soon, such as <c>returns null after 500 ms</c>.</summary>
+    /// <param name="exit">The event of the return, whose <c>Wait.Lasted</c> is the duration of the whole call.</param>
     public string DescribeReturn(TraceEvent exit)
     {
         string value = exit.Value is null ? "" : $" {FormatMessage(exit)}";
@@ -74,13 +79,14 @@ internal sealed class PhraseFormatter(RunIndex index)
     /// <inheritdoc cref="Reword(string)"/>
     public static string Reword(string text, string? onlyGroup) => NodeNames.ReplaceAddresses(CompactRecords(text), onlyGroup);
 
-    /// <summary>Rewrites a violation and its cause in the report's notation, but leaves an exception's message as it was thrown.</summary>
+    /// <summary>Rewrites a failed check's finding in the report's notation, but leaves an exception's message as it was thrown.</summary>
     public Violation Reword(Violation found) => Reword(found, _onlyGroup);
 
     /// <inheritdoc cref="Reword(Violation)"/>
     public static Violation Reword(Violation found, string? onlyGroup)
     {
-        // The text ends with the exception's message (Thrown). A very long text has lost its middle, and may be shorter than that message.
+        // If the text quotes an exception, it ends with that exception's message (Thrown). A very long text has been shortened in the
+        // middle, and may be shorter than that message.
         int prefixLength = Math.Max(0, found.Text.Length - (found.Thrown?.Length ?? 0));
         return found with
         {
@@ -126,8 +132,9 @@ internal sealed class PhraseFormatter(RunIndex index)
     public string NameOperation(TracedOperation operation)
     {
         var begin = operation.Begin;
-        // The events of a client's operation have its key in Type. Operations other than a store's are named by their method.
+        // A client's operation begins with an Invoke event, which has its key in Type. Excerpt quotes and shortens the key.
         string key = TraceText.Excerpt(begin.Type ?? "", 0);
+        // Only a store's get, put and append have a Kind. Other work is named after the first of the student's methods that it entered.
         if (begin.Operation?.Kind is { } kind)
             return kind == nameof(OperationKind.Append) ? $"its append to {key}" : $"its {kind.ToLowerInvariant()} of {key}";
         string? method = index.ActivityEventsOf(operation.Activity, begin.Node).FirstOrDefault(one => one.Event == EventKind.Enter)?.Type;

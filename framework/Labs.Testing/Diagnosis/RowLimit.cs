@@ -1,30 +1,33 @@
 namespace Labs.Testing;
 
 /// <summary>Shortens the evidence of a failure report that would be too long to read.</summary>
-/// <remarks>Only two things may be cut: facts with <see cref="Relevance.Background"/>, and the middle of a long list of calls, which a
-/// summary row replaces. Lists are shortened only if dropping all background would not be enough. Everything else stays, so the result can
-/// still exceed the limit.</remarks>
+/// <remarks>
+/// <para>Only two things may be cut. Everything else stays, so the result can still exceed the limit.</para>
+/// <para>1. Facts with <see cref="Relevance.Background"/> are dropped, the least relevant one first.</para>
+/// <para>2. If dropping all background would not be enough, the middle of a long list of calls is replaced by one row. All facts in such a
+/// middle have that row as their <see cref="Evidence.SummaryRow"/>.</para>
+/// </remarks>
 internal static class RowLimit
 {
     // Counted in printed lines. With the failure's reason, the broken rule and the commands to replay it, a report then has about 40.
-    private const int TimelineRows = 30;
-    private const int ChainClues = 20;
+    private const int TimelineLinesMax = 30;
+    private const int ChainLinksMax = 20;
 
     // About this many characters fit beside the time and the node in a terminal with 80 columns.
-    private const int RowLength = 54;
+    private const int LineLength = 54;
 
     /// <summary>Chooses the facts of a timeline. The choice depends only on the facts, so all outputs show the same rows.</summary>
     /// <param name="facts">The facts, the most relevant one first.</param>
     public static List<Evidence> ForTimeline(IEnumerable<Evidence> facts) =>
-        Choose([.. facts], chosen => chosen.Count <= TimelineRows && EstimatePrintedLines(chosen) <= TimelineRows);
+        Choose([.. facts], chosen => chosen.Count <= TimelineLinesMax && EstimatePrintedLines(chosen) <= TimelineLinesMax);
 
-    /// <summary>Chooses the links to show of a stall's <see cref="WaitChain"/>. Each link takes one line.</summary>
-    public static List<Evidence> ForChain(IEnumerable<Evidence> clues) => Choose([.. clues], chosen => chosen.Count <= ChainClues);
+    /// <summary>Chooses the links to show of a <see cref="WaitChain"/>, which explains a timeout. Each link takes one line.</summary>
+    public static List<Evidence> ForChain(IEnumerable<Evidence> clues) => Choose([.. clues], chosen => chosen.Count <= ChainLinksMax);
 
     private static List<Evidence> Choose(IReadOnlyList<Evidence> facts, Predicate<List<Evidence>> fits)
     {
         List<Evidence> kept = [.. facts];
-        // The rows in the middle of a list all have the same summary in SummaryRow. Collapse the longest middle first.
+        // Collapse the longest middle first.
         var middles = facts.Select(fact => fact.SummaryRow).OfType<Evidence>().CountBy(summary => summary);
         foreach (var (summary, _) in middles.OrderByDescending(middle => middle.Value))
         {
@@ -43,7 +46,7 @@ internal static class RowLimit
     {
         var texts = facts.SelectMany(fact => fact.DetailLines.Append(fact.Text + fact.TextSuffix));
         int linesOfCode = facts.Where(fact => fact.Source is not null).DistinctBy(fact => fact.Source).Count();
-        return texts.Sum(text => 1 + (text.Length / RowLength)) + linesOfCode;
+        return texts.Sum(text => 1 + (text.Length / LineLength)) + linesOfCode;
     }
 
     private static bool IsBackground(Evidence fact) => fact.Relevance == Relevance.Background;

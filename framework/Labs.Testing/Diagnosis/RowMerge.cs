@@ -2,12 +2,13 @@ namespace Labs.Testing;
 
 /// <summary>Merges the facts that describe the same occurrence, such as a message's arrival, so that a report shows it once.</summary>
 /// <remarks>
-/// <para>The finders of evidence work independently, and several may describe the same <see cref="InputTurn"/>, each because of different
-/// fields. For example, one says <c>restarts after its crash at 1.000 s</c>. Another describes the whole turn, as <c>restarts</c> with the
-/// change <c>_votedFor: 1 -> null</c>. The merged row has the second text, and that change.</para>
-/// <para>A row takes its position, kind and relevance from its first, most relevant fact. It takes its text, event and source line from the
-/// first fact about a whole turn, because that text quotes the whole message, or else from the first fact. Details and changes are
-/// collected from all facts, but a later fact with <see cref="Relevance.Aside"/> adds nothing.</para>
+/// <para>The classes that find facts work independently, and several may describe the same <i>turn</i>: all that a node's code does at one
+/// instant because of one input. For example, one fact says <c>restarts after its crash at 1.000 s</c>. Another describes the whole turn,
+/// as <c>restarts</c> with the change <c>_votedFor: 1 -> null</c>. The merged row has the second text, and that change.</para>
+/// <para>A row takes its position, kind and relevance from its first, most relevant fact. Details and changes are collected from all facts,
+/// but a later fact with <see cref="Relevance.Aside"/>, which only a verbose report would show, adds nothing. All that <see cref="Merge"/>
+/// doesn't set, such as the text, event and source line, comes from one fact: the first that describes a whole turn, because its text
+/// quotes the whole message, or else the first fact.</para>
 /// </remarks>
 internal static class RowMerge
 {
@@ -15,7 +16,8 @@ internal static class RowMerge
     public static List<Evidence> MergeAll(IEnumerable<Evidence> facts) =>
         [.. facts.GroupBy(SubjectOf, (_, sameSubject) => Merge([.. sameSubject]))];
 
-    // The grouping key: facts with equal subjects become one row. The first matching case wins.
+    // The grouping key: facts with equal subjects become one row. The first matching case wins. A step is one uninterrupted stretch of code
+    // within a turn, such as the execution of a command. An Output is something that a node reported to the suite.
     private static Subject SubjectOf(Evidence fact) => fact switch
     {
         { StepIndex: { } stepIndex } => new StepSubject(stepIndex),
@@ -50,8 +52,8 @@ internal static class RowMerge
         return listsChanges ? row with { Source = row.Changes[0].Line } : row;
     }
 
-    // Collects the details, and the paths of the fields that they describe. A fact's details are taken to describe those of its Paths that
-    // are not in its Changes. They are left out if earlier details already describe all of these paths.
+    // Collects the details (free text), and the paths (numbers that identify fields) that they describe. We assume that a fact's details
+    // describe those of its FieldPaths that are not in its Changes. If earlier details cover all these paths, the fact's are left out.
     private static (List<string> Details, HashSet<int> Paths) DetailsOf(List<Evidence> facts)
     {
         List<string> details = [];

@@ -5,9 +5,13 @@ namespace Labs.Testing;
 /// <summary>Builds the rows of a failure report that show where a key/value service lost an append, or applied it twice.</summary>
 /// <remarks>
 /// <para>The damage may be done long before a read reveals it, and on another server. So we search the recorded history of the student's
-/// fields for the appended text. <see cref="WrongAppend"/> says which text to follow, <see cref="ValuePlaceLocator"/> finds where the
-/// student stores the key's value, and <see cref="AppendTrail"/> picks the steps (recorded changes of fields) to show.</para>
-/// <para>For example, a row has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>.</para>
+/// fields for the appended text. <see cref="WrongAppend"/> says which text to follow, and <see cref="ValuePlaceLocator"/> finds the
+/// <i>place</i>, the fields in which the student stores the key's value. <see cref="AppendTrail"/> picks the <i>gains</i> and <i>losses</i>
+/// to show. Each is a <see cref="CountChange"/>, with a server's number of copies of the text before and after a step. For example, a row
+/// has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>.</para>
+/// <para>A <i>turn</i> is all that a node does at one instant because of one input, and a <i>step</i> is one recorded change of fields
+/// within a turn. A <i>path</i> is a number that identifies a field or item. <c>_place.Root</c> is the path that encloses the place, and
+/// <c>AncestryOf</c> lists a path and all that enclose it. The <c>FocusEvent</c> is the server's reply to the wrong read.</para>
 /// </remarks>
 internal sealed class AppendRows
 {
@@ -32,7 +36,7 @@ internal sealed class AppendRows
     // be marked as the likely cause.
     private bool IsCertain { get; init; }
 
-    // The appended text as the rows show it.
+    // The appended text in quotation marks, shortened if it is long.
     private string Name => TraceText.Excerpt(_append.Text, at: 0);
 
     /// <summary>Returns the rows; none if the failure is not about an append, or if the student's fields don't show its text.</summary>
@@ -40,10 +44,10 @@ internal sealed class AppendRows
     {
         if (WrongAppend.FindIn(scene) is not { } append || scene.Reply?.Node is not { } answerer)
             return [];
-        var choice = new ValuePlaceLocator(scene, append, answerer);
-        if (choice.Find() is not { } place)
+        var locator = new ValuePlaceLocator(scene, append, answerer);
+        if (locator.Find() is not { } place)
             return [];
-        var rows = new AppendRows(scene, append, place, answerer) { IsCertain = append.IsUnique && choice.IsCertain(place) };
+        var rows = new AppendRows(scene, append, place, answerer) { IsCertain = append.IsUnique && locator.IsCertain(place) };
         return [.. append.IsDoubled ? rows.OfDoubling() : rows.OfLoss()];
     }
 
@@ -59,13 +63,13 @@ internal sealed class AppendRows
             yield return WithOtherChanges(RowOfGain(first), first.StepIndex);
     }
 
-    // Shows the step that lost the text, and the earlier step that had stored it. If the loss spread to the answering server, shows that
-    // too. A loss that doesn't explain the wrong read is shown only as context.
+    // Shows the step that lost the text, and the earlier step that had stored it. If the loss spread to the answering server, other than by
+    // that server's restart, shows that too. A loss that doesn't explain the wrong read is shown only as context.
     private List<Evidence> OfLoss()
     {
         var loss = _trail.FindLoss();
         if (loss is null || !_trail.ExplainsAnswer(loss))
-            return [.. OfMissedServer(), .. loss is null ? (Evidence[])[] : [RowOfLoss(loss)]];
+            return [.. OfMissedAppend(), .. loss is null ? (Evidence[])[] : [RowOfLoss(loss)]];
         List<Evidence> rows = [WithReadsAndChanges(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfHarm(loss) }];
         if (_trail.GainBefore(loss) is { } gain)
             rows.Add(RowOfGain(gain));
@@ -76,13 +80,15 @@ internal sealed class AppendRows
 
     // No loss explains the read, so the text never reached the value that was read. The rows show who stored the text first, how a server
     // went on to later appends without it, and what became of the last request that carried the text to that server.
-    private IEnumerable<Evidence> OfMissedServer()
+    private IEnumerable<Evidence> OfMissedAppend()
     {
+        // If another write has the same text, a copy can't be traced to this append.
         if (!_append.IsUnique)
             yield break;
         if (_trail.FindFirstGain() is { } gain)
             yield return RowOfGain(gain);
         string lacking = _answerer;
+        // The next text is that of a later append which the read does contain. The gap is the step that stored it without our text.
         if (_append.FindNextText() is { } next && _trail.FindGap(next) is { } gap)
         {
             lacking = gap.Node;
@@ -93,8 +99,8 @@ internal sealed class AppendRows
             yield return request;
     }
 
-    // Shows how the server handled the last request with the text that reached it. If none reached it, shows the last such request that the
-    // report doesn't already list.
+    // Shows how the server handled the last request with the text that arrived between the append's start and the wrong reply. If none
+    // arrived, shows the last such request that was sent, and that the report doesn't already list.
     private Evidence? LastRequestWithText(string server)
     {
         string quoted = FieldText.Quote(_append.Text);
@@ -107,24 +113,27 @@ internal sealed class AppendRows
             return lost is null ? null : new CallTree(_scene.Index, _scene.Formatter).Row([lost]);
         }
 
+        // Describe the turn that handled the request, with the fields that it read before it replied.
         var turn = _scene.Turns.OfEvent(arrived.Receive!);
         var reads = _scene.Reads.BeforeEvent(arrived.Reply ?? arrived.Receive!, turn);
         return new SliceRows(_scene).WithReads(new TurnRows(_scene).RowOf(turn), turn, reads);
     }
 
-    // Whether ResultOriginFinder already shows the call. It lists the calls of the write that the read contradicts, and those that the
-    // handlers of these calls make.
+    // Whether another part of the report (ResultOriginFinder) already shows the call. That part lists the calls of the write that the read
+    // contradicts (WriteBefore), and the calls that their handlers make.
     private bool IsAmongCallsOfWrite(TracedCall call)
     {
         if (OperationLocator.WriteBefore(_scene.Index, _scene.Operation!) is not { } write || write.Begin.Id != _append.BeginEventId)
             return false;
+        // An activity is a logical thread. If the caller's began with a request's arrival, it is a handler, so check that request instead.
         var begin = _scene.Index.ActivityEventsOf(call.Send.Activity, call.Caller).FirstOrDefault();
         var request = begin?.Event == EventKind.Receive ? _scene.Index.CallOf(begin) : call;
         return request?.Send.Activity == write.Activity;
     }
 
-    // Only a Loss can be marked as the likely cause. A LastWrite is shown as prominently, but without blame. Correct code also loses a text
-    // at a restart, if the node had not yet revealed the text to anyone, or can rebuild it from its log.
+    // A row of the kind Loss, which also covers a doubling, can be marked as the likely cause. A LastWrite is shown as prominently, but
+    // without blame. It is used if the place is uncertain, or if a restart lost the text as it would in correct code: the node had not yet
+    // revealed the text to anyone, or can rebuild it from its log.
     private FactKind KindOfHarm(CountChange harm)
     {
         bool isHarmless = harm.After < harm.Before && Restart.FindInStep(_scene, harm.StepIndex) is { } restart
@@ -140,10 +149,10 @@ internal sealed class AppendRows
     private Evidence RowOf(CountChange change, string what, string text)
     {
         var (before, after) = (_fields.StateBefore(change.StepIndex), _fields.StateAfter(change.StepIndex));
-        int holder = _place.HoldersOf(text).First(path => Math.Sign(GainOf(path)) == Math.Sign(change.After - change.Before));
+        int holder = _place.HoldersOf(text).First(path => Math.Sign(CopiesGainedAt(path)) == Math.Sign(change.After - change.Before));
         return RowOf(change.StepIndex, what, holder);
 
-        int GainOf(int path) => _place.CountCopies(text, after, path) - _place.CountCopies(text, before, path);
+        int CopiesGainedAt(int path) => _place.CountCopies(text, after, path) - _place.CountCopies(text, before, path);
     }
 
     private Evidence RowOf(int stepIndex, string what, int path)
@@ -151,10 +160,11 @@ internal sealed class AppendRows
         var change = FieldChange.InStep(stepIndex, path, _fields);
         // The usual description of a long string leaves out its middle, where the change may be. So if the string is known and not empty on
         // both sides, show the part that differs.
-        string text = (_scene.Contents.ContentOf(change.Before, path), _scene.Contents.ContentOf(change.After, path)) is ([_, ..] old, [_,
-            ..] now)
-            ? $"{_fields.NameOf(path)}: {TraceText.Contrast(old, now)} -> {TraceText.Contrast(now, old)}"
-            : change.ToString();
+        string text =
+            (_scene.Contents.ContentOf(change.Before, path), _scene.Contents.ContentOf(change.After, path)) is ([_, ..] old, [_, ..] now)
+                ? $"{_fields.NameOf(path)}: {TraceText.Contrast(old, now)} -> {TraceText.Contrast(now, old)}"
+                : change.ToString();
+        // RowOfStep words the row itself, as what made the step run. We supply its detail line, and the paths that the row is about.
         return new TurnRows(_scene).RowOfStep(stepIndex, [$"{what}: {text}"], [.. new[] { path, _place.Root }.Distinct()]);
     }
 
@@ -165,8 +175,8 @@ internal sealed class AppendRows
         return new SliceRows(_scene).WithReads(WithOtherChanges(row, stepIndex), turn, _scene.Reads.UpToStep(stepIndex, turn));
     }
 
-    // Adds a few of the step's changes outside the value, apart from flags and other keys' entries. The fields that share the most
-    // ancestors with the value come first, because the step may also change unrelated ones, such as those of a protocol.
+    // Adds a few of the step's changes outside the value, apart from other keys' entries and routine changes (flags, times and tasks). The
+    // fields that share the most ancestors with the value come first, because the step may also change unrelated ones, such as Raft's.
     private Evidence WithOtherChanges(Evidence row, int stepIndex)
     {
         var enclosing = _fields.AncestryOf(_place.Root).ToList();

@@ -5,7 +5,9 @@ namespace Labs.Testing;
 /// <summary>Finds the step in which a lost or duplicated append went wrong, by counting the copies of its text on each server.</summary>
 /// <remarks>
 /// <para>A <i>step</i> is one recorded change of a node's fields. A <i>gain</i> is a step that raises the number of copies in the
-/// <see cref="ValuePlace"/>, the fields that hold the key's value, and a <i>loss</i> is a step that lowers it.</para>
+/// <i>place</i>, the fields that hold the key's value, and a <i>loss</i> is a step that lowers it. A <see cref="CountChange"/> has both
+/// counts. Its <c>StepIndex</c> orders the steps of all nodes, and its <c>Step.Event</c> is the step's position among the trace's numbered
+/// events. <c>Turns.OfStep</c> finds the input, such as a message, that made a step run.</para>
 /// <para>A loss need not be the bug. Servers copy values to each other, so the server that gave the wrong answer may only have received a
 /// wrong value. Correct code also drops the text, as when a former backup clears its table. So a loss counts most if it has <i>fed the
 /// answer</i>: it happened on the answering server, or on a server whose later messages changed the place there, directly or through other
@@ -16,10 +18,11 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
 {
     private readonly FieldHistory _fields = scene.Fields;
 
+    // The servers of the service that got the append. A scenario may run several services with the same keys.
     private List<string> Servers => field ??=
         [.. _fields.Nodes.Where(node => append.Groups.Contains(TracedEvents.GroupOf(node)) && !scene.Index.IsInClientGroup(node))];
 
-    // The gains and losses on all servers, oldest first.
+    // The gains and losses on all servers up to the wrong answer, oldest first.
     private List<CountChange> Changes => field ??=
         [.. Servers.SelectMany(node => place.ChangesOf(append.Text, node)).OrderBy(change => change.StepIndex)];
 
@@ -41,8 +44,8 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     public CountChange? FindFirstGain() => Changes.Find(change => change.After > change.Before && change.Step.Event >= append.BeginEventId);
 
     /// <summary>Returns the loss that best explains the answer; null if no server has lost the text.</summary>
-    /// <remarks>Losses that have fed the answer come first. Next, an overwritten value says more than a cleared value, and both say more
-    /// than a restart. Among equals the latest wins, because it removed the last copy.</remarks>
+    /// <remarks>Losses that have fed the answer come first. Next, a loss in running code says more than one at a restart (<c>IsStart</c>),
+    /// and an overwritten value more than a cleared one. Among equals the latest wins, because it removed the last copy.</remarks>
     public CountChange? FindLoss() => Losses.Where(loss => !IsCopyOfLoss(loss))
         .MaxBy(loss => (HasFedAnswer(loss), !loss.Step.IsStart, place.HasContent(_fields.StateAfter(loss.StepIndex)), loss.StepIndex));
 
@@ -50,8 +53,8 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     public CountChange? FindLossOfAnswerer() => Losses.Find(loss => loss.Node == answerer);
 
     /// <summary>Whether a loss explains the answer.</summary>
-    /// <remarks>The loss must have fed the answer. But it is no explanation if it was caused by a message from a newer leader that never
-    /// had the append, because such a leader rightly overwrites the other servers' values.</remarks>
+    /// <remarks>The loss must have fed the answer, and must not come from a message of a newer leader that never had the append. Such a
+    /// leader rightly overwrites the other servers' values.</remarks>
     public bool ExplainsAnswer(CountChange loss)
     {
         var input = scene.Turns.OfStep(loss.StepIndex).Input;
@@ -74,14 +77,15 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     private bool HasFedAnswer(CountChange change) => FeedingSteps.Contains(change.StepIndex);
 
     // Returns the number of the event at which a node became leader, if it still leads just before the given event; otherwise 0. So a newer
-    // leader has a higher result.
+    // leader has a higher result. ConditionsOf lists each change of the node's status, such as its role, with the event (Since).
     private int LeadsSince(string node, TraceEvent happened) => scene.Index.ConditionsOf(node)
         .Where(condition => condition.Since.Id < happened.Id)
         .Reverse()
         .TakeWhile(condition => condition.Role == StateRole.Leads)
         .LastOrDefault()?.Since.Id ?? 0;
 
-    // A lower count is a loss only if the place was recorded completely. It lasts if the server never gets back to the earlier count.
+    // A lower count is a loss only if the place was recorded completely, because the recorder truncates large values. The loss is lasting
+    // if the server never gets back to the earlier count.
     private bool IsLastingLoss(CountChange change) => change.After < change.Before && change.Step.Event >= append.BeginEventId
         && !place.IsPartlyUnknown(append.Text, _fields.StateAfter(change.StepIndex))
         && !Changes.Exists(later => later.Node == change.Node && later.StepIndex > change.StepIndex && later.After >= change.Before);
@@ -90,8 +94,8 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     private bool IsCopyOfLoss(CountChange loss) => scene.Turns.OfStep(loss.StepIndex).FindSendEvent(scene.Index) is { } sending
         && Losses.Exists(earlier => earlier.Node == sending.Node && earlier.StepIndex < loss.StepIndex && earlier.Step.Event <= sending.Id);
 
-    // Goes back in time from the answer, and keeps for each server the last event that can have influenced the answer. When a feeding step
-    // was caused by a message, the sender's steps before it sent that message are feeding steps, too.
+    // Goes back in time from the answer (FocusEvent), and keeps for each server the last event that can have influenced the answer. If a
+    // message caused a feeding step, then the sender's changes of the place before it sent that message are feeding steps, too.
     private List<int> FindFeedingSteps()
     {
         Dictionary<string, int> lastInfluentialEvents = new() { [answerer] = scene.FocusEvent.Id };

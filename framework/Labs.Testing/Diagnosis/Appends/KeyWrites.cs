@@ -3,6 +3,7 @@ namespace Labs.Testing;
 /// <summary>Counts how often a value contains the text of each write of one key, to tell whether a write was lost or doubled.</summary>
 /// <remarks>A plain substring search would count too many copies, because one write's text can be part of another's, as "1;" is of "11;".
 /// So the longer texts are masked first.</remarks>
+/// <param name="writes">The key's puts and appends. The event that begins each has the written text in <c>Operation.Value</c>.</param>
 internal sealed class KeyWrites(List<TracedOperation> writes)
 {
     // Stands in for a masked text. Simply deleting the text could join its neighbors into a false match.

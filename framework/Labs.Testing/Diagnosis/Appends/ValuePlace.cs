@@ -8,12 +8,15 @@ namespace Labs.Testing;
 /// <para>We don't know the student's design. One keeps the value as a string in <c>_values["k"]</c>, another as a list of pieces, and a
 /// third in a log of operations on all keys. So a place consists of all strings under a <see cref="Root"/>, apart from those of other
 /// keys.</para>
-/// <para>Fields and items are identified by <i>paths</i>, which are indexes into <see cref="FieldHistory.Paths"/>. A <i>holder</i> of a
-/// text is a path whose string contains that text at some time.</para>
+/// <para>Fields and items form a tree, and are identified by <i>paths</i>, which are indexes into <see cref="FieldHistory.Paths"/>.
+/// <c>AncestryOf</c> lists a path and those that enclose it, from the inside out, and <c>TreeOf</c> lists a path and those inside it. A
+/// <i>holder</i> of a text is a path whose string contains that text at some time.</para>
+/// <para>A <see cref="NodeState"/> is one node's fields at one moment. <c>ContentOf</c> returns the whole string at a path in such a state:
+/// empty if the path is absent or holds no text, and null if the run had no room left to record the string.</para>
 /// </remarks>
 /// <param name="holdersOf">Lists a text's holders, both inside and outside this place.</param>
-/// <param name="shape">Restricts the place to one member of its items, such as each entry's <c>Committed</c>, in the form of
-/// <see cref="FieldHistory.ShapeOf"/>; null for no restriction.</param>
+/// <param name="shape">Restricts the place to one member of its items, such as each entry's <c>Committed</c>; null for no restriction. A
+/// shape (<see cref="FieldHistory.ShapeOf"/>) is a path without its keys and indexes.</param>
 internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<string, List<int>> holdersOf, int root, string? shape)
 {
     private readonly FieldHistory _fields = scene.Fields;
@@ -46,9 +49,10 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
         return count > 0 && BelongsToOtherKey(state, holder) ? 0 : count;
     }
 
-    /// <summary>Lists the steps that changed a node's number of copies of a text, up to <see cref="FailureScene.FocusEvent"/>.</summary>
+    /// <summary>Lists the steps that changed a node's number of copies of a text, up to the server's reply to the wrong read.</summary>
     public List<CountChange> ChangesOf(string text, string node)
     {
+        // StateOf returns the node's fields at the time of that reply.
         int last = scene.StateOf(node).StepIndex;
         var stepIndexes = HoldersOf(text).SelectMany(holder => _fields.StepsThatChange(node, holder)).Where(index => index <= last);
         var changes = stepIndexes.Distinct().Order().Select(index =>
@@ -72,8 +76,8 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
 
     private bool IsInPlace(int path) => _fields.AncestryOf(path).Contains(root) && (shape is null || _fields.ShapeOf(path) == shape);
 
-    // In a list of pairs or of operations, the key is a member of the item, as in (Key="a", Value="[1]"). So take the root's item that
-    // contains the holder, and see whether it names another key but not ours.
+    // In a list of pairs or of operations, the key is a member of the item, as in (Key="a", Value="[1]"). So take the outermost item below
+    // the root that contains the holder, and see whether its members name another key, but not the failed operation's key.
     private bool BelongsToOtherKey(NodeState state, int holder)
     {
         if (IsEntryOfKey || _fields.AncestryOf(holder).TakeWhile(path => path != root).Where(_fields.IsItem).ToList() is not [.., int item])

@@ -7,8 +7,10 @@ namespace Labs.Testing;
 /// from these all the time. The place that matters is one that agreed with the wrong answer when the server gave it.</para>
 /// <para>To test that, we count the copies of the wrong append and of two <i>witnesses</i>: the first and the last of the other writes that
 /// the answer contains. For example, if the answer "[1][3][4]" lacks "[2]", the place must have had "[1]" and "[4]" once each, and no
-/// "[2]". A <i>holder</i> of a text is a field or item, given as an index into <see cref="FieldHistory.Paths"/>, that has ever contained
-/// the text.</para>
+/// "[2]".</para>
+/// <para>A <i>path</i> is a number that identifies a field or an item of a collection. A <i>holder</i> of a text is a path that has ever
+/// contained the text. A <i>place</i> consists of the strings under one path, its <i>root</i>. It can be restricted to the paths of one
+/// <i>shape</i>, which are those that differ only in their keys and indexes.</para>
 /// </remarks>
 /// <param name="answerer">The server that replied to the wrong read.</param>
 internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, string answerer)
@@ -17,10 +19,10 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
     private readonly NodeState _atAnswer = scene.StateOf(answerer);
     private readonly Dictionary<string, List<int>> _holders = [];
 
-    private List<string> Witnesses => field ??= append.Writes.TextsIn(append.ReadValue).FindAll(text => text != append.Text) is [_,
-        ..] texts
-        ? [.. texts.Take(1).Union(texts.TakeLast(1))]
-        : [];
+    private List<string> Witnesses => field ??=
+        append.Writes.TextsIn(append.ReadValue).FindAll(text => text != append.Text) is [_, ..] texts
+            ? [.. texts.Take(1).Union(texts.TakeLast(1))]
+            : [];
 
     /// <summary>Returns the place; null if none agrees with the answer, for example because the values are encoded.</summary>
     public ValuePlace? Find()
@@ -38,9 +40,12 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
             .FirstOrDefault();
     }
 
-    /// <summary>Whether a place certainly stores the key's value. With fewer than two witnesses, a mere queue can agree, too.</summary>
+    /// <summary>Whether a place certainly stores the key's value.</summary>
+    /// <remarks>An item that is named after the key, such as <c>_values["k"]</c>, does. Any other place needs two witnesses, because with
+    /// fewer, a mere queue can agree with the answer, too.</remarks>
     public bool IsCertain(ValuePlace place) => place.IsEntryOfKey || Witnesses.Count > 1;
 
+    // Leaves out the holders inside the entry of another key or shard.
     private List<int> HoldersOf(string text)
     {
         if (!_holders.TryGetValue(text, out var holders))
@@ -73,7 +78,7 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
 
     // Ranks how much a place looks like temporary storage; lower is better. The real store gets a text before a cache of replies does, and
     // keeps it longer than a queue does. So prefer the place that has held the first witness for longest or, without witnesses, the place
-    // whose count of the wrong append changed last.
+    // whose count of the wrong append changed last. ChangesOf lists the changes of a text's count, and a higher StepIndex is later.
     private int Transience(ValuePlace place) => Witnesses is [var first, ..]
         ? place.ChangesOf(first, answerer).FindLast(change => change.Before == 0)?.StepIndex ?? int.MaxValue
         : -(place.ChangesOf(append.Text, answerer).LastOrDefault()?.StepIndex ?? 0);
