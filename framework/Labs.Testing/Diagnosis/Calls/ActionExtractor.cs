@@ -5,10 +5,13 @@ namespace Labs.Testing;
 /// <summary>Extracts from a trace the calls and file accesses (the <i>actions</i>) of an operation or a request handler, and works out what
 /// became of each call, so that a failure report can list them.</summary>
 /// <remarks>
-/// <para>An operation's events are those of its <i>activity</i>, the logical thread that runs its code and any code that it starts.</para>
-/// <para>The list should show what the student's code did. So the resends inside a method of the test suite count as one call. Calls
-/// between servers are left out if they come from a <i>lower lab</i>, one that the tested lab builds on, such as Raft under a key/value
-/// store.</para>
+/// <para>An operation's events are those of its <i>activity</i>, the logical thread that runs its code and any code that it starts. Event
+/// IDs increase with time. A complete call has four events: <c>Send</c> at the caller, <c>Receive</c> and <c>Reply</c> at the target, and
+/// <c>ReplyArrival</c> back at the caller. Each is null if it didn't happen, and the code relies on <c>&lt;</c> and <c>&gt;</c> being false
+/// for null.</para>
+/// <para>The list should show what the student's code did. That code may call a method provided by the test suite, which resends its
+/// request until it gets a reply. These resends count as one call. Calls between peers (servers of one group) are left out if they come
+/// from a <i>lower lab</i>, one that the tested lab builds on, such as Raft under a key/value store.</para>
 /// </remarks>
 internal sealed class ActionExtractor(RunIndex index)
 {
@@ -16,8 +19,8 @@ internal sealed class ActionExtractor(RunIndex index)
     public List<OperationAction> OfOperation(TracedOperation operation)
     {
         var events = EventsOf(operation);
-        // If the operation runs on a server, calls to that server's peers count only if the operation can have waited for them, and if they
-        // don't come from a lower lab. The operation's own method accounts for one Enter event, so a second one is a call into a lower lab.
+        // An operation that took no time can't have waited for its calls to peers, so those are left out, too. An Enter event is recorded
+        // when the suite or another lab calls a method. The first is the operation's own, so a second is a call into a lower lab.
         bool hasTakenTime = operation.End?.At != operation.Begin.At;
         bool entersLowerLab = events.Count(happened => happened.Event == EventKind.Enter) > 1;
         var actions = FromEvents(events, operation.End, keepsCallsToPeers: hasTakenTime && !entersLowerLab);
@@ -53,11 +56,12 @@ internal sealed class ActionExtractor(RunIndex index)
     private static bool IsAction(TraceEvent happened) =>
         happened.Event is EventKind.Send or EventKind.Read or EventKind.Write or EventKind.Rename;
 
-    // "end" is as in FromEvents. Answer is the arrival of the reply, and Reply is its sending.
+    // "end" is the event at which the operation or handler finished; null if it never did. A call is NotAwaited if it was still open then,
+    // with neither a reply nor a timeout.
     private static CallFate FateOf(TracedCall call, TraceEvent? end)
     {
-        if (call.ReplyArrival is { } answer)
-            return answer.Id > end?.Id ? CallFate.NotAwaited : CallFate.Answered;
+        if (call.ReplyArrival is { } arrival)
+            return arrival.Id > end?.Id ? CallFate.NotAwaited : CallFate.Answered;
         if (call.Events.FirstOrDefault(happened => happened.Event == EventKind.Lost) is { } loss)
             return FateOfLost(call, loss.Variant);
         bool hasTimedOutBeforeEnd = call.Timeout?.Id < end?.Id;
@@ -68,6 +72,7 @@ internal sealed class ActionExtractor(RunIndex index)
         return call.Receive is null ? CallFate.UnderWay : CallFate.Unanswered;
     }
 
+    // The reason is AtCut for a cut link, and AtCrash for a target that is down or has crashed. Any other loss is a dropped message.
     private static CallFate FateOfLost(TracedCall call, EventVariant reason)
     {
         if (call.Reply is not null)
@@ -77,8 +82,8 @@ internal sealed class ActionExtractor(RunIndex index)
         return reason == EventVariant.AtCut ? CallFate.RequestCut : CallFate.RequestLost;
     }
 
-    // Fills in the pauses, in place. Calls can overlap, so a pause lasts from the time when all earlier calls have ended until the next
-    // call.
+    // Fills in the pauses, in place. Calls can overlap, so a pause lasts from the end of all earlier calls until the next call begins.
+    // After a call that never ends, there are no more pauses.
     private List<OperationAction> WithPauses(List<OperationAction> actions)
     {
         var idleFrom = TimeSpan.Zero;
@@ -105,11 +110,11 @@ internal sealed class ActionExtractor(RunIndex index)
         return FromEvents(events, reply, keepsCallsToPeers: !entersLowerLab);
     }
 
-    // "end" is the event at which the operation or handler stopped waiting for its calls; null if it never did.
+    // Picks the actions out of the events. "end" is the event at which the operation or handler finished; null if it never did.
     private List<OperationAction> FromEvents(List<TraceEvent> events, TraceEvent? end, bool keepsCallsToPeers)
     {
-        // A file write is recorded as two events: one for the first part of the text, and one for the whole. The first matters only if the
-        // write never finished.
+        // A file write is recorded as two events: an Incomplete one for the first part of the text, and then one for the whole. The first
+        // is kept only if no write follows, which means that the write never finished.
         var lastWrite = events.FindLast(happened => happened.Event == EventKind.Write);
         List<OperationAction> actions = [];
         foreach (var happened in events)
@@ -125,8 +130,8 @@ internal sealed class ActionExtractor(RunIndex index)
         return WithPauses(actions);
     }
 
-    // Whether "exit" is the return of a suite method that made this call: the call began while the method ran, and a server of the suite
-    // answered it. Such a server is recognized by a reply without a source line.
+    // Whether "exit" is the return of the suite method that made this call. The call must have begun while the method ran (Wait.Lasted is
+    // the method's duration), and a server of the suite must have answered it. Only the student's replies have a Source line.
     private static bool IsSuiteResultOf(OperationAction action, TraceEvent exit)
     {
         if (exit is not { Event: EventKind.Exit, Variant: EventVariant.FromSuite })
@@ -149,16 +154,19 @@ internal sealed class ActionExtractor(RunIndex index)
 
     private OperationAction ActionOf(TraceEvent happened, TraceEvent? end)
     {
+        // An event that belongs to no call is a file access.
         if (index.CallOf(happened) is not { } call)
             return new OperationAction(happened) { Writes = [.. WritesOf(happened)] };
 
-        // If the network duplicated the request, the first reply that was sent need not be the reply that reached the caller.
+        // A duplicated request is handled twice. AsAnswered keeps only the Receive and Reply whose reply reached the caller.
         var answered = call.AsAnswered(index) ?? call;
+        // If the call read a value from a store of the suite, find the request that had written that value.
         var writeRequest = WritesOf(answered.Receive).Select(index.CallOf).OfType<TracedCall>().Select(write => write.Send).Take(1);
         return new OperationAction(happened) { Call = call, Fate = FateOf(call, end), Reply = answered.Reply, Writes = [.. writeRequest] };
     }
 
-    // Traces the data that an event read back through any renames to the write that produced it. Event IDs start at 1, so 0 finds nothing.
+    // Follows the data that an event read back through any renames to the write that produced it, latest first. WrittenIn is the ID of the
+    // previous event in that chain, or 0 at its end, for which Find returns null.
     private IEnumerable<TraceEvent> WritesOf(TraceEvent? read)
     {
         for (var write = index.Find(read?.WrittenIn ?? 0); write is not null; write = index.Find(write.WrittenIn))

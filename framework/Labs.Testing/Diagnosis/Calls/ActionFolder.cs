@@ -12,34 +12,38 @@ namespace Labs.Testing;
 /// </remarks>
 internal sealed class ActionFolder
 {
+    // Counted in series. Each series of a round adds at least one line to the row.
     private const int RoundLengthMax = 4;
 
-    // Random message loss often produces two equal rounds by chance.
+    // Must be above 2, because random message loss often produces two equal rounds by chance.
     private const int RoundsMin = 3;
 
-    // Caches MessageSeries.SeriesKeyOf. A message's form is a key that keeps member names, Booleans and enums, but ignores data such as a
-    // term.
+    // Maps a message's text to its form: a key that keeps member names, Booleans and enums, but ignores other data. For example, Vote {
+    // Term = 3, Granted = true } has the same form with another term, but not with Granted = false.
     private readonly Dictionary<string, string> _forms = new(StringComparer.Ordinal);
 
     /// <summary>Folds actions that have the same request, target and reply, so that only their times are lost.</summary>
+    /// <remarks><c>Content</c> is a hash of a message. A file access has no <c>Peer</c>, and its <c>Text</c> is the file's name.</remarks>
     public List<ActionFold> FoldIdentical(IEnumerable<OperationAction> actions) =>
-        Of(actions, action => (OutcomeKeyOf(action), action.Event.Peer ?? action.Event.Text, action.Event.Content, action.Reply?.Content));
+        FoldByShape(actions,
+            action => (OutcomeKeyOf(action), action.Event.Peer ?? action.Event.Text, action.Event.Content, action.Reply?.Content));
 
     /// <summary>Folds actions that have the same kind of request and the same outcome.</summary>
-    public List<ActionFold> FoldByOutcome(IEnumerable<OperationAction> actions) => Of(actions, OutcomeKeyOf);
+    public List<ActionFold> FoldByOutcome(IEnumerable<OperationAction> actions) => FoldByShape(actions, OutcomeKeyOf);
 
     /// <summary>Folds actions that have the same kind of request, whatever their outcome.</summary>
-    public List<ActionFold> FoldByRequestType(IEnumerable<OperationAction> actions) => Of(actions, RequestKeyOf);
+    public List<ActionFold> FoldByRequestType(IEnumerable<OperationAction> actions) => FoldByShape(actions, RequestKeyOf);
 
-    /// <summary>Returns a key that is equal for actions with the same kind of request and the same outcome: the same fate, and replies of
-    /// the same form from the same source line.</summary>
+    /// <summary>Returns a key that is equal for actions with the same kind of request and the same outcome.</summary>
+    /// <remarks>The outcome is the call's fate (answered, lost, and so on), the reply's form, and the source lines that made the reply. If
+    /// the student called a method of the test suite, that method's return (<c>SuiteResult</c>) stands in for the reply's form.</remarks>
     public object OutcomeKeyOf(OperationAction action)
     {
         string form = FormOf((action.SuiteResult ?? action.Reply)?.Value);
         return (RequestKeyOf(action), action.Fate, action.SuiteResult?.Type, action.Reply?.Source, action.Reply?.Caller, form);
     }
 
-    private static List<ActionFold> Of(IEnumerable<OperationAction> actions, Func<OperationAction, object> shapeOf)
+    private static List<ActionFold> FoldByShape(IEnumerable<OperationAction> actions, Func<OperationAction, object> shapeOf)
     {
         List<object> shapes = [];
         List<List<OperationAction>> series = [];
@@ -67,8 +71,8 @@ internal sealed class ActionFolder
         {
             int length = Enumerable.Range(1, RoundLengthMax).MaxBy(length => CountRepeatingSeries(shapes, first, length));
             int count = CountRepeatingSeries(shapes, first, length);
-            var lines = series.GetRange(first, count).Index().GroupBy(one => one.Index % length, one => one.Item);
-            yield return new ActionFold([.. lines.Select(line => line.SelectMany(actions => actions).ToList())]);
+            var positions = series.GetRange(first, count).Index().GroupBy(one => one.Index % length, one => one.Item);
+            yield return new ActionFold([.. positions.Select(position => position.SelectMany(actions => actions).ToList())]);
             first += count;
         }
     }
@@ -83,7 +87,8 @@ internal sealed class ActionFolder
         return end - first >= RoundsMin * length ? end - first : 1;
     }
 
-    // The shape of the request or file access alone. A call whose reply has a row of its own (CallFate.None) is kept apart from the others.
+    // The shape of the request or file access alone. The first three parts are the kind of event (send, read, ...), the message's type and
+    // its form. The last part keeps apart the calls whose reply has a row of its own, which is what CallFate.None means.
     private object RequestKeyOf(OperationAction action)
     {
         var happened = action.Event;
@@ -91,8 +96,8 @@ internal sealed class ActionFolder
             action.Fate == CallFate.None);
     }
 
-    // Requests usually need only the same form, because a row can mark the members that vary. But a call of a method of the test suite has
-    // no argument names to mark, so its arguments must match exactly.
+    // Requests usually need only the same form, because a row can show the members that vary, as in Push(Round=<0 to 47>). But a call of a
+    // method of the test suite (FromSuite) has no argument names, so its text (Value) must match exactly.
     private string? RequestFormOf(TraceEvent send) => send.Variant == EventVariant.FromSuite ? send.Value : FormOf(send.Value);
 
     private string FormOf(string? message)
@@ -111,5 +116,5 @@ internal sealed class ActionFolder
 internal sealed record ActionFold(IReadOnlyList<List<OperationAction>> ActionsByPosition)
 {
     /// <summary>All actions of the fold, in chronological order.</summary>
-    public List<OperationAction> Actions { get; } = [.. ActionsByPosition.SelectMany(line => line).OrderBy(action => action.Event.Id)];
+    public List<OperationAction> Actions { get; } = [.. ActionsByPosition.SelectMany(list => list).OrderBy(action => action.Event.Id)];
 }

@@ -8,20 +8,28 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A row of calls gives the request, its targets, what became of it (its <see cref="CallFate"/>), any late arrival, and the pauses
 /// between the calls. For example: <c>sends Get(Key="k") to server 0, 5 times in all, until 1.200 s; no reply after 100 ms: the target is
-/// down; pauses 200 ms</c>. A method that builds an optional clause returns it with its leading punctuation, or else an empty
-/// string.</para>
+/// down; pauses 200 ms</c>. An optional clause comes with its leading punctuation, or else is an empty string.</para>
+/// <para>An action's <c>Event</c> is the sending of its request, or the file access, in which case its <c>Call</c> is null. The event's
+/// <c>Peer</c> is the target, its <c>Type</c> and <c>Content</c> are the request's type and hash, and its <c>Text</c> is the file's name.
+/// If a long trace has dropped events, <c>FormatCount</c> gives only a lower bound, and <c>InAllSuffix</c> (" in all") is empty.</para>
 /// <para>The class is stateful: a request that the previous row has spelled out is shortened to <c>the same Get</c>. So use one instance
 /// per list of actions, and ask for the rows in chronological order.</para>
 /// </remarks>
 internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder folding)
 {
-    private const int FatesMax = 6;
+    // Calls with different outcomes get a line per outcome, up to this many. Each position of a cycle gets half as many.
+    private const int OutcomesMax = 6;
+
+    // More files than this are counted instead of named.
     private const int FilesMax = 3;
+
+    // Durations are printed to the millisecond.
     private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(1);
+
+    // An answered call mentions its duration only if it took at least this long.
     private static readonly TimeSpan SlowReply = TimeSpan.FromMilliseconds(100);
 
-    // The request that was last spelled out. Null if there is none to refer back to, or if the requests of that row differed from each
-    // other.
+    // The request that was last spelled out. Null if there is none to refer back to, as after a line with differing requests.
     private TraceEvent? _lastRequest;
 
     /// <summary>Returns the row of a fold, with the time of its first action and the source line of its last.</summary>
@@ -31,9 +39,9 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     {
         var last = fold.Actions[^1];
         List<string> texts = fold.ActionsByPosition is [var only]
-            ? LinesOf(only, Until(only), FatesMax)
+            ? LinesOf(only, UntilClause(only), OutcomesMax)
             : [$"repeats this round until {FormatTime(last.Event)}:",
-                .. fold.ActionsByPosition.SelectMany(line => LinesOf(line, until: "", FatesMax / 2))];
+                .. fold.ActionsByPosition.SelectMany(line => LinesOf(line, until: "", OutcomesMax / 2))];
         return new Evidence(texts[0], fold.Actions[0].Event)
         {
             Details = texts[1..],
@@ -55,10 +63,10 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
             .Select(alike => $"{alike.Key}s {CountsByType([.. alike])}");
         int unanswered = actions.Count(action => action is { Call.ReplyArrival: null });
         string remark = unanswered == 0 ? "" : $"; no reply to {unanswered} of them";
-        return new Evidence($"{TraceText.List([.. kinds])}{words.InAllSuffix}{Until(actions)}{remark}", actions[0].Event);
+        return new Evidence($"{TraceText.List([.. kinds])}{words.InAllSuffix}{UntilClause(actions)}{remark}", actions[0].Event);
     }
 
-    private static string Until(List<OperationAction> actions) =>
+    private static string UntilClause(List<OperationAction> actions) =>
         FormatTime(actions[^1].Event) == FormatTime(actions[0].Event) ? "" : $", until {FormatTime(actions[^1].Event)}";
 
     // The plural noun for what a file action accesses, as in "4 missing files".
@@ -82,8 +90,8 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         return $"{actions[0].Event.Kind}s {files}{times}{part}";
     }
 
-    // For example: "; pauses 200 ms". If the test had paused the node during the longest of these gaps, DescribePause adds a remark,
-    // because the gap would otherwise look like a delay in the student's code.
+    // For example: "; pauses 200 ms", the caller's idle time between its calls. The test can also suspend a whole node, which would look
+    // like a delay in the student's code. DescribePause adds a remark if that happened during the longest pause.
     private string PausesClause(List<OperationAction> actions)
     {
         List<TimeSpan> pauses = [.. actions.Select(action => action.Pause).OfType<TimeSpan>()];
@@ -103,8 +111,8 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         return isWithinATenth ? $"about {FormatDuration(most)}" : $"up to {FormatDuration(most)}";
     }
 
-    // A request that arrives twice, or after its call has ended, may be executed when the caller has already moved on. Mention the last
-    // such arrival.
+    // For example: "; a copy arrives at 1.200 s". A request that arrives twice, or after its call has ended, may be executed when the
+    // caller has already moved on. This mentions the last such arrival. Call.Receive is a request's first arrival.
     private static string LateArrivalClause(List<OperationAction> actions)
     {
         var unusual =
@@ -132,9 +140,9 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         return actions[0].Event.Wait?.Timeout is { } timeout ? $" yet (timeout: {FormatDuration(timeout)})" : " yet";
     }
 
-    // Returns one line if all calls have the same outcome. Otherwise returns a heading and a line per outcome, for the latest fatesMax
-    // outcomes. "until" is a clause for the time of the last call, or empty.
-    private List<string> LinesOf(List<OperationAction> actions, string until, int fatesMax)
+    // Returns one line if all calls have the same outcome, that is, the same fate and similar replies. Otherwise returns a heading and a
+    // line for each of the latest outcomes. "until" is a clause for the time of the last call, or empty.
+    private List<string> LinesOf(List<OperationAction> actions, string until, int outcomesMax)
     {
         if (actions[0].Call is null)
             return [DescribeFileActions(actions)];
@@ -144,28 +152,29 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         string sent = actions[0].IsSentBySuite
             ? $"calls {request} on {Targets(actions)}{times}"
             : $"sends {request} to {Targets(actions)}{times}";
-        var byFate = actions.GroupBy(folding.OutcomeKeyOf, (_, alike) => alike.ToList()).ToList();
-        if (byFate.Count == 1)
+        var byOutcome = actions.GroupBy(folding.OutcomeKeyOf, (_, alike) => alike.ToList()).ToList();
+        if (byOutcome.Count == 1)
         {
-            string fate = actions[0].Fate == CallFate.None ? "" : $"; {Fate(actions)}";
+            // None means that a separate row describes the reply.
+            string fate = actions[0].Fate == CallFate.None ? "" : $"; {DescribeOutcome(actions)}";
             return [$"{sent}{fate}{LateArrivalClause(actions)}{PausesClause(actions)}"];
         }
 
-        var latest = byFate.OrderBy(alike => alike[^1].Event.Id).TakeLast(fatesMax).ToList();
+        var latest = byOutcome.OrderBy(alike => alike[^1].Event.Id).TakeLast(outcomesMax).ToList();
         int leftOut = actions.Count - latest.Sum(alike => alike.Count);
         List<string> lines = [$"{sent}{PausesClause(actions)}:"];
         if (leftOut > 0)
             lines.Add($"- {words.FormatCount(leftOut)} with other results");
-        return [.. lines, .. latest.Select(alike => LineOfFate(alike, isOncePerTarget))];
+        return [.. lines, .. latest.Select(alike => LineOfOutcome(alike, isOncePerTarget))];
     }
 
     // For example: "- twice to server 1: no reply after 100 ms: the request is lost"
-    private string LineOfFate(List<OperationAction> actions, bool isOncePerTarget)
+    private string LineOfOutcome(List<OperationAction> actions, bool isOncePerTarget)
     {
         // With several targets, a bare count could be misread as the count per target.
         string inAll = actions.Exists(action => action.Event.Peer != actions[0].Event.Peer) ? words.InAllSuffix : "";
         string times = isOncePerTarget ? "" : $"{words.FormatCount(actions.Count)}{inAll} ";
-        return $"- {times}to {Targets(actions)}: {Fate(actions)}{LateArrivalClause(actions)}";
+        return $"- {times}to {Targets(actions)}: {DescribeOutcome(actions)}{LateArrivalClause(actions)}";
     }
 
     // For example: "ConfirmTerm twice, AppendEntries twice", or "4 missing files, 4 files"
@@ -178,6 +187,7 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         return string.Join(", ", kinds.Select(alike => alike.Count() == 1 ? alike.First().Event.Text : $"{alike.Count()} {alike.Key}"));
     }
 
+    // Merges the replies into one text, which marks the members that vary, as in "Ack(Round=<0 to 47>)".
     private static string Replies(List<OperationAction> actions) => MessageSeries.Summarize(actions.Select(action => action.Reply!));
 
     // Has a side effect: it remembers the request, so that the next line can say "the same Get".
@@ -194,8 +204,9 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     private string Targets(List<OperationAction> actions) => words.NameNodesInOrder(actions.Select(action => action.Event.Peer!));
 
     // For example: "gets GetReply(...)", or "no reply after 100 ms: the target is down". The calls must all have the same outcome.
-    private string Fate(List<OperationAction> actions)
+    private string DescribeOutcome(List<OperationAction> actions)
     {
+        // If the student called a method of the suite, show what that method returned (Type is its name) instead of the reply.
         if (actions[0].SuiteResult is { } result)
             return $"{result.Type} returns {MessageSeries.Summarize(actions.Select(action => action.SuiteResult!))}".TrimEnd();
         if (actions[0].Fate == CallFate.NotAwaited)

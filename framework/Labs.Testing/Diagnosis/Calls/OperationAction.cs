@@ -37,11 +37,12 @@ internal sealed record OperationAction(TraceEvent Event)
     public bool IsSentBySuite => Event.Variant == EventVariant.FromSuite;
 
     /// <summary>Whether the action reads or renames a file that is only partly written.</summary>
-    /// <remarks>On the action's own event, <c>Incomplete</c> means that a read found no file at all, which doesn't count.</remarks>
+    /// <remarks><c>Incomplete</c> has two meanings. On a write, only the first part of the text has been stored so far. On a read, there
+    /// was no such file, which doesn't count here.</remarks>
     public bool UsesPartialFile => Event.Variant != EventVariant.Incomplete && Writes is [.., { Variant: EventVariant.Incomplete }];
 
-    /// <summary>Whether the action's effect is uncertain, which makes it worth showing: its request was delayed, or arrived without the
-    /// caller getting a reply, or it used a partly written file.</summary>
+    /// <summary>Whether the action's effect is uncertain, which makes it worth showing.</summary>
+    /// <remarks>It used a partly written file, or its request arrived late, or its request arrived but no reply came back.</remarks>
     public bool HasUncertainEffect =>
         UsesPartialFile || Call is { Receive.Variant: EventVariant.Delayed } or { Receive: not null, ReplyArrival: null };
 

@@ -4,13 +4,17 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Finds the operations in a trace that are relevant to a failure, so that the report can list their calls.</summary>
-/// <remarks>When a check rejects a result, <see cref="FailureLocator"/> identifies the operation. This class covers other cases: a failed
-/// task, an exception, an exceeded budget, and the earlier write that a wrong result contradicts. Not all such work is recorded as an
-/// operation, so some of it is reconstructed from the events of an <i>activity</i>, which is one logical thread of a node.</remarks>
+/// <remarks>
+/// <para>When a check rejects a result, <see cref="FailureLocator"/> identifies the operation. This class covers other cases: a failed
+/// task, an exception, an exceeded budget, and the earlier write that a wrong result contradicts.</para>
+/// <para>Not all such work is recorded as an operation, so some of it is reconstructed from the events of an <i>activity</i>, which is one
+/// logical thread of a node. An event's <c>Activity</c> is 0 outside any activity. Event IDs increase with time, and an event's
+/// <c>Cause</c> is the ID of the event that led to it.</para>
+/// </remarks>
 internal static class OperationLocator
 {
-    /// <summary>Returns the task of a MapReduce worker that the failed check pointed to with <c>CiteTask</c>; null if there is
-    /// none.</summary>
+    /// <summary>Returns the task of a MapReduce worker that the failed check pointed to; null if there is none.</summary>
+    /// <remarks>A check does that by calling <c>CiteTask</c> just before it fails, which records a <c>FailedTask</c> note.</remarks>
     public static TracedOperation? CitedTask(RunIndex index, TraceEvent failure)
     {
         var note = index.Events.LastOrDefault(note => note.Variant == EventVariant.FailedTask && note.Id < failure.Id);
@@ -33,9 +37,12 @@ internal static class OperationLocator
     /// <summary>Returns the client operation that a request or reply belongs to; null if there is none.</summary>
     public static TracedOperation? OfMessage(RunIndex index, TraceEvent? message)
     {
+        // A call within one group is between servers, and so is not a client's.
         if (message is null || index.CallOf(message) is not { IsWithinGroup: false, Send: var send })
             return null;
         var events = index.ActivityEventsOf(send.Activity, send.Node);
+        // Invoke begins a client's recorded operation. Enter begins a method that the scenario called directly, and Exit is its return. An
+        // Exit with a variant belongs to something else, such as a method of the suite.
         if (events.First() is not { Event: EventKind.Invoke or EventKind.Enter } begin)
             return null;
         var exit = events.LastOrDefault(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None });
@@ -44,10 +51,9 @@ internal static class OperationLocator
         return operation.End?.Id < send.Id ? null : operation;
     }
 
-    /// <summary>Returns the operation whose return led directly to the failed check; null if there is none, or if the scenario failed in a
-    /// wait that never ended.</summary>
+    /// <summary>Returns the operation whose return led directly to the failed check; null if there is none.</summary>
     /// <remarks>This identifies the slow operation when a speed check fails, because such a check directly follows the last operation that
-    /// it timed.</remarks>
+    /// it timed. The result is also null if the scenario failed in a wait that never ended, which an <c>Expects</c> event marks.</remarks>
     public static TracedOperation? AwaitedJustBefore(RunIndex index, TraceEvent failure) => index.Last(EventKind.Expects) is null
         ? index.Operations.FirstOrDefault(operation => operation.End?.Id == failure.Cause && operation.End.At == failure.At)
         : null;
@@ -74,7 +80,8 @@ internal static class OperationLocator
     }
 
     // Reconstructs the task that a worker was doing at an event. A worker asks for a task, reads its input files, writes its output files,
-    // and asks again. So the task begins with the last call that was answered before its first read.
+    // and asks again. So the task begins with the last call that was answered before its first read. CausesOf lists an event's causes,
+    // latest first, and an Answer event is the arrival of a reply.
     private static TracedOperation TaskUpTo(RunIndex index, TraceEvent end)
     {
         var firstRead = FirstReadOfTask(index, end) ?? end;

@@ -4,14 +4,18 @@ namespace Labs.Testing;
 
 /// <summary>Adds rows to a failure report about clocks that the test has disturbed, because code that trusts a clock can fail for no other
 /// visible reason.</summary>
-/// <remarks>Offsets between the nodes' wall clocks (the <i>time of day</i>) and jumps of those clocks are reported only for nodes whose
-/// code reads the time of day. Drift, a clock that runs fast or slow, is reported separately, as background. Below, the <i>failing
-/// nodes</i> are <see cref="FailureScene.Nodes"/>: those involved in the failure, the most important first.</remarks>
+/// <remarks>
+/// <para>Offsets between the nodes' wall clocks (the <i>time of day</i>) and jumps of those clocks are reported only for nodes whose code
+/// reads the time of day. Drift, a clock that runs fast or slow, is reported separately, as background that a long report drops.</para>
+/// <para>The <i>failing nodes</i> are <see cref="FailureScene.Nodes"/>: those involved in the failure, the most important first. Only
+/// faults up to <c>FocusEvent</c>, the moment that the report examines, count. <c>Origin = Suite</c> says that a row reveals only what the
+/// test did, and so need not be hidden to protect a secret solution.</para>
+/// </remarks>
 internal static class ClockFinder
 {
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
-    private const int ClocksMax = 5;
+    private const int OffsetsMax = 5;
 
     /// <summary>Finds the initial offsets and the jumps of the time of day.</summary>
     public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Offsets(scene), .. Jumps(scene)];
@@ -20,9 +24,10 @@ internal static class ClockFinder
     // attached to the trace's first event, with that event's time, node and line overridden.
     private static IEnumerable<Evidence> Offsets(FailureScene scene)
     {
+        // How far ahead each clock is at the start. It has only the nodes whose code reads the time of day.
         var offsets = scene.Fields.Log.TimeOfDayOffsets;
         var failingFirst = scene.Nodes.Where(offsets.ContainsKey).Union(offsets.Keys.Order(PhraseFormatter.AddressOrder));
-        var shown = failingFirst.Take(ClocksMax).OrderBy(node => offsets[node]).ToList();
+        var shown = failingFirst.Take(OffsetsMax).OrderBy(node => offsets[node]).ToList();
         if (shown is not [var earliest, .., var latest] || offsets[earliest] == offsets[latest])
             yield break;
         var aheadBy = shown.Skip(1)
@@ -69,12 +74,14 @@ internal static class ClockFinder
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);
         var nodes = scene.Nodes.Take(NodesMax).ToList();
         var groups = nodes.Select(TracedEvents.GroupOf).ToList();
+        // Each node's last period of drift, unless it ended well before the failing work began. EndsFault is a return to normal speed.
         var drifts = nodes.Union(scene.Index.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node))))
             .Select(node => FaultPeriod.FindLast(scene, changes[node], change => change.Variant != EventVariant.EndsFault))
             .OfType<FaultPeriod>()
             .ToList();
         if (drifts is not [var first, ..])
             yield break;
+        // A Drift event's Value is the clock's speed in words, so clocks of equal speed share a clause.
         var others = drifts.Skip(1).Take(NodesMax + 1)
             .GroupBy(drift => drift.Begin.Value,
                 (rate, alike) => $"{rate} on {scene.Formatter.NameNodes(alike.Select(one => one.Begin.Node))}");

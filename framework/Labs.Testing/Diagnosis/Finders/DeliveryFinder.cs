@@ -9,8 +9,9 @@ namespace Labs.Testing;
 /// 7. If the demand is not met, the student needs to know whether the sender or the receiver is at fault. So one row shows the value's
 /// first arrival, or else says, for example, <c>no message with 7 has reached server 1; server 0 sent it 17 times, last at 28.509
 /// s</c>.</para>
-/// <para>The value is recognized only by its text, and the trace may be incomplete. So claim that it never arrived only if the trace proves
-/// that.</para>
+/// <para>The value is recognized only by its text, and a long trace drops events and truncates messages. So a row may claim that the value
+/// never arrived only if the trace proves that. <c>IsIn</c> says that a message visibly has the value, and <c>MayBeIn</c> that this can't
+/// be ruled out. A row's <c>Kind</c> lets the report rank it as a cause of the failure.</para>
 /// </remarks>
 /// <param name="lagging">The address of the server that has not met the demand.</param>
 internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, string lagging)
@@ -18,14 +19,17 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
     private const int HoldersMax = 2;
     private const int HolderTextLength = 100;
 
+    // The requests (Receive) and replies (Answer) that have reached the lagging server.
     private IEnumerable<TraceEvent> Arrivals =>
         scene.Index.Events.Where(arrival => arrival.Node == lagging && arrival.Event is EventKind.Receive or EventKind.Answer);
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        // A protocol event stores its value in Type. In a stalled run, the first of scene.Nodes is the node that is late.
+        // DemandEvent created the unmet demand. A protocol event has the variant Declared, and stores its value in Type. In a run that
+        // timed out, the first of scene.Nodes is the node that is late.
         if (scene is not { DemandEvent: { Variant: EventVariant.Declared, Type: { } text }, Nodes: [var lagging, ..] })
             return [];
+        // Give up if the value can't be recognized reliably in the student's messages.
         if (DemandedValue.Of(text, scene.Index) is not { } value)
             return [];
         var finder = new DeliveryFinder(scene, value, lagging);
@@ -33,7 +37,8 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
         return rows.OfType<Evidence>();
     }
 
-    // Describes what the server did with the first message that carried the value; null if there is no such message.
+    // Describes the turn (all code that ran at once because of one input) in which the server handled the first message that carried the
+    // value; null if there is no such message.
     private Evidence? FirstArrival() => Arrivals.FirstOrDefault(value.IsIn) is { } first
         ? new TurnRows(scene).RowOf(scene.Turns.OfEvent(first)) with { Kind = FactKind.Delivery }
         : null;
@@ -51,6 +56,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
             : LostToLagging(sent.FindAll(call => call.Target == lagging));
     }
 
+    // Describes the last request to the first target that none of the requests reached; null if every target got at least one.
     private Evidence? LostFromLagging(List<TracedCall> attempts)
     {
         var unreached = attempts.GroupBy(call => call.Target).Where(toTarget => toTarget.All(call => call.Receive is null)).ToList();
@@ -61,6 +67,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
             $"none of its requests with that value reaches {scene.Formatter.NameNodes(unreached.Select(toTarget => toTarget.Key))}");
     }
 
+    // Says that the value was never sent to the lagging server, or else how often it was sent in vain.
     private Evidence? LostToLagging(List<TracedCall> attempts)
     {
         // The trace truncates long messages. A truncated request may have carried the value, so the count below could be wrong.
@@ -79,6 +86,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
     private Evidence? HoldersRow()
     {
         var state = scene.StateOf(lagging);
+        // Each holder is a path: the number by which scene.Fields knows a place such as _log[0]. FieldOf gives its top-level field, _log.
         List<int> holders = [.. value.HoldersIn(state)];
         if (holders.Count == 0 || !scene.IsUp(lagging) || !scene.Fields.IsRecordedToEnd)
             return null;

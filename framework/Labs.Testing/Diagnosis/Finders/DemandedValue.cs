@@ -27,9 +27,10 @@ internal sealed record DemandedValue(string Text, string? Member)
     /// <summary>Whether a message could carry the value: it has the text in any member, or the trace has truncated the message.</summary>
     public bool MayBeIn(TraceEvent message) => HasWord(message, Text) || RecordText.IsShortened(message.Value ?? "");
 
-    /// <summary>Lists the places in a node's fields (as <see cref="FieldHistory"/> paths) that hold the value, either as a value or as a
-    /// key, as in <c>_seen[4711]</c>. For a value inside a collection item, such as <c>_log[0].Number</c>, it lists the whole
-    /// item.</summary>
+    /// <summary>Lists the places in a node's fields that hold the value, either as a value or as a key, as in <c>_seen[4711]</c>.</summary>
+    /// <remarks>Each place is a <i>path</i>, an index into <see cref="FieldHistory.Paths"/>. A path's <c>Name</c> is a field's name, or an
+    /// item's key in square brackets. For a value inside an item, such as <c>_log[0].Number</c>, the innermost such item is
+    /// listed.</remarks>
     public IEnumerable<int> HoldersIn(NodeState state)
     {
         var fields = state.History;
@@ -43,8 +44,9 @@ internal sealed record DemandedValue(string Text, string? Member)
         }
     }
 
-    // Samples the values of the run's first protocol events, finds for each the request members in which it appears, and intersects these
-    // sets, which removes chance matches. Values that appear in no request are skipped. A protocol event stores its value in Type.
+    // Finds the members that carry the protocol's values in the student's requests. It samples the values of the run's first protocol
+    // events, which have the variant Declared and store their value in Type. It then keeps only the members in which every sample appears,
+    // which removes chance matches. A sample that appears in no request is skipped.
     private static List<string> MembersThatCarryValues(RunIndex index)
     {
         var values = index.Events.Where(happened => happened.Variant == EventVariant.Declared).Select(happened => happened.Type);
@@ -53,6 +55,7 @@ internal sealed record DemandedValue(string Text, string? Member)
 
         List<string> MembersWith(string value)
         {
+            // A message's Value is its text, such as "Push { Number = 7 }", and its Content is a hash.
             var messages = index.Calls.Select(call => call.Send).Where(send => HasWord(send, value)).DistinctBy(send => send.Content);
             return [.. messages.SelectMany(send => RecordText.FieldsWith(send.Value!, value)).Distinct()];
         }

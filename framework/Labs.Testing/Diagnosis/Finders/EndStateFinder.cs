@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Adds rows to the report of a stalled run that show how the servers differ at the end, which often reveals who is stuck and
-/// why.</summary>
+/// <summary>Adds rows to the report of a run that timed out (a <i>stall</i>) that show how the servers differ at the end, which often
+/// reveals who is stuck and why.</summary>
 /// <remarks>
 /// <para>There are up to four independent rows:</para>
 /// <list type="number">
@@ -12,8 +12,8 @@ namespace Labs.Testing;
 /// <item>The summary of all servers that the lab's test suite recorded when its wait timed out.</item>
 /// <item>The states that the suite observes on the servers: <c>servers 0 and 1: instance 3 "promised 20"</c>.</item>
 /// </list>
-/// <para>Servers differ in correct runs, too. So a row that says little about this failure gets a lower <see cref="Relevance"/>: a long
-/// report drops <c>Background</c> rows, and only a verbose report shows <c>Aside</c> rows.</para>
+/// <para>Servers differ in correct runs, too. So a row that says little about this failure gets a lower <see cref="Relevance"/> than
+/// <c>Supporting</c>: a long report drops <c>Background</c> rows, and only a verbose report shows <c>Aside</c> rows.</para>
 /// </remarks>
 internal sealed class EndStateFinder(FailureScene scene)
 {
@@ -23,7 +23,8 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // The rows matter more if the scenario was waiting for the servers to reach some state, and not for a client's operation.
+        // The rows matter more if the scenario was waiting for the servers to reach some state, and not for a client's operation. Chain is
+        // the analysis of a stall, and null for other failures. ScenarioWait is the event that began the wait that timed out.
         bool isAboutServers = scene.Operation is null && scene.Chain?.Run.ScenarioWait is not null;
         if (DifferentNumbersRow() is { } numbers)
             yield return numbers with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
@@ -32,21 +33,23 @@ internal sealed class EndStateFinder(FailureScene scene)
         var summary = SummaryOfSuite();
         if (summary is not null)
             yield return summary with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Background };
-        if (DifferentShownStates() is { } states)
+        if (ObservedStatesRow() is { } states)
             yield return states with { Relevance = summary is null ? Relevance.Supporting : Relevance.Aside };
     }
 
-    // A wait that times out records up to two notes. The note without a Wait is a text about all servers. The other note lists, in
-    // Wait.Nodes, the servers that were on time.
+    // A wait that times out records up to two Summary notes. If a note's Wait property is null, its text describes all servers. Otherwise
+    // Wait.Nodes lists the servers that were on time.
     private IEnumerable<TraceEvent> NotesOfTimeout() =>
         scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At);
 
+    // Reword puts the suite's text into the report's notation, such as "server 0" for "raft/0".
     private Evidence? SummaryOfSuite() =>
         NotesOfTimeout().LastOrDefault(note => note.Wait is null) is { } text
             ? new Evidence(scene.Formatter.Reword(text.Text), text)
             : null;
 
-    private Evidence? DifferentShownStates()
+    // Groups the servers by the values that the scenario was waiting for, with a line for each state; null if they agree.
+    private Evidence? ObservedStatesRow()
     {
         var lines = scene.Chain?.State.DescribeDifferences() ?? [];
         return lines.Count == 0 ? null : new Evidence(lines[0], scene.FailureEvent) { Details = [.. lines.Skip(1)] };
@@ -54,7 +57,7 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     private Evidence? LagAndFaultsRow(StalledRun run)
     {
-        // Expected is the event at which the scenario began the wait that timed out. Its Wait.Nodes are the servers that were late.
+        // Here, unlike in the notes, Wait.Nodes are the servers that were late.
         if (run.ScenarioWait?.Wait?.Nodes is not [var firstLagging, ..] lagging)
             return null;
         var onTime = NotesOfTimeout().LastOrDefault(note => note.Wait is not null)?.Wait?.Nodes;
@@ -64,6 +67,7 @@ internal sealed class EndStateFinder(FailureScene scene)
                 $"{scene.Formatter.NameNodes(lagging)} {(lagging.Count == 1 ? "lags" : "lag")} behind {scene.Formatter.NameNodes(onTime)}");
         if (FaultsInGroupOf(firstLagging, run) is { } faults)
             clauses.Add(faults);
+        // IsCited marks a row that the failure's message refers to.
         return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.FailureEvent) { IsCited = onTime is not null };
     }
 
@@ -77,7 +81,8 @@ internal sealed class EndStateFinder(FailureScene scene)
 
         // If a request got through a cut, the cut is one-way, and a plain "cut off" would mislead.
         string direction = group.Exists(node => run.HasOneWayCut(node, lagging)) ? " in at least one direction" : "";
-        // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. Put it last, and join with semicolons.
+        // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. It comes last, because OrderBy puts
+        // the nodes that are not running first, and the clauses are joined with semicolons.
         var clauses = group.OrderBy(run.IsRunning).GroupBy(FaultOf).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Formatter.NameNodes(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
@@ -97,9 +102,10 @@ internal sealed class EndStateFinder(FailureScene scene)
     }
 
     // Compares the two most important running nodes of the stall, if they are peers, and shows the numbers and collection sizes that are
-    // furthest apart.
+    // furthest apart. A path is the number by which FieldHistory knows a field or an item, and is the same on all nodes.
     private Evidence? DifferentNumbersRow()
     {
+        // With a DemandEvent, a server failed to react to one particular value, and DeliveryFinder shows the fields that hold it.
         if (!scene.IsStall || scene.DemandEvent is not null)
             return null;
         if (scene.Nodes.Where(scene.IsUp).ToList() is not [var node, var peer, ..] || !TracedEvents.AreInSameGroup(node, peer))
@@ -107,6 +113,7 @@ internal sealed class EndStateFinder(FailureScene scene)
 
         var state = scene.StateOf(node);
         var peerState = scene.StateOf(peer);
+        // IsOfTestedLab excludes an earlier lab's code that this lab builds on, such as Raft under a key/value store.
         var paths = _fields.TopLevelFields.Where(_fields.IsOfTestedLab).SelectMany(Members)
             .Where(path => IsWorthComparing(path) && Distance(state, peerState, path) > 0)
             .OrderByDescending(path => Distance(state, peerState, path))
@@ -121,20 +128,21 @@ internal sealed class EndStateFinder(FailureScene scene)
         return new Evidence(text, scene.FailureEvent) { Node = node, FieldPaths = paths };
     }
 
-    // A field that holds an object, such as a log class, is replaced by that object's fields. Any other field stands for itself.
+    // A field that holds an object, such as a log class, is replaced by that object's fields. Any other field stands for itself. PartsOf
+    // lists an object's fields or a collection's items, and IsItem is true for the latter.
     private IEnumerable<int> Members(int field) => _fields.PartsOf(field).Where(part => !_fields.IsItem(part)).DefaultIfEmpty(field);
 
     // Returns the absolute difference between a value's sizes on two servers; 0 if one of the servers has no size for it.
     private decimal Distance(NodeState one, NodeState other, int path) => Math.Abs((SizeOf(one, path) - SizeOf(other, path)) ?? 0);
 
-    // Returns a number itself, or the length of a list or dictionary. Returns null for other values, and for an empty collection.
+    // Returns a number itself, or the length of a list or dictionary. Returns null for other values, including sets and empty collections.
     private decimal? SizeOf(NodeState state, int path)
     {
         int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && !state.IsSetElement(item));
         return items > 0 ? items : FieldChange.NumberIn(state, path);
     }
 
-    // Skips times, and values that change only while a node starts. The latter are configuration, such as the server's own number.
+    // Skips times, and values that change only in a node's start-up step. The latter are configuration, such as the server's own number.
     private bool IsWorthComparing(int path) =>
         !_fields.Paths[path].IsTime
         && _fields.Nodes.SelectMany(node => _fields.StepsThatChange(node, path)).Any(stepIndex => !_fields.Steps[stepIndex].IsStart);

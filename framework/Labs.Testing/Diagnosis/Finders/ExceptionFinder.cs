@@ -3,21 +3,27 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Adds a row to a failure report about the last exception that was swallowed, because the student would otherwise never learn of
-/// it. For example: <c>throws KeyNotFoundException, which is caught or never awaited</c>.</summary>
-/// <remarks>Correct code catches exceptions too, so there are three levels. An exception that suggests a bug, and that cut work short in a
-/// stalled run, is a possible cause. Any other unusual exception is background. A routine one, such as a timeout, appears only in a verbose
-/// report.</remarks>
+/// it.</summary>
+/// <remarks>
+/// <para>The trace has a <c>Throw</c> event for caught exceptions, too, with the exception's name in <c>Type</c>. Correct code also catches
+/// exceptions, so the first of these cases that applies gives the row:</para>
+/// <list type="number">
+/// <item>In a run that timed out (a <i>stall</i>), an exception that suggests a bug and cut work short is a possible cause.</item>
+/// <item>Any other unusual exception is <c>Background</c>, which a long report drops.</item>
+/// <item>A routine exception, such as a timeout, is an <c>Aside</c>, which only a verbose report shows.</item>
+/// </list>
+/// </remarks>
 internal static class ExceptionFinder
 {
     // Correct code catches these all the time.
-    private static readonly string[] Expected =
+    private static readonly string[] RoutineTypes =
     [
         nameof(TimeoutException), nameof(OperationCanceledException), nameof(TaskCanceledException),
         nameof(System.Threading.Channels.ChannelClosedException),
     ];
 
     // Correct code may catch other exceptions on purpose, but these usually mean a bug.
-    private static readonly string[] Bugs =
+    private static readonly string[] BugTypes =
     [
         nameof(NullReferenceException), nameof(ArgumentNullException), nameof(IndexOutOfRangeException), nameof(KeyNotFoundException),
         nameof(ArgumentOutOfRangeException), nameof(InvalidOperationException), nameof(InvalidCastException), nameof(FormatException),
@@ -34,15 +40,15 @@ internal static class ExceptionFinder
         var events = scene.Index.Events.Where(happened => happened.Id <= scene.FailureEvent.Id).ToList();
         if (scene.IsStall && scene.Chain?.Run is { } run)
         {
-            // Consider only exceptions since progress became due, on involved nodes that haven't crashed since. An earlier exception counts
-            // only if the analysis of the stall (WaitChain) leads to it.
+            // Consider only exceptions since progress became due (run.Begin), on involved nodes that are running and haven't restarted
+            // since (InLiveIncarnation). WaitChain, which analyzes the stall, reports an earlier exception if the waits lead to it.
             var duringStall = events.Where(happened => happened.At >= run.Begin && scene.Nodes.Contains(happened.Node)
                 && run.InLiveIncarnation(happened));
             if (FindStallingException(duringStall) is { } stalling)
                 return stalling;
         }
 
-        if (FindLastThrow(events.Where(happened => !Expected.Contains(happened.Type))) is { } unexpected)
+        if (FindLastThrow(events.Where(happened => !RoutineTypes.Contains(happened.Type))) is { } unexpected)
             return [Describe(unexpected) with { Relevance = Relevance.Background }];
         return FindLastThrow(events) is { } routine ? [Describe(routine) with { Relevance = Relevance.Aside }] : [];
     }
@@ -55,7 +61,7 @@ internal static class ExceptionFinder
     {
         var instants = events.GroupBy(happened => (happened.Node, happened.Activity, happened.At));
         var afterLastOutput = instants.SelectMany(instant => instant.Reverse().TakeWhile(happened => !happened.HasRole(EventRoles.Output)));
-        var thrown = FindLastThrow(afterLastOutput.Where(happened => Bugs.Contains(happened.Type)).OrderBy(happened => happened.Id));
+        var thrown = FindLastThrow(afterLastOutput.Where(happened => BugTypes.Contains(happened.Type)).OrderBy(happened => happened.Id));
         return thrown is null ? null : [Describe(thrown) with { Kind = FactKind.StallingException }];
     }
 

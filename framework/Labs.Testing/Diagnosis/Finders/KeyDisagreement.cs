@@ -2,8 +2,9 @@ namespace Labs.Testing;
 
 /// <summary>Builds the row of a failure report that shows how the servers disagree about the key of a wrong result, such as <c>_table["k"]
 /// is absent on server 0; "a" on server 1</c>.</summary>
-/// <remarks>An <i>entry</i> is the key's item in one of the student's collections, identified by its <see cref="FieldHistory"/> path. The
-/// servers are compared at <see cref="FailureScene.FocusEvent"/>, which is usually the wrong reply.</remarks>
+/// <remarks>An <i>entry</i> is the key's item in one of the student's collections, identified by its <see cref="FieldHistory"/> path, an
+/// <c>int</c> that is the same on all nodes. The servers are compared at <see cref="FailureScene.FocusEvent"/>, which is usually the wrong
+/// reply. <c>scene.StateOf</c> and <c>scene.IsUp</c> refer to that moment.</remarks>
 /// <param name="trail">The history of the key's entries. It must contain at least one change.</param>
 internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
 {
@@ -24,20 +25,22 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
         string subject = $"{string.Join(" and ", ShownEntries.Select(scene.Fields.NameOf))} {(ShownEntries.Count == 1 ? "is" : "are")}";
         return new Evidence($"{subject} {string.Join("; ", clauses.Take(ValuesMax))}", scene.FocusEvent)
         {
+            // The row is about several nodes, so clear the node and the line that it would take from the event.
             Node = "",
             Source = null,
+            // Keeps the report from describing these fields twice.
             FieldPaths = trail.Entries,
             Origin = EvidenceOrigin.TestedLab,
-            // A write often returns a wrong result although all servers hold correct data, so only a verbose report shows their values
-            // then.
+            // A write often returns a wrong result although all servers hold correct data. Only a verbose report shows an Aside.
             Relevance = scene.Operation!.IsWrite ? Relevance.Aside : Relevance.Background,
         };
     }
 
     private bool IsOnRunningNode(int entry) => _running.Exists(node => scene.StateOf(node).Has(entry));
 
-    // Lists the running servers of the groups that store the key, which excludes clients. The server that answered comes first. Any other
-    // server is left out if its state machine has restarted and not changed the key since, because it is merely catching up.
+    // Lists the running servers of the groups that store the key, which excludes clients. The server that answered comes first, or else the
+    // last to change the key. A replicated state machine restarts empty, so any other server is left out if the key's last change there was
+    // such a restart: the server is merely catching up.
     private IEnumerable<string> ServersToCompare()
     {
         string first = trail.ReplierOrLastWriter;
@@ -70,12 +73,14 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
 
     private bool LookAlike(NodeState state, NodeState other) => Values(state) == Values(other);
 
+    // The innermost paths in the shown entries whose values differ. Times and durations are ignored.
     private IEnumerable<int> Differences(NodeState state, NodeState other) =>
         ShownEntries.SelectMany(entry => state.Differences(entry, other));
 
     private string Values(NodeState state) =>
         ShownEntries.Exists(state.Has) ? string.Join(" and ", ShownEntries.Select(entry => state.Describe(entry))) : "absent";
 
+    // DescribeBeside abbreviates a value so that the part in which it differs from the other state stays visible.
     private string DescribeHiddenDifference(NodeState state, NodeState lookAlike)
     {
         int path = Differences(state, lookAlike).Min();

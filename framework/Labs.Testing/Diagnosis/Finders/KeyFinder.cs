@@ -8,12 +8,18 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>For example, a get misses a put, and a row shows the command that caused <c>_table["k"]: "b" -> "a"</c>. <see cref="KeyTrail"/>
 /// supplies the key's changes, and decides which of them is a <i>loss</i>: a removal, or a return to an older value. This class chooses the
-/// rows. Appends get additional rows, and the rows about a transaction replace all others.</para>
+/// rows. <see cref="AppendRows"/> adds rows for a lost or doubled append. If <see cref="TransactionRows"/> has rows for a transaction's
+/// write, they replace all others.</para>
+/// <para>A row's <c>Kind</c> lets the report rank it as a cause of the failure: a <c>Loss</c> first, then a <c>LostRequest</c>, then a
+/// <c>LastWrite</c>. Its <c>Relevance</c> can demote it: a long report drops <c>Background</c>, and only a verbose report shows an
+/// <c>Aside</c>.</para>
 /// </remarks>
 internal sealed class KeyFinder(FailureScene scene)
 {
+    // FocusEvent is usually the server's wrong reply. FailureEvent, at which the check failed, can be much later.
     private KeyTrail Trail => field ??= new KeyTrail(scene, upTo: scene.FocusEvent);
 
+    // The client's operation whose result is wrong. A failure of the shape WrongResult always has one.
     private TracedOperation Failing => scene.Operation!;
 
     public IEnumerable<Evidence> Find()
@@ -36,14 +42,15 @@ internal sealed class KeyFinder(FailureScene scene)
     {
         if (Failing.End?.Operation is not { Kind: nameof(OperationKind.Put), Value: { } value, Result: not nameof(OperationResult.Ok) })
             return [];
-        // A delayed copy of the put may be executed after the refusal. Trail usually ends at the reply, so use a trail up to the failure.
+        // A delayed copy of the put may be executed after the refusal, so look beyond the end of Trail. OncePerCommand leaves out the other
+        // replicas' executions of a command, and FindStore finds the first change after which a server holds the value.
         var upToEnd = new KeyTrail(scene, upTo: scene.FailureEvent);
         var store = new WriteTrail(scene, upToEnd.OncePerCommand(), Failing.Begin, value).FindStore();
         return store is null ? [] : [upToEnd.RowOf(store)];
     }
 
-    // Returns up to four rows: a loss, a lost request, the last change, and how the servers disagree. If there are rows about an append,
-    // they already show the loss.
+    // Returns up to four rows: a loss, a lost request, the last change, and how the servers disagree. The loss is left out if there are
+    // rows about an append, which already show it. isExecutionShown says that ExecutionOfRefusedPut has returned a row.
     private IEnumerable<Evidence> HistoryOfKey(bool isExecutionShown, List<Evidence> appendRows)
     {
         bool isWriteShown = appendRows.Exists(row => row.Kind is FactKind.Loss or FactKind.LastWrite);
@@ -57,6 +64,7 @@ internal sealed class KeyFinder(FailureScene scene)
         var disagreement = new KeyDisagreement(scene, Trail).Row();
         // The last change can be a cause only if nothing else explains a wrong read.
         bool isOnlyClue = !Failing.IsWrite && !isWriteShown && loss is null && disagreement is null;
+        // Command is equal for all replicas' executions of one log entry.
         bool isShownAsLoss = loss?.Command == last.Command;
         if (isOnlyClue)
             yield return Trail.RowOf(last) with { Kind = FactKind.LastWrite };
@@ -67,8 +75,9 @@ internal sealed class KeyFinder(FailureScene scene)
     }
 
     // Whether the operation's only mistake is that it returned at all, in which case no loss of the key explains the failure. For example,
-    // a server that is cut off from the majority answers a get that it should leave waiting. This is assumed if a read got the last value
-    // written, or if the operation is not a read and returns no value.
+    // a server that is cut off from the majority answers a get that it should leave waiting. This is assumed in two cases:
+    // - A read got the last value written, and the check didn't mark that write as wrong.
+    // - Another operation's method returns no value. Exit is the event of that return.
     private bool IsWrongOnlyByReturning()
     {
         if (Failing.IsRead)
@@ -81,7 +90,8 @@ internal sealed class KeyFinder(FailureScene scene)
         return exit is { Value: null };
     }
 
-    // Prefers the last change on the server that gave the wrong answer, then the loss, and then the last change on any node.
+    // Prefers the last change on the server that gave the wrong answer, except for the emptying of its state machine by a restart. Next
+    // comes the loss, and then the last change on any node. If the change only restored a snapshot, OriginOf finds the original write.
     private EntryChange FindLastChange(EntryChange? loss)
     {
         var lastOfAnswerer = Trail.Changes.FindLast(change => change.Node == Trail.ReplyingServer && !change.IsRestartOfMachine);

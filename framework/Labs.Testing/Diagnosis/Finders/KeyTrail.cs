@@ -6,16 +6,22 @@ namespace Labs.Testing;
 /// a value was lost.</summary>
 /// <remarks>
 /// <para>The key has an <i>entry</i> in each collection that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>. An entry is
-/// identified by its <see cref="FieldHistory"/> path. A <i>step</i> is the changes that one node's code made without a pause.</para>
+/// identified by its <see cref="FieldHistory"/> path. A <i>step</i> holds the changes that one node's code made without a pause, and step
+/// indexes order the steps of all nodes. <c>scene.StateOf</c> gives a node's fields at the time of the wrong answer.</para>
+/// <para>In a replicated service, the servers of a <i>group</i> execute the same log of commands. A step's <c>Applied</c> is the last log
+/// index that its node has reached, and <c>Restored</c> is the index of the node's last snapshot. Each is 0 if there is none.</para>
 /// <para>A <i>loss</i> is a change that removes an entry or sets it back to an older value. Correct code does both, for example when it
-/// releases a lock or moves a shard. Much of this class therefore filters out harmless losses, so that a report doesn't blame correct
-/// code.</para>
+/// releases a lock or moves a shard to another group. <see cref="LastLoss"/> therefore filters out harmless losses, so that a report
+/// doesn't blame correct code.</para>
 /// </remarks>
 internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
 {
     public const int EntriesPerRowMax = 2;
 
+    // Only this many of an entry's last changes on a node are examined, so a return to an even older value goes unnoticed.
     private const int ChangesPerEntryMax = 200;
+
+    // How often the key may change after a loss, on the server that answered, before the loss counts as unrelated.
     private const int LaterChangesMax = 3;
 
     // A length limit that never abbreviates a value, but leaves room for arithmetic without overflow.
@@ -52,7 +58,7 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     /// which is more informative. Any other change, and any loss, is returned as it is.</summary>
     public EntryChange OriginOf(EntryChange change)
     {
-        // Restored and Applied are log indexes: that of the node's last snapshot (0 for none), and the last that the node has reached.
+        // The node has executed no command beyond its snapshot.
         bool isBySnapshot = change.Step.Restored != 0 && change.Step.Restored >= change.Step.Applied;
         if (change.IsLoss || !isBySnapshot)
             return change;
@@ -65,6 +71,7 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     {
         var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
         var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());
+        // RowOfStep says which command or message made the step run, and points to the line that set the entry.
         var row = new TurnRows(scene).RowOfStep(change.StepIndex, details, [change.Entry]);
         // An earlier write may have the same value as the failing write, and readers would confuse the two without this remark.
         bool isEarlierWrite = scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
@@ -79,20 +86,22 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
         foreach (int stepIndex in stepIndexes.TakeLast(ChangesPerEntryMax))
         {
             var change = new EntryChange(_fields, node, entry, stepIndex);
+            // Incarnation counts the node's starts, so getting a value back after a restart is not a setback.
             bool isNewValue = earlierValues.Add((change.Step.Incarnation, change.After.Describe(entry, UnlimitedLength)));
             bool isSetBack = !isNewValue && change.Before.Has(entry);
             yield return change with { IsLoss = change.IsRemoval || isSetBack };
         }
     }
 
-    // A loss is probably unrelated if the key went on changing afterwards, as after the release of a lock. A few later changes are
-    // tolerated on the server that answered, and none on other nodes.
+    // Whether the loss is among the key's last changes on its node. If the key went on changing, as after the release of a lock, the loss
+    // is probably unrelated. A few later changes are tolerated on the server that answered, and none on other nodes.
     private bool IsRecent(EntryChange loss)
     {
         int laterChanges = Changes.Count(other => other.Node == loss.Node && other.StepIndex > loss.StepIndex);
         return laterChanges <= (loss.Node == ReplyingServer ? LaterChangesMax : 0);
     }
 
+    // Here and below, "server" is the server that gave the wrong answer or, if that is unknown, the node of the loss.
     private bool IsHarmless(EntryChange loss)
     {
         string server = ReplyingServer ?? loss.Node;
@@ -100,12 +109,15 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
             || IsHarmlessRestart(loss, server);
     }
 
-    // Even correct code loses a write in a crash if nobody else could have seen the write yet, or if the node can execute it again. And if
-    // the restarted node is not "server", the node that answered, the restart can't explain the answer while any node still has the value.
+    // Whether the loss is due to a restart, and is harmless for one of three reasons:
+    // - The restarted node is not the server that answered, and some node still has the value.
+    // - Nobody can have seen the lost write: the entry is as it was when the node last revealed anything before its crash.
+    // - The node can rebuild the write by replaying its log.
     private bool IsHarmlessRestart(EntryChange loss, string server)
     {
         if (Restart.FindInStep(scene, loss.StepIndex) is not { } restart)
             return false;
+        // Every node's fields at the moment just after the loss.
         var others = _fields.Nodes.Select(node => loss.After with { Node = node });
         bool isKeptByOthers = loss.Node != server && others.Any(other => AreEqualIn(loss.Entry, loss.Before, other));
         string? written = OperationLocator.WriteBefore(scene.Index, scene.Operation!)?.Begin.Operation?.Value;
@@ -115,7 +127,8 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     // A key may leave one table, such as that of the locks, and keep its value in another.
     private bool IsKeptInAnotherTable(EntryChange loss) => loss.IsRemoval && Entries.Exists(loss.After.Has);
 
-    // If a shard moves to another group and back, a command removes its keys in between, but the server has the key again at the end.
+    // Whether a command removed the key in the server's own group, but the server has the key again when it answers. That happens if a
+    // shard moves to another group and back.
     private bool HasKeyReturned(EntryChange loss, string server)
     {
         bool isRemovedByCommand = loss.IsRemoval && loss.Step.Applied > 0;

@@ -3,9 +3,15 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 /// <summary>Gives a failure report its context: the last crash, restart, step-down, pause and network cut of the nodes involved.</summary>
-/// <remarks>A row is, for example, <c>restarts after its crash at 19.644 s</c>. A run may contain many faults, so only the latest ones
-/// before the failure's <see cref="FailureScene.FocusEvent"/> are shown, and a pause or a cut only if the node's code can have noticed it.
-/// Most are found by comparing a node's successive <see cref="NodeCondition"/>s, which say whether it is up, paused or leading.</remarks>
+/// <remarks>
+/// <para>A row is, for example, <c>restarts after its crash at 19.644 s</c>. A run may contain many faults, so only the latest ones up to
+/// <see cref="FailureScene.FocusEvent"/>, the moment that the report examines, are shown. A pause or a cut is shown only if the node's code
+/// can have noticed it, and <c>FaultPeriod.FindLast</c> skips one that ended well before the failing work began.</para>
+/// <para>Most faults are found by comparing a node's successive <see cref="NodeCondition"/>s, which say whether it is up, paused or
+/// leading. A condition's <c>Since</c> is the event that brought it about. <c>scene.Nodes</c> has the most important node first. The rows
+/// of later nodes are <c>Background</c>, which a long report drops. A <i>stall</i> is a failure by timeout, and its <c>Chain</c> of clues
+/// already tells who was waiting for whom.</para>
+/// </remarks>
 internal static class RecentFaultFinder
 {
     private const int NodesMax = 2;
@@ -15,45 +21,47 @@ internal static class RecentFaultFinder
         // If no particular event has exceeded the budget, scene.Nodes are only the nodes that happened to run last.
         if (scene is { Run.Failure.Kind: FailureKind.Budget, OffendingEvent: null })
             return [];
-        // If several nodes of a group have the same event at the same instant, keep one row. It names the other nodes only for a crash or a
-        // restart.
-        return RowsOfNodes(scene).DistinctBy(point => (point.At, point.Event.Event, point.Event.Variant, TracedEvents.GroupOf(point.Node)));
+        // If several nodes of a group have the same event at the same instant, keep one row. For a crash or a restart, that row names the
+        // other nodes in its SoDoOthersClause.
+        return RowsOfNodes(scene).DistinctBy(row => (row.At, row.Event.Event, row.Event.Variant, TracedEvents.GroupOf(row.Node)));
     }
 
     private static IEnumerable<Evidence> RowsOfNodes(FailureScene scene)
     {
         foreach (string node in scene.Nodes.Take(NodesMax))
         {
-            foreach (var point in RowsOfNode(scene, node).OfType<Evidence>().Where(point => !IsInChain(scene, point)))
+            foreach (var row in RowsOfNode(scene, node).OfType<Evidence>().Where(row => !IsInChain(scene, row)))
             {
-                var relevance = node == scene.Nodes[0] ? point.Relevance : Relevance.Background;
-                yield return point with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
+                var relevance = node == scene.Nodes[0] ? row.Relevance : Relevance.Background;
+                // A fault is the test's doing, so the row has no source line and reveals nobody's code.
+                yield return row with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
             }
         }
     }
 
-    // Yields null for each kind of turning point that the node doesn't have.
+    // Yields the node's last crash, restart or step-down, its last pause, and its last cut. Some of the rows may be null.
     private static IEnumerable<Evidence?> RowsOfNode(FailureScene scene, string node)
     {
         var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.FocusEvent.Id).ToList();
-        var points = conditions.Zip(conditions.Skip(1), (before, after) => ChangeRowOrNull(scene, before, after))
+        var changeRows = conditions.Zip(conditions.Skip(1), (before, after) => ChangeRowOrNull(scene, before, after))
             .OfType<Evidence>().ToList();
-        yield return points.LastOrDefault();
-        // If the last point is a step-down, also show the crash or restart before it, because whatever was lost there is still lost.
-        if (points.FindLast(point => point.Event.Event is EventKind.Crash or EventKind.Start) is { } outage && outage != points[^1])
+        yield return changeRows.LastOrDefault();
+        // If the last change is a step-down, also show the crash or restart before it, because whatever was lost there is still lost.
+        if (changeRows.FindLast(row => row.Event.Event is EventKind.Crash or EventKind.Start) is { } outage && outage != changeRows[^1])
             yield return outage with { Relevance = Relevance.Background };
-        yield return Pause(scene, node);
-        // In a stall (a timeout), the chain of waits already names the cuts that prevent progress.
+        yield return PauseRow(scene, node);
+        // A cut is shown only outside a stall, because a stall's chain already names the cuts that prevent progress.
         if (!scene.IsStall && node == scene.Nodes[0])
-            yield return Cut(scene, node);
+            yield return CutRow(scene, node);
     }
 
-    private static Evidence? Pause(FailureScene scene, string node)
+    private static Evidence? PauseRow(FailureScene scene, string node)
     {
         var conditions = scene.Index.ConditionsOf(node);
-        var changes = conditions.Skip(1).Where((after, place) => after.IsPaused != conditions[place].IsPaused).Select(after => after.Since);
+        // The events at which the node became paused or stopped being paused. After Skip(1), conditions[i] is the previous condition.
+        var changes = conditions.Skip(1).Where((after, i) => after.IsPaused != conditions[i].IsPaused).Select(after => after.Since);
         var pause = FaultPeriod.FindLast(scene, changes, change => change.Event == EventKind.Pause);
-        // A pause affects a node's code only once the node resumes.
+        // A pause affects a node's code only once the node resumes. So skip a pause that still lasts, or that a crash has ended.
         if (pause?.End?.Event != EventKind.Resume)
             return null;
         // In a stall, the servers have had their full time limit since the pause, so it matters less.
@@ -61,7 +69,7 @@ internal static class RecentFaultFinder
         return new Evidence($"is paused{pause.UntilClause}", pause.Begin) { Relevance = relevance };
     }
 
-    private static Evidence? Cut(FailureScene scene, string node)
+    private static Evidence? CutRow(FailureScene scene, string node)
     {
         // An event that changes a node's links carries the complete list of the nodes from which it is now cut off.
         var changes = scene.Index.Events.Where(change => change.Node == node && change.CutOff is not null);
@@ -80,11 +88,11 @@ internal static class RecentFaultFinder
             return null;
         var peers = unreachable.Where(other => TracedEvents.AreInSameGroup(other, node)).ToList();
         var named = peers.Count > 0 ? peers : unreachable;
-        // If a request that was sent during the cut has arrived, the link still worked in one direction.
+        // If a request that was sent during the cut has arrived, the link still worked in one direction. Cause is the ID of its sending.
         bool isCrossed = messages.Exists(message => message.Event == EventKind.Receive && message.Cause > cut.Begin.Id);
-        string way = isCrossed ? " in at least one direction" : "";
-        return new Evidence($"is cut off from {scene.Formatter.NameNodes(named)}{way}{cut.UntilClause}",
-            cut.Begin) { Relevance = Relevance.Background };
+        string direction = isCrossed ? " in at least one direction" : "";
+        return new Evidence($"is cut off from {scene.Formatter.NameNodes(named)}{direction}{cut.UntilClause}", cut.Begin)
+            { Relevance = Relevance.Background };
     }
 
     // Describes the change between two successive conditions of a node if it is a crash, a restart or a step-down.
@@ -94,16 +102,18 @@ internal static class RecentFaultFinder
         if (change.Event == EventKind.Crash)
             return new Evidence("crashes", change) { TextSuffix = scene.Formatter.SoDoOthersClause(change) };
         if (change.Event == EventKind.Start && before.IsDown)
-            return Restart(scene, change);
+            return RestartRow(scene, change);
         // A role that a node gives up at time zero never took effect, and is not worth a row.
         bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads && change.At > TimeSpan.Zero;
-        // Losing the role through a crash is not a step-down, even if the loss shows only at or after the restart.
+        // Losing the role through a crash is not a step-down, even if the loss shows only at or after the restart. IsOutdated means that
+        // the role was left over from before a restart with an empty disk.
         bool isByCrash = after.IsDown || before.IsOutdated || after.Start?.At == change.At;
+        // The roles of clients and workers serve only to color the diagram.
         bool hasSteppedDown = hasLostRole && !isByCrash && !scene.Index.IsInClientGroup(change.Node);
         return hasSteppedDown ? new Evidence($"steps down as {before.RoleName}", change) : null;
     }
 
-    private static Evidence Restart(FailureScene scene, TraceEvent start)
+    private static Evidence RestartRow(FailureScene scene, TraceEvent start)
     {
         var crash = scene.Index.ConditionsOf(start.Node).Select(condition => condition.Since)
             .LastOrDefault(happened => happened.Event == EventKind.Crash && happened.Id < start.Id);
@@ -113,7 +123,8 @@ internal static class RecentFaultFinder
         return new Evidence($"restarts{disk}{outage}", start) { Input = start, TextSuffix = scene.Formatter.SoDoOthersClause(start) };
     }
 
-    // Whether the chain of waits that explains a stall already shows the event. A restart, the only row here with an Input, is kept anyway.
-    private static bool IsInChain(FailureScene scene, Evidence point) =>
-        point.Input is null && scene.Chain?.Clues.Any(clue => clue.Event == point.Event) == true;
+    // Whether a stall's chain already shows the row's event. It is always false for a restart, the only row here that has an Input, so that
+    // restarts are kept.
+    private static bool IsInChain(FailureScene scene, Evidence row) =>
+        row.Input is null && scene.Chain?.Clues.Any(clue => clue.Event == row.Event) == true;
 }
