@@ -7,9 +7,11 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>There are three cases, tried in this order: the activity is in a long wait, it keeps making remote calls, or it has gone idle. The
 /// result is a list of report rows that leads from the symptom towards the cause.</para>
-/// <para>This class and its three helpers are mutually recursive: a wait leads to calls, a call to its target, and the target to the
-/// activity of its handler. An instance remembers where it has been, so use a new one for each explanation.</para>
-/// <para>A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ".</para>
+/// <para>This class and its three helpers are mutually recursive: <see cref="Waits"/> leads from a wait to the calls behind it,
+/// <see cref="Calls"/> from calls to their target, and <see cref="Targets"/> back here, to the activity of the target's handler. An
+/// instance remembers where it has been, so use a new one for each explanation.</para>
+/// <para><i>The stall</i> is the period in which progress was due, and "long" and "recent" are relative to it. A <c>prefix</c> is text to
+/// put before a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
 internal sealed class ActivityClues(StalledRun run, PhraseFormatter words, string[] lagging)
@@ -33,10 +35,11 @@ internal sealed class ActivityClues(StalledRun run, PhraseFormatter words, strin
             return [];
         var span = new ActivitySpan(run, begin, until);
         var calls = span.Calls();
+        // LongWaits is sorted by length, and omits waits for a single reply, which are described as calls.
         if (span.LongWaits().LastOrDefault() is { } longest)
             return Waits.Explain(prefix, longest, begin, calls);
-        // The activity is still calling if its last call is open or ended recently. "Recently" refers to the end of the run, so with an
-        // earlier limit any call counts.
+        // The activity is still calling if its last call is open, or ended in the second half of the stall. That test says nothing about a
+        // span that ends earlier, so with 'until', any call counts.
         bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.InSecondHalf(last.End));
         return isCalling ? Calls.DescribeOngoing(prefix, calls) : DescribeIdle(prefix, begin, span.Events, calls);
     }
@@ -51,16 +54,19 @@ internal sealed class ActivityClues(StalledRun run, PhraseFormatter words, strin
         bool hasCalled = calls.Length > 0;
         var pastCallRows = hasCalled ? Calls.DescribeFinished(prefix, calls) : [];
         string prefixIfFirstRow = hasCalled ? "" : prefix;
+        // Finds a swallowed exception that cut the activity's work short.
         if (ExceptionFinder.FindStallingException(events) is { } thrown)
             return [.. pastCallRows, .. thrown];
         // Long waits were ruled out, so a wait that is still open is taken for the latest round of a polling loop.
         if (Array.FindLast(events, WaitClues.IsOpenWait) is { } poll)
         {
             var polls = new Evidence($"{prefixIfFirstRow}sends nothing, and waits for {words.NameWaitTarget(poll)} again and again", poll);
+            // If no call explains the wait, look for other code on the node that should have done the work, such as a background loop.
             return [.. pastCallRows, polls, .. hasCalled ? [] : Waits.ExplainHandedOverWork(begin, poll)];
         }
 
-        // A call from the scenario (Pending) or a request handler (Receive) must produce a result. Other activities may simply end.
+        // Pending begins a call from the scenario that never returned, and Receive begins a request handler. Both must produce a result,
+        // whereas other activities may simply end.
         bool owesResult = begin.Event is EventKind.Pending or EventKind.Receive && run.Index.CallOf(begin)?.Reply is null;
         if (!owesResult)
             return pastCallRows;

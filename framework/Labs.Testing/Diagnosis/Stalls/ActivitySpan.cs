@@ -4,6 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>A stretch of one activity (a logical thread, such as a request handler) in a run that made no progress. It picks out the calls
 /// and waits that could explain the stall.</summary>
+/// <remarks><i>The stall</i> is the period in which progress was due, from the time <c>Run.Begin</c> to the failure at <c>Run.End</c>. The
+/// span may begin before it. Event IDs increase through the run.</remarks>
 /// <param name="Begin">The first event of the span, which also identifies the activity.</param>
 /// <param name="Until">The last event to consider, or null for the end of the run.</param>
 internal sealed record ActivitySpan(StalledRun Run, TraceEvent Begin, TraceEvent? Until = null)
@@ -18,8 +20,9 @@ internal sealed record ActivitySpan(StalledRun Run, TraceEvent Begin, TraceEvent
         return calls.Any(Run.OverlapsStall) ? Array.FindAll(calls, Run.OverlapsStall) : calls;
     }
 
-    /// <summary>Lists the waits that reach into the stall and are long compared with the span's share of it, the longest last.</summary>
-    /// <remarks>Unlike <see cref="StalledRun.LongWaitThreshold"/>, this threshold shrinks if the span begins late or ends early.</remarks>
+    /// <summary>Lists the long waits that reach into the stall, the longest last.</summary>
+    /// <remarks>"Long" is relative to the part of the span that lies within the stall, whereas <see cref="StalledRun.LongWaitThreshold"/>
+    /// is relative to the whole stall. A wait that never ended counts until the failure.</remarks>
     public IEnumerable<TraceEvent> LongWaits()
     {
         var timeInStall = (Until?.At ?? Run.End) - (Begin.At > Run.Begin ? Begin.At : Run.Begin);

@@ -55,6 +55,7 @@ internal sealed class AwaitedState
         StalledRun run, IEnumerable<FinalValue> finalValues, IReadOnlyList<string> names)
     {
         Dictionary<(string Node, string Name), LastValue> values = [];
+        // An event's State lists only the values that the event changed.
         foreach (var happened in run.Events)
         {
             // Skip the values that the student's own code displays (Own), even if their names match. The scenario doesn't wait for them.
@@ -62,6 +63,7 @@ internal sealed class AwaitedState
                 values[(happened.Node, value.Name)] = new LastValue(value, happened.Id);
         }
 
+        // Swap in the complete values, so that two long values aren't taken for equal because their abbreviations are.
         foreach (var (node, whole) in finalValues)
         {
             if (values.TryGetValue((node, whole.Name), out var shortened))
@@ -77,6 +79,7 @@ internal sealed class AwaitedState
 
     private StateValue? ValueOf(string server, string name) => _lastValues.GetValueOrDefault((server, name))?.Value;
 
+    // Servers with the same key count as being in the same state. The key ignores the order of a set, and all but the end of a log.
     private string ComparisonKeyOf(string server) =>
         string.Join('\n', _names.Select(name => StateValueText.ComparisonKeyOf(ValueOf(server, name))));
 

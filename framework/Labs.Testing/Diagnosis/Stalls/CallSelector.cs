@@ -6,8 +6,11 @@ namespace Labs.Testing;
 /// the last fact points to a bug, so the last calls to the leader are picked. <see cref="CallClues"/> and <see cref="TargetClues"/> then
 /// put them into words.</para>
 /// <para>A call's events are <c>Send</c>, <c>Receive</c> at the target, <c>Reply</c> when the target responds, and <c>ReplyArrival</c> when
-/// the reply reaches the caller (or <c>LateReply</c>, if the caller has given up). Every array of calls must be non-empty and in the order
-/// of sending.</para>
+/// the reply reaches the caller (or <c>LateReply</c>, if the caller has given up). <c>End</c> is the reply's arrival or the timeout. An
+/// event that didn't happen is null. Every array of calls must be non-empty and in the order of sending.</para>
+/// <para><i>The stall</i> is the period in which progress was due, up to the failure at <c>run.End</c>. "Recent" means in its second half,
+/// and <c>run.LongWaitThreshold</c> is a fixed fraction of its length. Links and leaders are judged as of the failure. A <i>group</i> is a
+/// set of peers, such as the servers of one Raft cluster.</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, and so can't help each other.</param>
 internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string[] lagging)
@@ -15,6 +18,7 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
     /// <summary>The minimum number of similar calls that counts as a loop.</summary>
     public const int LoopCallsMin = 3;
 
+    // Each type adds its own rows to the report.
     private const int OngoingTypesMax = 2;
 
     // If a reply arrived in time, its handler is blamed only if it took longer than the threshold for long waits divided by this.
@@ -22,10 +26,9 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
 
     private readonly CallTree _tree = new(run.Index, words);
 
-    /// <summary>Groups a node's calls by request type, and returns the last few types that it is still repeating in the second half of the
-    /// calls' period. If there are none, returns the type that was sent last.</summary>
-    /// <remarks>If a loop sends several types, any of them may be the one that fails. A type that is no longer sent is assumed to have
-    /// succeeded.</remarks>
+    /// <summary>Returns a node's calls, grouped by request type, for the last few types that it is still repeating.</summary>
+    /// <remarks>If a loop sends several types, any of them may be the one that fails. A type that was last sent in the first half of the
+    /// calls' period is assumed to have succeeded. If no type is still being repeated, the type that was sent last is returned.</remarks>
     public static TracedCall[][] OngoingCallsByType(TracedCall[] calls)
     {
         var middle = calls[0].Send.At + ((calls[^1].Send.At - calls[0].Send.At) / 2);
@@ -41,9 +44,9 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
 
     /// <summary>Returns the last calls to the <i>blocker</i>: the server that keeps an operation from finishing, by delaying its reply or
     /// by refusing. Returns null if there is no such server.</summary>
-    /// <remarks>Each request type yields one candidate. A delayed reply wins over a refusal. Next, a server in a group of several wins,
-    /// because such a group is the service itself, whereas a lone server usually only says whom to ask. Then the latest call
-    /// wins.</remarks>
+    /// <remarks>The operation hasn't finished, so any reply from the submission is taken for a refusal. Each request type yields one
+    /// candidate. A delayed reply wins over a refusal. Next, a server in a group of several wins, because such a group is the service
+    /// itself, whereas a lone server usually only says whom to ask. Then the latest call wins.</remarks>
     public TracedCall[]? CallsToBlocker(IEnumerable<TracedCall> calls) => calls.GroupBy(call => call.Send.Type)
         .Select(CallsToBestTarget)
         .Where(toTarget => IsHeldUp(toTarget[^1]) || (toTarget[^1].ReplyArrival is not null && !IsToSuite(toTarget)))
@@ -60,6 +63,7 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
         // Each preference narrows the candidates, unless no candidate meets it. So the preferences are in order of priority.
         var candidates = lastCalls;
         Prefer(call => run.AreConnected(call.Caller, call.Target));
+        // Recent calls. A call that is still open counts as ending at the failure.
         Prefer(call => run.InSecondHalf(call.End ?? run.Failure));
         Prefer(IsToLeader);
         Prefer(IsHeldUp);
@@ -77,9 +81,9 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
     }
 
     /// <summary>Decides whether a report may blame a call (<see cref="FactKind.Wait"/>), or only mention it.</summary>
-    /// <remarks>Servers of a group call each other all the time, and scenarios make calls fail on purpose, so most of these calls hold
-    /// nothing up. Such a call is blamed only if it was slow, if its reply came too late, or if a lagging server answered an up-to-date
-    /// server and yet has not caught up. A call from outside the group can always be blamed.</remarks>
+    /// <remarks>A call from outside the target's group can always be blamed. But servers of a group call each other all the time, and
+    /// scenarios make calls fail on purpose, so most of these calls hold nothing up. Such a call is blamed only if it was slow, if its
+    /// reply came too late, or if a lagging server answered an up-to-date server and yet has not caught up.</remarks>
     public FactKind FactKindOf(TracedCall call)
     {
         bool isIgnoredByLagging = call.ReplyArrival is not null && lagging.Contains(call.Target) && !lagging.Contains(call.Caller);
@@ -94,6 +98,7 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
     {
         if (call.Receive is not { } receive)
             return false;
+        // A missing reply is not the handler's fault if the target is down or paused, or has restarted since the request arrived.
         if (call.Reply is not { } reply)
             return run.InLiveIncarnation(receive);
         var inHandler = reply.At - receive.At;
@@ -108,18 +113,20 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
     /// <summary>Whether a call has ended or has been open for a long time. A call that was only just sent proves nothing yet.</summary>
     public bool IsEndedOrOverdue(TracedCall call) => call.End is not null || run.End - call.Send.At >= run.LongWaitThreshold;
 
-    // Returns the last consecutive calls to one target that had the same outcome. Messages get lost at random, so lost calls are skipped
-    // unless all were lost. But if the target is unreachable and the last request never arrived, that call alone is returned.
+    // Returns the last consecutive calls to one target that had the same outcome.
     private TracedCall[] LastWithSameOutcome(List<TracedCall> toTarget)
     {
         var settled = Preferring(toTarget, IsEndedOrOverdue);
+        // If the target has become unreachable, its replies to earlier calls no longer matter.
         if (!run.AreConnected(settled[0].Caller, settled[0].Target) && settled[^1].Receive is null)
             return [settled[^1]];
+        // Messages get lost at random, so skip the lost calls, unless all were lost.
         var notLost = Preferring(settled, call => (call.ReplyArrival ?? call.LateReply) is not null || IsHeldUp(call));
         int lastDifferent = notLost.FindLastIndex(call => !HaveSameOutcome(call, notLost[^1]));
         return [.. notLost.Skip(lastDifferent + 1)];
     }
 
+    // Compares the kind of request, what became of the call, and the form and source line of the reply, rather than exact contents.
     private bool HaveSameOutcome(TracedCall one, TracedCall other) => _tree.OutcomeKeyOf(one).Equals(_tree.OutcomeKeyOf(other));
 
     private static List<TracedCall> Preferring(List<TracedCall> calls, Predicate<TracedCall> isBetter) =>

@@ -5,9 +5,14 @@ namespace Labs.Testing;
 
 /// <summary>Looks inside one node for the reason why some awaited work never gets done, for the report of a run that made no
 /// progress.</summary>
-/// <remarks>One activity (logical thread) often hands work to another, as when a handler queues a command for a background loop. There is
-/// no remote call to follow then. So this class searches the node's events for three common bugs, in this order: a channel lost an item,
-/// other code is blocked, or a loop handles only one item per delay.</remarks>
+/// <remarks>
+/// <para>One activity (logical thread) often hands work to another, as when a handler queues a command for a background loop. There is no
+/// remote call to follow then. So this class searches the node's events for three common bugs, in this order: a channel lost an item, other
+/// code is blocked, or a loop handles only one item per delay.</para>
+/// <para>The simulator records waits and misuses of channels as events, whose <c>Variant</c> says which case it is. A wait whose
+/// <c>Wait.Lasted</c> is null had not ended when the run failed. "Long" and "second half" are relative to <i>the stall</i>, the period from
+/// <c>run.Begin</c> to the failure.</para>
+/// </remarks>
 internal sealed class NodeClues(StalledRun run, PhraseFormatter words)
 {
     // A loop counts as throttled only after this many evenly spaced calls.
@@ -17,6 +22,7 @@ internal sealed class NodeClues(StalledRun run, PhraseFormatter words)
     /// <param name="wait">The wait for that work. It is the symptom, so it is never reported as the obstacle.</param>
     public Evidence[]? FindObstacle(string node, TraceEvent wait)
     {
+        // Only what the node has done since its latest start matters, and nothing does if it is down or paused.
         var events = run.Events.Where(happened => happened.Node == node && run.InLiveIncarnation(happened)).ToList();
         var otherActivities = events.FindAll(happened => happened.Activity != wait.Activity);
         var clue = LostItem(events, wait) ?? Blocked(otherActivities, wait) ?? ThrottledLoop(otherActivities);
@@ -35,14 +41,15 @@ internal sealed class NodeClues(StalledRun run, PhraseFormatter words)
             return new Evidence(Text, read);
         }
 
+        // A write that was refused before both the stall and the wait began is taken to be unrelated.
         var refused = events.Find(note => note.Variant == EventVariant.RefusedItem && (note.At >= run.Begin || note.At >= wait.At));
         if (refused is null)
             return null;
         return new("TryWrite returns false: a channel is full or closed", refused);
     }
 
-    // Finds another activity that has long been waiting for a lock or for room in a full channel, and still is (Lasted is null). Waits for
-    // an item don't count, because a healthy loop may be idle for any length of time.
+    // Finds another activity that has long been waiting for a lock or for room in a full channel, and still is. Waits for an item don't
+    // count, because a healthy loop may be idle for any length of time. A wait at the same line as 'wait' is just the same symptom.
     private Evidence? Blocked(List<TraceEvent> otherActivities, TraceEvent wait)
     {
         var blocked = otherActivities.Find(other =>
@@ -63,10 +70,11 @@ internal sealed class NodeClues(StalledRun run, PhraseFormatter words)
         {
             var calls = otherActivities.FindAll(other => other.Event == EventKind.Call && other.Activity == pause.Activity
                 && run.InSecondHalf(other));
-            var gaps = calls.Zip(calls.Skip(1), (one, next) => next.At - one.At).Distinct().ToList();
-            if (calls.Count < ThrottledCallsMin || gaps is not [{ Ticks: > 0 } gap] || calls[^1].At != pause.At)
+            var intervals = calls.Zip(calls.Skip(1), (one, next) => next.At - one.At).Distinct().ToList();
+            // Require a single nonzero interval, and that the unfinished delay began right after the last call.
+            if (calls.Count < ThrottledCallsMin || intervals is not [{ Ticks: > 0 } interval] || calls[^1].At != pause.At)
                 continue;
-            string text = $"in a loop, makes one call every {FormatDuration(gap)}, ending with "
+            string text = $"in a loop, makes one call every {FormatDuration(interval)}, ending with "
                 + $"{FormatMessage(calls[^1])}, and waits for {words.NameWaitTarget(pause)} after each";
             return new Evidence(text, pause);
         }

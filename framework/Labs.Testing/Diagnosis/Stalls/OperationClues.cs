@@ -7,15 +7,19 @@ namespace Labs.Testing;
 /// <para>The report rows name the operation, list its remote calls, and end with what holds it up: a wait in its own code, or a server (the
 /// <i>blocker</i>) that delays its reply or keeps refusing. For example: "begins its operation on "k", which doesn't return in time",
 /// "sends Put(Number=7) to server 0, 39 times in all", "answers the last Put with PutReply(Done=false)".</para>
-/// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last wait to be nearest to the bug. A
+/// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last row that can be blamed to be nearest to the bug. A
 /// <see cref="FactKind.Circumstance"/> is never blamed.</para>
+/// <para><i>The stall</i> is the period in which progress was due, from <c>run.Begin</c> to the failure at <c>run.End</c>. What happens in
+/// its second half counts as still going on, and <c>run.LongWaitThreshold</c> is a fixed fraction of its length. An operation's
+/// <i>actions</i> are its remote calls and file accesses. A call's <c>End</c> is its reply's arrival or its timeout, or null if
+/// open.</para>
 /// </remarks>
 internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
 {
     private const int BackgroundCallRowsMax = 2;
 
     private readonly ActionExtractor _actions = new(run.Index);
-    private readonly CallSelector _choice = new(run, words, lagging: []);
+    private readonly CallSelector _selector = new(run, words, lagging: []);
     private readonly ActivityClues _activities = new(run, words, lagging: []);
 
     /// <summary>Returns the rows for a late operation.</summary>
@@ -26,15 +30,17 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
         if (EndsWithFreshCall(actions))
             actions.RemoveAt(actions.Count - 1);
         TracedCall[] calls = [.. actions.Select(action => action.Call).OfType<TracedCall>()];
+        // Without calls, the cause must be in the operation's own activity (logical thread). The empty string is a prefix for the rows.
         Evidence[] chain = calls.Length == 0 ? [.. _activities.Follow("", pending)] : [.. DescribeCallsAndCause(actions, calls, pending)];
 
         string text = $"begins {words.NameOperation(operation)}, which doesn't return in time";
+        // If the scenario began to wait long after the operation began, the first row's time alone would misstate the time limit.
         if (run.ScenarioWait is not null && run.Begin - operation.Begin.At > run.LongWaitThreshold)
             text += $"; the time limit counts from {PhraseFormatter.FormatTime(run.Begin)}";
-        // The calls are often made in a shared helper method, whose line doesn't tell which loop is stuck. The delay between two calls
-        // does, so give its line to the first row, unless another row already shows that line.
-        var pause = OpenDelaysAfter(calls, pending).LastOrDefault(wait => chain.All(clue => clue.Source != wait.Source));
-        return chain.Prepend(new Evidence(text, operation.Begin) { Source = pause?.Source, Caller = pause?.Caller });
+        // The calls are often made in a shared helper method, whose source line doesn't tell which retry loop is stuck. The line of the
+        // delay between two calls does, so show that line in the first row, unless another row already shows it.
+        var retryDelay = OpenDelaysAfter(calls, pending).LastOrDefault(wait => chain.All(clue => clue.Source != wait.Source));
+        return chain.Prepend(new Evidence(text, operation.Begin) { Source = retryDelay?.Source, Caller = retryDelay?.Caller });
     }
 
     // Whether the last action is a call that was only just sent, and so proves nothing yet. Such a call is still worth keeping if it is the
@@ -54,15 +60,18 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
         // The targets and request types that the operation is still trying. It has presumably got past the others.
         var ongoing = calls.Where(call => run.InSecondHalf(call.End ?? run.Failure))
             .Select(call => (call.Target, call.Send.Type)).ToHashSet();
+        // The last calls to the blocker, or null if there is none. IsHeldUp tells a delayed reply from a refusal.
         var toBlocker =
-            _choice.CallsToBlocker(calls.Where(call => run.OverlapsStall(call) && ongoing.Contains((call.Target, call.Send.Type))));
-        bool isHeldUp = toBlocker is not null && _choice.IsHeldUp(toBlocker[^1]);
+            _selector.CallsToBlocker(calls.Where(call => run.OverlapsStall(call) && ongoing.Contains((call.Target, call.Send.Type))));
+        bool isHeldUp = toBlocker is not null && _selector.IsHeldUp(toBlocker[^1]);
         // A handler that delays its reply gets its own rows below, so the list of calls must not describe it as well.
         var tree = new CallTree(run.Index, words) { IsShownElsewhere = call => isHeldUp && call.Target == toBlocker![0].Target };
-        // Chronological order puts the calls that the operation has got past first, away from the cause.
+        // SkippedServers reports servers that the operation should try but doesn't. The call rows come latest first, so sort them to put
+        // the calls that the operation has got past first, away from the cause.
         List<Evidence> sent = [.. new SkippedServers(run, words).Rows(calls), .. Diagnosis.InOrderOfTime(tree.Rows(actions))];
 
         var waits = DescribeWaits(calls, pending);
+        // The operation is neither in a long wait nor still calling, so look for an exception, a polling loop or an abandoned task.
         if (waits.Count == 0 && ongoing.Count == 0)
             waits = [.. _activities.DescribeIdleOnly(pending)];
         if (toBlocker is null)
@@ -79,6 +88,7 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
     // Describes the longest delay that holds the operation up, and the longest such wait of any other kind.
     private List<Evidence> DescribeWaits(TracedCall[] calls, TraceEvent pending)
     {
+        // LongWaits is sorted by length, the longest last.
         var waits = new ActivitySpan(run, pending).LongWaits().Where(wait => HoldsUp(wait, calls)).ToList();
         var delay = waits.FindLast(wait => wait.Variant == EventVariant.ForDelay);
         var other = waits.FindLast(wait => wait.Variant != EventVariant.ForDelay);
@@ -113,8 +123,8 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
     }
 
     // A server that keeps refusing may itself be waiting for something. So describe the calls that it keeps making outside its handlers for
-    // this client, as in "meanwhile sends Push(...) to servers 1 and 2, 76 times in all". Calls to peers come first, and among those the
-    // request type that started last, which is the likeliest to be what the server is waiting for.
+    // this client, as in "meanwhile sends Push(...) to servers 1 and 2, 76 times in all". Calls to its peers (IsWithinGroup) come first,
+    // and among those the request type that started last, which is the likeliest to be what the server is waiting for.
     private IEnumerable<Evidence> DescribeBackgroundCalls(string server, TraceEvent pending, CallTree tree)
     {
         var handlerActivities = run.Calls.Where(call => call.Caller == pending.Node).Select(call => call.Receive?.Activity).ToHashSet();
@@ -127,6 +137,7 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
         return repeatedCalls.Take(BackgroundCallRowsMax).Select((calls, rank) =>
         {
             var row = tree.Row(calls);
+            // A long report drops Background rows, so only the likeliest calls to peers are sure to be shown.
             var relevance = rank == 0 && calls[0].IsWithinGroup ? Relevance.Supporting : Relevance.Background;
             return row with { Text = $"meanwhile {row.Text}", Kind = FactKind.Circumstance, Relevance = relevance };
         });

@@ -6,8 +6,9 @@ namespace Labs.Testing;
 /// stall.</summary>
 /// <remarks>
 /// <para>A node may start a new activity (logical thread) for each request, so this class looks at the node's calls as a whole, and leaves
-/// single activities to <see cref="ActivityClues"/>. A node counts as still calling if it sent a request in the second half of the
-/// stall.</para>
+/// single activities to <see cref="ActivityClues"/>. <i>The stall</i> is the period in which progress was due. A node counts as still
+/// calling if it sent a request in the second half of the stall. <c>InLiveIncarnation</c> excludes events of nodes that are down or paused
+/// at the end, and events from before a restart.</para>
 /// <para>The results are report rows that lead towards the cause. A row marked <see cref="FactKind.Circumstance"/> is shown but not blamed.
 /// A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ".</para>
 /// </remarks>
@@ -29,6 +30,7 @@ internal sealed class SenderClues(StalledRun run, PhraseFormatter words, string[
         if (neglected.Length > 0)
             return DescribeNeglectedPeers(prefix, sender, neglected, calls.FindLast(call => neglected.Contains(call.Target)));
         TracedCall[] inStall = [.. calls.Where(run.OverlapsStall)];
+        // Unless a long wait spaces the calls out, sum them up by request type, and add what their targets did with them.
         return inStall.Length == 0 ? [] : DescribeLongWait(prefix, inStall) ?? _activities.Calls.DescribeOngoing(prefix, inStall);
     }
 
@@ -41,12 +43,13 @@ internal sealed class SenderClues(StalledRun run, PhraseFormatter words, string[
         if (calls.Length == 0)
             return null;
         Evidence[] chain = [.. _activities.Calls.DescribeOngoing("", calls)];
-        if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
+        // An ordinary exchange yields exactly two rows: the calls, and the target's reply.
+        if (chain is not [var callRow, { Event.Event: EventKind.Reply } replyRow] || calls.Any(call => call.IsWithinGroup))
             return chain;
-        var informantRows = CallsOfInformant(answer.Event.Node, sender);
+        var informantRows = CallsOfInformant(replyRow.Event.Node, sender);
         // If the informant's rows end at the same source line as the reply, drop the reply's row rather than show that line twice.
-        bool endsAtLineOfAnswer = informantRows is [.., var last] && last.Source == answer.Source;
-        return endsAtLineOfAnswer ? [question, .. informantRows] : [.. chain, .. informantRows];
+        bool endsAtLineOfReply = informantRows is [.., var last] && last.Source == replyRow.Source;
+        return endsAtLineOfReply ? [callRow, .. informantRows] : [.. chain, .. informantRows];
     }
 
     /// <summary>Describes the longest wait that spaces out these calls of one node, or returns null if no such wait is long.</summary>
@@ -55,6 +58,7 @@ internal sealed class SenderClues(StalledRun run, PhraseFormatter words, string[
     /// activity.</remarks>
     public IEnumerable<Evidence>? DescribeLongWait(string prefix, TracedCall[] calls)
     {
+        // A call's End is the arrival of its reply or its timeout.
         var starts = calls.Select(call => (call.Send.Activity, call.Send.At)).ToHashSet();
         var ends = calls.Where(call => call.End is not null).Select(call => (call.Send.Activity, call.End!.At)).ToHashSet();
         var longest = run.Events
@@ -84,10 +88,13 @@ internal sealed class SenderClues(StalledRun run, PhraseFormatter words, string[
     {
         if (last is null)
         {
+            // GapCaveat qualifies "never" if the trace has dropped events. There is no call to attach the row to, so it uses the event of
+            // the sender's last change of status, such as its election.
             string never = $"{prefix}never sends a request to {words.NameNodes(neglected)}{words.GapCaveat}";
             return [new(never, run.FinalConditionOf(sender)!.Since) { Source = null }];
         }
 
+        // Describes what the target did with the last call: its reply, or what its handler is waiting for.
         var targetRows = Targets.Explain([last]);
         // If the reply reached the sender, the target is not to blame for the silence that followed.
         if (last.ReplyArrival is not null)
@@ -97,8 +104,9 @@ internal sealed class SenderClues(StalledRun run, PhraseFormatter words, string[
                 .. ExplainSilenceAfter(last)];
     }
 
-    // A server's reply depends on what it hears from nodes that have a role, such as a primary and its backup. Describes the calls of one
-    // such informant: preferably one that has fallen silent, and otherwise the leader.
+    // A server that only says whom to ask bases its reply on what it hears from its informants: callers that have a role, such as a primary
+    // and its backup (Plain means no role). Describes the calls of one informant, preferably one that has fallen silent, and otherwise the
+    // leader.
     private Evidence[] CallsOfInformant(string server, string asker)
     {
         var lastCallOfEach = run.Calls

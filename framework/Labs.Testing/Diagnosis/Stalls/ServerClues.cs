@@ -9,8 +9,12 @@ namespace Labs.Testing;
 /// <see cref="Follow"/> has a strategy for each case and tries them in that order, after checking for repeated elections and for an
 /// obstacle in the server's own code. A strategy that doesn't apply returns null. Any other result ends the search, even an empty
 /// one.</para>
-/// <para>The results are report rows that lead towards the cause. A row marked as a circumstance is shown but not blamed. A node counts as
-/// still calling if it sent a request in the second half of the stall.</para>
+/// <para>The results are report rows that lead towards the cause. A row marked as a circumstance is shown but not blamed.
+/// <see cref="SenderClues"/> describes the chosen node's calls, or why they have stopped. It takes a prefix for the rows, often "".</para>
+/// <para><i>The stall</i> is the period in which progress was due. A node counts as still calling if it sent a request in the second half
+/// of the stall. Leaders and links are judged as of the failure, and <c>InLiveIncarnation</c> excludes events of stopped nodes and from
+/// before a restart. A <i>group</i> is a set of peers, such as one Raft cluster. <c>HasPeers</c> says whether its nodes call each
+/// other.</para>
 /// </remarks>
 internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {
@@ -18,15 +22,16 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
     private readonly CallTree _tree = new(run.Index, words);
 
     /// <summary>Returns the rows that explain a timed-out wait of the scenario.</summary>
-    /// <param name="expected">The event at which the wait began. It may name the servers that were lagging at the timeout.</param>
+    /// <param name="expected">The event at which the wait began. Its <c>Wait.Nodes</c>, if any, were lagging at the timeout.</param>
+    /// <param name="state">Compares the servers by the values that the scenario was waiting for.</param>
     public static IEnumerable<Evidence> Explain(StalledRun run, PhraseFormatter words, TraceEvent expected, AwaitedState state)
     {
         string[] lagging = LaggingAmong(run, [.. (expected.Wait?.Nodes ?? []).Where(run.IsRunning)], state);
         return lagging.Length == 0 ? [] : new ServerClues(run, words, lagging).Follow(expected);
     }
 
-    // Usually the lagging servers are those that the test suite names. If it names no running node, any node may be lagging. If it names a
-    // whole group that has no leader, narrow the group down to the servers with older state.
+    // Usually the lagging servers are those that the test suite names. If the suite names no running node, any node may be lagging. If it
+    // names a whole group that has no leader, narrow the group down to the servers with older state.
     private static string[] LaggingAmong(StalledRun run, string[] named, AwaitedState state)
     {
         if (named.Length == 0)
@@ -48,8 +53,8 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
         .Select(server => new NodeClues(run, words).FindObstacle(server, expected))
         .FirstOrDefault(clues => clues is not null);
 
-    // Describes how the newest leader calls the lagging servers that it can reach. If the leader itself lags, it needs the rest of its
-    // group instead. Example: "as leader, sends Push(...) to server 2, 38 times in all".
+    // Describes how the most recently elected leader calls the lagging servers that it can reach. If the leader itself lags, describes its
+    // calls to the rest of its group instead. Example: "as leader, sends Push(...) to server 2, 38 times in all".
     private IEnumerable<Evidence>? CallsOfLeader()
     {
         var leaders = lagging.Where(run.Index.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
@@ -101,8 +106,7 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
     }
 
     // The last resort, when nothing is under way for the lagging servers: show the last request sent in their groups, and say that none
-    // followed. If the rest of those groups is irrelevant or still calling, consider only calls from and to the lagging servers, and limit
-    // the claim accordingly.
+    // followed. Two cases narrow this down to the calls from and to the lagging servers.
     private Evidence[] DescribeSilence(TraceEvent expected)
     {
         var groups = lagging.Select(TracedEvents.GroupOf).ToHashSet();
@@ -111,6 +115,7 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
         // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
         if (!lagging.Any(run.Index.HasPeers) && callsOfGroups.Exists(call => !lagging.Contains(call.Caller)))
             return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}", expected);
+        // Other servers are still calling, so a claim about the whole groups would be false.
         if (callsOfGroups.Exists(call => run.InSecondHalf(call.Send)))
             return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}, or arrives there", expected);
         return DescribeLastRequests(callsOfGroups, byWhom: "", expected);
@@ -125,6 +130,7 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
         var broadcast =
             calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
         var row = _tree.Row(broadcast).WithDetail($"after that, no request is sent{byWhom}");
+        // Targets.Explain adds what the receivers did with the broadcast.
         var lastCalls = _senders.Targets.Explain([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
         return [.. lastCalls, .. broadcast.Select(_senders.ExplainSilenceAfter).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
@@ -132,8 +138,10 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
     private Evidence[] DescribeNoRequest(string byWhom, TraceEvent expected)
     {
         var events = run.Events.Where(happened => lagging.Contains(happened.Node) && run.InLiveIncarnation(happened));
+        // A swallowed exception that cut a server's work short may be why it never sent anything.
         var thrown = ExceptionFinder.FindStallingException(events) ?? [];
-        // Sending nothing is normal for a lone server, and for servers that run on a model. Only a model yields a leader without any call.
+        // Sending nothing is normal for a lone server, and for servers that run on a model. A real election takes calls, so a leader
+        // without any calls implies a model. GapCaveat qualifies the claim if the trace has dropped events.
         bool needsNoCalls = run.Index.Nodes.Count == 1 || lagging.SelectMany(run.NodesInGroupOf).Any(run.ClaimsToLead);
         return needsNoCalls ? thrown : [new($"no request is ever sent{byWhom}{words.GapCaveat}", expected), .. thrown];
     }

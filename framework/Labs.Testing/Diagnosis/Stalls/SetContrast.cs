@@ -44,6 +44,7 @@ internal sealed class SetContrast
     private static string Quoted(string element)
     {
         bool isLong = element.Length > HeadLength + "...".Length + TailLength;
+        // Excerpt adds the quotes. Its second argument is the position to keep in view if the text is still too long.
         return TraceText.Excerpt(isLong ? Shortening.InMiddle(element, HeadLength, TailLength) : element, 0);
     }
 }

@@ -3,7 +3,9 @@ namespace Labs.Testing;
 /// <summary>Detects a retry loop that avoids a server it could reach, such as a client that never tries the leader, for the report of a run
 /// that made no progress.</summary>
 /// <remarks>A server is <i>skipped</i> if the caller can reach it, but has sent it no request of the loop's type since the middle of the
-/// loop's calls. Correct code skips servers too, so a skipped server is reported only where it could explain the stall.</remarks>
+/// loop's calls. Correct code skips servers too, so a skipped server is reported only where it could explain the stall. Links and leaders
+/// are judged as of the failure. A call is <c>IsWithinGroup</c> if a server calls one of its peers, as opposed to a client calling a
+/// server.</remarks>
 internal sealed class SkippedServers(StalledRun run, PhraseFormatter words)
 {
     // Even a server that picks its peers at random is unlikely to miss the same peer this many times in a row.
@@ -25,6 +27,7 @@ internal sealed class SkippedServers(StalledRun run, PhraseFormatter words)
     {
         var first = ofType[0];
         string caller = first.Caller;
+        // Calls between peers are examined only if the caller neither leads nor can reach a leader.
         bool isInGroupWithLeader = first.IsWithinGroup && run.LeaderOf(caller) is not null;
         if (ofType.Length < CallSelector.LoopCallsMin || isInGroupWithLeader)
             return null;
@@ -34,10 +37,12 @@ internal sealed class SkippedServers(StalledRun run, PhraseFormatter words)
         var asked = sent.Where(call => call.Send.Id >= ofType[ofType.Length / 2].Send.Id).Select(call => call.Target).ToHashSet();
         string[] skipped =
             [.. run.NodesInGroupOf(ofType[^1].Target).Except([caller, .. asked]).Where(other => run.AreConnected(caller, other))];
+        // Skipping the newest leader that the caller can reach is always reported.
         if (run.LeaderOf(ofType[^1].Target, caller) is { } leader && skipped.Contains(leader))
             return $"{NeverOrNoLonger([leader])} to {AsLeader(leader)}";
 
-        // The leader aside, a server must not skip a peer for long, whereas a client may stick with any server that it can reach.
+        // Otherwise, a server is at fault if it skips a peer for long. A client may stick with one server, and is at fault only if it can't
+        // reach any of the servers that it asks.
         bool isNeglect = first.IsWithinGroup
             ? ofType.Length / 2 >= SkippingCallsMin
             : !asked.Any(target => run.AreConnected(caller, target));

@@ -8,7 +8,9 @@ namespace Labs.Testing;
 /// <para><i>The stall</i> is the period from <see cref="Begin"/> to <see cref="End"/>. Scenarios have different time limits, so "long" and
 /// "recent" are measured relative to this period. In a stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing
 /// since 6 s has fallen silent.</para>
-/// <para>Event IDs increase through the run, so comparing IDs orders even events that happen at the same virtual time.</para>
+/// <para>Event IDs increase through the run, so comparing IDs orders even events that happen at the same virtual time. A call's <c>End</c>
+/// is its reply's arrival or its timeout, and null while it is open. A <see cref="NodeCondition"/> is a node's status (down, paused, cut
+/// links, role) from the event <c>Since</c> until the next change. An <i>incarnation</i> is one life of a node.</para>
 /// </remarks>
 internal sealed class StalledRun(RunIndex index)
 {
@@ -26,11 +28,14 @@ internal sealed class StalledRun(RunIndex index)
 
     /// <summary>If a liveness property failed, the event that obliged a server to react. Null for other failures, or if the trace has
     /// dropped the event.</summary>
+    /// <remarks>The scenario's wait stores that event's ID in <see cref="WaitDetail.Event"/>.</remarks>
     public TraceEvent? DemandEvent => ScenarioWait?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
 
     public TraceEvent Failure { get; } = index.Last(EventKind.Failure) ?? index.Events[^1];
 
-    /// <summary>The time from which progress was due. Usually that is when the scenario began to wait.</summary>
+    /// <summary>The time from which progress was due.</summary>
+    /// <remarks>Usually that is when the scenario began to wait. Failing that, it is the start of the scenario's first unfinished call that
+    /// the failure is about (<c>Awaited</c>), then the last restoration of all links (<c>Heal</c>), and then time zero.</remarks>
     public TimeSpan Begin { get; } = index.Last(EventKind.Expects)?.At
         ?? index.Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited)?.At
         ?? index.Last(EventKind.Heal)?.At
@@ -54,8 +59,9 @@ internal sealed class StalledRun(RunIndex index)
 
     /// <summary>Trims a list of calls to its last unbroken series, so that a report can truthfully say how often the request has been sent
     /// since the first call of that series.</summary>
-    /// <remarks>A series is broken by a call with the same caller, target and type that is missing from the list and doesn't overlap the
-    /// stall. A leader's calls to its peers are also broken by its election.</remarks>
+    /// <remarks>A series can begin only after the last <i>omitted</i> call: a call with the same caller, target and type that isn't in the
+    /// list and doesn't overlap the stall. A leader's series of calls to its peers also begins only after its election, provided that it
+    /// has made any of the calls since then.</remarks>
     /// <param name="calls">One or more calls of one node and one request type, in the order of sending.</param>
     public TracedCall[] LastSeries(TracedCall[] calls)
     {
@@ -63,11 +69,11 @@ internal sealed class StalledRun(RunIndex index)
         var givenIds = calls.Select(call => call.Send.Id).ToHashSet();
         var routes = calls.Select(call => (call.Caller, call.Target, call.Send.Type)).ToHashSet();
         var omitted = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !givenIds.Contains(call.Send.Id));
-        // This and the next two values are event IDs, with 0 for "none".
-        int gap = omitted.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
-        int election = last.IsWithinGroup && ClaimsToLead(last.Caller) ? ElectionEventIdOf(last.Caller) : 0;
-        int begin = election < last.Send.Id ? Math.Max(gap, election) : gap;
-        return Array.FindAll(calls, call => call.Send.Id > begin);
+        // An ID of 0 means "none".
+        int omittedId = omitted.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
+        int electionId = last.IsWithinGroup && ClaimsToLead(last.Caller) ? ElectionEventIdOf(last.Caller) : 0;
+        int boundaryId = electionId < last.Send.Id ? Math.Max(omittedId, electionId) : omittedId;
+        return Array.FindAll(calls, call => call.Send.Id > boundaryId);
     }
 
     /// <summary>Returns how long a wait lasted. A wait that never ended counts until the end of the run.</summary>
@@ -75,9 +81,10 @@ internal sealed class StalledRun(RunIndex index)
 
     public TimeSpan EndOf(TraceEvent wait) => wait.At + LengthOf(wait);
 
-    /// <summary>Lists in order what the code of an event's activity did, in the same incarnation (lifetime) of its node. An <i>activity</i>
-    /// is a logical thread, such as a request handler or a background loop.</summary>
-    /// <remarks>The arrival of a reply and a timeout are left out, because they happen to the code rather than being done by it.</remarks>
+    /// <summary>Lists in order what the code of an event's activity did, in the same incarnation of its node.</summary>
+    /// <remarks>An <i>activity</i> is a logical thread, such as a request handler or a background loop. Events that happen to the code
+    /// rather than being done by it are left out: the arrival of a reply (<c>Answer</c>), a timeout, and events with incarnation 0, such as
+    /// the loss of a message.</remarks>
     public IEnumerable<TraceEvent> ActivityEventsOf(TraceEvent happened) =>
         Index.ActivityEventsOf(happened.Activity, happened.Node).Where(other =>
             other is { Incarnation: > 0, Event: not (EventKind.Answer or EventKind.Timeout) } && other.Incarnation == happened.Incarnation);
@@ -103,6 +110,7 @@ internal sealed class StalledRun(RunIndex index)
     /// cut, which <see cref="AreConnected"/> can't tell from a complete one.</summary>
     public bool HasOneWayCut(string one, string other)
     {
+        // CutOff is set only in events that change a node's links, and lists all nodes that it is then cut off from.
         var cut = Events.LastOrDefault(happened => happened.Node == one && happened.CutOff is not null);
         if (cut?.CutOff?.Contains(other) != true)
             return false;
@@ -115,8 +123,8 @@ internal sealed class StalledRun(RunIndex index)
     public IEnumerable<string> NodesInGroupOf(string node) =>
         Index.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).Order(PhraseFormatter.AddressOrder);
 
-    /// <summary>Whether a running server believes at the end that it leads a group of several servers. It may be a deposed
-    /// leader.</summary>
+    /// <summary>Whether a running server believes at the end that it leads a group of several servers.</summary>
+    /// <remarks>It may be a deposed leader. Clients and workers are excluded, because their roles only color the diagram.</remarks>
     public bool ClaimsToLead(string node) =>
         FinalConditionOf(node)?.Role == StateRole.Leads && IsRunning(node) && !Index.IsInClientGroup(node)
             && NodesInGroupOf(node).Count() > 1;

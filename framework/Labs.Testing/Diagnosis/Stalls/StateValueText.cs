@@ -20,6 +20,7 @@ internal static class StateValueText
         { Elements: { } elements } => string.Concat(elements.Order(StringComparer.Ordinal).Select(one => $"{one.Length}:{one}")),
         // Compare only the last entries, because snapshots may have replaced different prefixes of equal logs.
         { Role: StateRole.Log } => string.Join(' ', value.Text.Split(' ').TakeLast(LogEntriesMax)),
+        // Text may be abridged. If so, Whole is the complete text.
         _ => value.Whole ?? value.Text,
     };
 
@@ -27,6 +28,7 @@ internal static class StateValueText
     /// the two differ.</summary>
     public static string FormatAmong(StateValue? value, List<StateValue?> all)
     {
+        // Only a set has Elements. It is described by its size and by a few elements that tell it from the other sets.
         if (value?.Elements is { } elements)
             return new SetContrast(all.Select(set => set?.Elements ?? [])).Describe(elements);
         string key = ComparisonKeyOf(value);

@@ -5,42 +5,44 @@ namespace Labs.Testing;
 /// <summary>Explains a run that made no progress (a <i>stall</i>) by building a wait-for chain: a late operation waits for its calls, a
 /// call for its handler, and a handler for a task, a lock or more calls.</summary>
 /// <remarks>
-/// <para>Even healthy runs are full of oddities. So the chain starts at what was late, and each link looks only at what the previous link
-/// waits for. The links are called <i>clues</i>, and become rows of the failure report. Their order matters: <see cref="Ranking"/> takes
-/// the last clue of kind <see cref="FactKind.Wait"/> to be nearest to the bug.</para>
-/// <para>The chain consists only of recorded events. A method that merely changes state records none, so the chain stops at its caller.
-/// Listing the code that a stalled server no longer reaches wouldn't help, because healthy code also skips most of its lines.</para>
-/// <para>This class chooses where the chain starts. Each class named <c>...Clues</c> adds one kind of link, such as from a call to its
-/// handler. If a chain stops too early or goes astray, change that class, and add the bug to <c>StallTests</c>. Give a clue that is only a
-/// guess the kind <see cref="FactKind.Circumstance"/>, so that no report marks it as the cause.</para>
-/// <para>To support a new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
+/// <para>Even healthy runs are full of oddities, so the chain starts at what was late, and each link looks only at what the previous link
+/// waits for. The links (<i>clues</i>) become rows of the failure report. Their order matters: <see cref="Ranking"/> takes the last clue of
+/// kind <see cref="FactKind.Wait"/> to be nearest to the bug. Mark a mere guess as a <see cref="FactKind.Circumstance"/>.</para>
+/// <para>This class chooses where the chain starts, mostly from <c>Run.ScenarioWait</c>, the event of the scenario's wait that timed out.
+/// That event's <c>Wait</c> is the suite's optional <i>hint</i>: <c>Nodes</c> names the lagging nodes, and <c>State</c> names the values
+/// that they lack. If a liveness property required one server to react to an event (a <i>demand</i>), <c>Event</c> is its ID.</para>
+/// <para>Each class named <c>...Clues</c> adds one kind of link. Their <c>lagging</c> argument is empty if no server is known to be behind,
+/// and a <c>""</c> is an empty prefix for their rows. If a chain stops too early or goes astray, change that class, and add the bug to
+/// <c>StallTests</c>. A chain can't enter a method that merely changes state, because such a method records no events. To support a new way
+/// of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
 /// </remarks>
 internal sealed class WaitChain
 {
     private readonly PhraseFormatter _words;
 
-    // The scenario's call into a node that never returned and that the failure is about, or null if there is none.
+    // The scenario's call into a node that never returned and that the failure is about, or null if there is none. Such a call is a Pending
+    // event, whereas Run.Calls holds the remote calls between nodes.
     private readonly TraceEvent? _lateCall;
 
     private WaitChain(StalledRun run, IReadOnlyList<FinalValue> finalValues)
     {
         Run = run;
         _words = new PhraseFormatter(run.Index);
-        var awaited = run.ScenarioWait?.Wait;
-        _lateCall = FindLateCall(awaited);
+        var hint = run.ScenarioWait?.Wait;
+        _lateCall = FindLateCall(hint);
         var operation = _lateCall is null ? null : OperationOf(_lateCall);
 
         // If the open call has only just begun, it is not stuck. It is the latest of many calls that are too slow in total.
         bool isOpenForLong = run.End - _lateCall?.At >= run.LongWaitThreshold;
-        // A demand is a liveness property's requirement that a server react to some event. If there is one, Event is that event's ID.
-        bool isAboutDemand = awaited is { Event: > 0 };
+        bool isAboutDemand = hint is { Event: > 0 };
         Operation = isOpenForLong && !isAboutDemand ? operation : null;
 
-        // Unless the suite names the values to compare between servers, use the value named after the operation's key, quoted or not.
+        // Unless the hint names the values to compare between servers, compare what they store under the operation's key. Begin.Type holds
+        // that key, and a state value may be named after it with or without quotes.
         string[] namesOfKey = operation?.Begin.Type is { } key ? [key, $"\"{key}\""] : [];
-        State = new AwaitedState(run, finalValues, _words, awaited?.State ?? namesOfKey, awaited?.Nodes?.ElementAtOrDefault(0));
-        // FactKind.Other is the default, so every clue counts as a wait unless it was explicitly given another kind.
-        Clues = [.. Follow().Select(clue => clue.Kind == FactKind.Other ? clue with { Kind = FactKind.Wait } : clue)];
+        State = new AwaitedState(run, finalValues, _words, hint?.State ?? namesOfKey, hint?.Nodes?.ElementAtOrDefault(0));
+        // This must come last, because BuildClues reads the members above. A clue without a kind (Other) counts as a wait.
+        Clues = [.. BuildClues().Select(clue => clue.Kind == FactKind.Other ? clue with { Kind = FactKind.Wait } : clue)];
     }
 
     public StalledRun Run { get; }
@@ -63,7 +65,7 @@ internal sealed class WaitChain
     }
 
     // The first situation that applies decides where the chain begins.
-    private IEnumerable<Evidence> Follow()
+    private IEnumerable<Evidence> BuildClues()
     {
         // A liveness property obliged one server to react to an event, and the server didn't.
         if (Run is { DemandEvent: { } demand, ScenarioWait.Wait.Nodes: [var obliged] })
@@ -74,31 +76,31 @@ internal sealed class WaitChain
             return [.. new OperationClues(Run, _words).Explain(Operation, _lateCall!), .. OutOfReach(_lateCall!.Node)];
 
         // A check failed while the scenario was not waiting for anything. There is no wait to follow, but an election may be the reason.
-        if (Run.ScenarioWait is not { } expected)
+        if (Run.ScenarioWait is not { } timedOut)
             return new LeaderClues(Run, _words).DescribeLastChange();
 
-        // The suite names no lagging servers. The scenario's calls do return, but too slowly, or not with the result that it needs.
-        if (expected.Wait is null && (_lateCall?.Node ?? LastActiveCaller()) is { } caller)
-            return [.. new SenderClues(Run, _words, lagging: []).DescribeAllCalls(caller) ?? FromServers(expected), .. OutOfReach(caller)];
+        // There is no hint. The scenario's calls do return, but too slowly, or not with the result that it needs.
+        if (timedOut.Wait is null && (_lateCall?.Node ?? LastActiveCaller()) is { } caller)
+            return [.. new SenderClues(Run, _words, lagging: []).DescribeAllCalls(caller) ?? FromServers(timedOut), .. OutOfReach(caller)];
 
         // Some servers lack the state that the scenario is waiting for.
-        return FromServers(expected);
+        return FromServers(timedOut);
     }
 
-    private IEnumerable<Evidence> FromServers(TraceEvent expected) => ServerClues.Explain(Run, _words, expected, State);
+    private IEnumerable<Evidence> FromServers(TraceEvent timedOut) => ServerClues.Explain(Run, _words, timedOut, State);
 
-    // If the suite says which state the servers lack, then that state is what is late, and no call is. If it names lagging nodes, only a
+    // If the hint says which state the servers lack, then that state is what is late, and no call is. If the hint only names nodes, only a
     // call into one of those nodes counts.
-    private TraceEvent? FindLateCall(WaitDetail? awaited)
+    private TraceEvent? FindLateCall(WaitDetail? hint)
     {
-        if (awaited?.State is not null || PickAwaitedCall() is not { } call)
+        if (hint?.State is not null || PickAwaitedCall() is not { } call)
             return null;
-        return awaited?.Nodes is null || awaited.Nodes.Contains(call.Node) ? call : null;
+        return hint?.Nodes is null || hint.Nodes.Contains(call.Node) ? call : null;
     }
 
-    // Picks one of the unfinished calls that the scenario was waiting for. Other unfinished calls may be blocked for good reason. In order
-    // of priority, prefers a call that has long been open, one that began during the stall, one whose node can reach a server, and the
-    // oldest.
+    // Picks one of the unfinished calls that the scenario was waiting for (Awaited). Other unfinished calls may be blocked for good reason.
+    // In order of priority, prefers a call that has long been open, one that began during the stall, one whose node can reach a server, and
+    // the oldest. Here, a server is any other node that has been the target of a remote call.
     private TraceEvent? PickAwaitedCall() => Run.Events
         .Where(call => call is { Event: EventKind.Pending, Variant: EventVariant.Awaited } && Run.IsRunning(call.Node))
         .OrderByDescending(call => Run.End - call.At >= Run.LongWaitThreshold)
@@ -106,11 +108,12 @@ internal sealed class WaitChain
         .ThenByDescending(call => Run.Calls.Any(other => other.Target != call.Node && Run.AreConnected(call.Node, other.Target)))
         .FirstOrDefault();
 
+    // An operation has the same activity (logical thread) as its call. If the suite recorded no operation, the call stands in for one.
     private TracedOperation OperationOf(TraceEvent call) =>
         Run.Index.Operations.FirstOrDefault(operation => operation.Activity == call.Activity) ?? new TracedOperation(call);
 
-    // Returns the node at which a reply, a timeout or the end of an operation led directly to the failure. Returns null if there is no such
-    // event in the second half of the stall.
+    // Returns the node at which a reply's arrival (Answer), a timeout or the end of an operation (Return) led directly to the failure.
+    // Returns null if there is no such event, or if it isn't recent, meaning in the second half of the stall.
     private string? LastActiveCaller() =>
         Run.Index.CauseOf(Run.Failure) is { Event: EventKind.Answer or EventKind.Timeout or EventKind.Return } last
             && Run.InSecondHalf(last) ? last.Node : null;
@@ -119,6 +122,8 @@ internal sealed class WaitChain
     // replies, or if the client never tries that server.
     private IEnumerable<Evidence> OutOfReach(string caller)
     {
+        // The servers that matter are the whole groups (such as all of "raft/...") that the caller has called or, if it made no call, that
+        // any node has called.
         var called = Run.Calls.Where(call => call.Caller == caller).Select(call => call.Target).ToList();
         var targets = called.Count > 0 ? called : Run.Calls.Select(call => call.Target);
         var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.NodesInGroupOf).Where(server => !Reaches(caller, server));
@@ -132,6 +137,7 @@ internal sealed class WaitChain
         if (text.Length == 0 || !Run.IsRunning(caller))
             return [];
         var row = new Evidence($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance };
+        // The row reveals only the suite's own faults, so it needn't be redacted to protect our solution of an earlier lab.
         return [row with { Origin = EvidenceOrigin.Suite }];
     }
 
@@ -139,11 +145,12 @@ internal sealed class WaitChain
     private bool Reaches(string caller, string server) =>
         Run.AreConnected(caller, server) || (Run.IsRunning(server) && Run.HasOneWayCut(caller, server));
 
-    // Starts the chain at 'origin', the event to which the server 'obliged' should have reacted. DeliveryFinder traces where the event's
-    // value went, so this only reports who has stopped or is waiting.
+    // Starts the chain at 'origin', the event to which the server 'obliged' should have reacted. The rows only say who has stopped or is
+    // waiting. Where the event's value went is a separate part of the report (DeliveryFinder).
     private IEnumerable<Evidence> FromDemand(TraceEvent origin, string obliged)
     {
         var row = new Evidence(origin.Text, origin);
+        // The origin's node is down at the end, since the event stopped.Since. The origin's row comes last, as the end of the chain.
         if (Run.FinalConditionOf(origin.Node) is { IsDown: true } stopped)
             return [new("stops for good, but what it did before still counts", stopped.Since) { Source = null }, row];
         if (origin.Node != obliged)
@@ -163,8 +170,9 @@ internal sealed class WaitChain
     {
         string sender = origin.Event.Node;
         var last = Run.Calls.LastOrDefault(call => call.Caller == sender && call.Target == obliged);
-        // In gossip, most pairs of servers never call each other. Say so in the origin's own row: a separate row would make the run's
-        // diagram open at the server's start instead of at the origin.
+        // In gossip, most pairs of servers never call each other. Say so in the origin's own row. A separate row would be dated at the
+        // server's start, and the run's space-time diagram would open there instead of at the origin. GapCaveat qualifies "never" if the
+        // trace has dropped events.
         if (last is null)
             return [origin with { Text = $"{origin.Text}, and never sends a request to {_words.NameNode(obliged)}{_words.GapCaveat}" }];
         // If the last call got its reply, it was about something else, and explains nothing.

@@ -9,11 +9,15 @@ namespace Labs.Testing;
 /// <para>A lock leads to its holder, a delay to the calls before it, and a task to the calls or other work that should complete it. A
 /// helper whose explanation doesn't apply returns null, so that the next explanation is tried.</para>
 /// <para>Throughout, <c>begin</c> is the event from which the waiting activity (logical thread) is being followed, and <c>calls</c> are
-/// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed.</para>
+/// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed. Its
+/// <c>Variant</c> says what it is for; <c>None</c> is an ordinary task, and <c>ForRoom</c> is room in a full channel.</para>
+/// <para><c>FindStallingException</c> returns the row of a swallowed exception that cut the work short, or null. <c>activities.Calls</c>
+/// sums calls up and follows them into their handlers, which can lead back here. Put the likeliest cause last, because the report takes the
+/// last row that can be blamed to be nearest to the bug.</para>
 /// </remarks>
 internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityClues activities)
 {
-    private readonly NodeClues _nodes = new(run, words);
+    private readonly NodeClues _nodeClues = new(run, words);
 
     public static bool IsOpenWait(TraceEvent happened) => happened is { Event: EventKind.Waits, Wait.Lasted: null };
 
@@ -37,9 +41,10 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
     /// <param name="wait">The wait for the result, or <paramref name="begin"/> if the trace has no such wait.</param>
     public IEnumerable<Evidence> ExplainHandedOverWork(TraceEvent begin, TraceEvent wait)
     {
+        // Everything that 'begin' led to on this node, in any activity. The remote calls of the other activities may be doing the work.
         var effects = run.EffectsAtNode(begin).ToList();
         var calls = run.CallsOf(effects.Where(effect => effect.Activity != begin.Activity && effect.At <= run.EndOf(wait)));
-        return ExceptionFinder.FindStallingException(effects) ?? ObstacleOrContractCall(begin, wait) ?? OngoingIfAny(calls) ?? [];
+        return ExceptionFinder.FindStallingException(effects) ?? ObstacleOrSuiteCall(begin, wait) ?? OngoingIfAny(calls) ?? [];
     }
 
     // Explains a wait for a lock in one of three ways: the holder never releases it, many holders take turns, or one holder is itself held
@@ -54,6 +59,8 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
             : "";
         string takes = $"{handler}takes the lock";
         var holder = new ActivitySpan(run, taken);
+        // The holder's activity includes the tasks that it starts. Leave out those that queue for this same lock, because they wait for the
+        // holder and don't hold it up.
         var holderEvents = holder.Events.Where(later => later.Id > taken.Id && !holder.QueuesAtBegin(later) && later != wait).ToList();
         // If the lock is still taken but its holder is not waiting for anything, the holder has leaked the lock.
         if (IsOpen(wait) && !holderEvents.Exists(IsOpenWait))
@@ -64,6 +71,7 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         // What the holder does after the wait has ended can't have prolonged it.
         var until = IsOpen(wait) ? null : holderEvents.FindLast(later => later.At <= run.EndOf(wait)) ?? taken;
         var whileHeld = activities.Follow("while it holds the lock, ", taken, until);
+        // Taking the lock is harmless in itself, so only a verbose report shows that row (Aside).
         return whileHeld.Prepend(new Evidence(takes, taken) { Relevance = Relevance.Aside });
     }
 
@@ -86,9 +94,11 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         if (slow.Length > 0)
             return [row, .. activities.Calls.DescribeAwaited(awaited, slow)];
 
+        // Next come an exception, an obstacle on this node, and calls sent during the wait. Then fall back on the awaited calls, however
+        // fast, or on work handed to other code.
         var duringWait = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < run.EndOf(wait));
         var reason = ExceptionFinder.FindStallingException(run.ActivityEventsOf(wait).Where(later => later.Id > wait.Id))
-            ?? ObstacleOrContractCall(begin, wait)
+            ?? ObstacleOrSuiteCall(begin, wait)
             ?? OngoingIfAny(duringWait)
             ?? (awaited.Length > 0 ? activities.Calls.DescribeAwaited(awaited, slow: awaited) : ExplainHandedOverWork(begin, wait));
         return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
@@ -109,12 +119,13 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         ? null
         : activities.Calls.DescribeOngoing("", calls);
 
-    private Evidence[]? ObstacleOrContractCall(TraceEvent begin, TraceEvent wait) =>
-        _nodes.FindObstacle(wait.Node, wait) ?? ContractCall(begin, wait);
+    // An obstacle is a channel that lost an item, other code that is blocked, or a loop that handles only one item per delay.
+    private Evidence[]? ObstacleOrSuiteCall(TraceEvent begin, TraceEvent wait) =>
+        _nodeClues.FindObstacle(wait.Node, wait) ?? DescribeSuiteCall(begin, wait);
 
-    // If the work got as far as a local call into the test suite, such as the delivery of a command, only waking the waiter is missing:
-    // "calls Apply(...), but that doesn't end the wait".
-    private Evidence[]? ContractCall(TraceEvent begin, TraceEvent wait)
+    // EventKind.Call is a local call into the test suite, such as the delivery of a command. If the work got that far, all that is missing
+    // is to wake the waiter: "calls Apply(...), but that doesn't end the wait".
+    private Evidence[]? DescribeSuiteCall(TraceEvent begin, TraceEvent wait)
     {
         var call = run.EffectsAtNode(begin).FirstOrDefault(effect => effect.Event == EventKind.Call);
         if (call is null || !IsOpen(wait))
