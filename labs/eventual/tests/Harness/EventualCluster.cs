@@ -96,19 +96,19 @@ public sealed class EventualCluster : Cluster<Server>
         if (!ShouldInclude(server, what))
             return null;
         // The history groups operations by session, so the direct calls of a server count as a session of that server.
-        var call = History.BeginPut(server, StoreHistory.SessionOf(server), key, value, $"{server} {what}");
+        var call = History.BeginPut(server, StoreHistory.DirectSessionOf(server), key, value, $"{server} {what}");
         // Read the key in the same call as the put, so that the history can check that the new stamp is higher than the old stamp.
         var put = server.Node.InvokeAsync((IEventualServer target) => new PutOnServer(target.Find(key), target.Put(key, value)));
         if (!await TryAsync(put))
         {
             // A null stamp records the put as uncertain.
-            History.AddPut(call, value, null);
+            History.EndPut(call, value, null);
             return null;
         }
 
         var result = await put;
-        History.AddGet(call, result.Before.Value, result.Before.Stamp);
-        History.AddPut(call, value, result.Stamp);
+        History.EndGet(call, result.Before.Value, result.Before.Stamp);
+        History.EndPut(call, value, result.Stamp);
         return result.Stamp;
     }
 
@@ -140,7 +140,7 @@ public sealed class EventualCluster : Cluster<Server>
     public async Task AgreeOnKeysAsync(TimeSpan? within = null)
     {
         await AgreeAsync(With(Rules.SameValues, within), "all servers to show the same values", ProblemOfKeys);
-        History.CheckKeys();
+        History.CheckEachKey();
     }
 
     /// <summary>Says why the servers don't agree, which the base class appends to the message of a timeout.</summary>
@@ -236,8 +236,8 @@ public sealed class EventualCluster : Cluster<Server>
         return [.. Servers.Where(server => sets[server].Count < unionSize)];
     }
 
-    // The ProblemOf... methods describe why the servers have not converged yet, and give null once they have. An invented element fails the
-    // trial at once, because waiting can't make it right.
+    // The FindConvergenceProblem... methods describe why the servers have not converged yet, and give null once they have. An invented
+    // element fails the trial at once, because waiting can't make it right.
     private string? ProblemOfSet()
     {
         var invented = Servers.SelectMany(server => server.Elements ?? [])
@@ -260,7 +260,7 @@ public sealed class EventualCluster : Cluster<Server>
     private string DescribeExpectedTotal() => $", but the changes add up to {AllowedTotals()}";
 
     private (string? Problem, string State) ProblemOfKeys() => History.Keys
-        .Select(key => (Problem: History.ProblemOf(key, Servers), State: ShownState.NameOf(key)))
+        .Select(key => (Problem: History.FindConvergenceProblem(key, Servers), State: ShownState.NameOfKey(key)))
         .FirstOrDefault(key => key.Problem is not null);
 
     private bool ShouldInclude(Server server, string what, bool isNeeded = false) =>

@@ -42,7 +42,7 @@ public sealed class EventualDeployment : Deployment
     /// <returns>A function that gives the server's text for the command <c>status</c>. No server has a special role.</returns>
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
-        PromptServer.Serve(node, subject.Create<IEventualServer>(node));
+        PromptServer.RegisterHandler(node, subject.Create<IEventualServer>(node));
         return () => new ServerStatus("serves");
     }
 
@@ -77,7 +77,7 @@ public sealed class EventualDeployment : Deployment
     /// <remarks><paramref name="perform"/>, the result of <see cref="StartClient"/>, is unused: it can't ask a chosen server.</remarks>
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
-        new PromptClient(node, servers, () => SessionOf(subject, node), _usedKeys).DoAsync;
+        new PromptClient(node, servers, () => SessionOf(subject, node), _usedKeys).RunCommandAsync;
 
     // Sessions are created on first use, so that a student can run parts A and B before writing the session of part C.
     private ISession SessionOf(Subject subject, INode node) =>

@@ -44,7 +44,7 @@ public sealed class PromptClient(INode node, IReadOnlyList<string> servers, Func
     /// <remarks>If the user has chosen a server, only that server is asked. Otherwise the default server is asked. If it is behind or
     /// doesn't reply, the next server becomes the default, and the command is retried there if that is safe, at most once on each
     /// server.</remarks>
-    public async Task<CommandReply> DoAsync(CommandCall call)
+    public async Task<CommandReply> RunCommandAsync(CommandCall call)
     {
         string first = call.Arguments.ElementAtOrDefault(0) ?? "";
         if (call.Name == "show")

@@ -6,7 +6,7 @@ namespace Labs.EventualLab.Tests;
 public static class PromptServer
 {
     /// <summary>Registers the handler. If the student has not implemented a method yet, the reply says so.</summary>
-    public static void Serve(INode node, IEventualServer server) => node.Handle((PromptRequest request) =>
+    public static void RegisterHandler(INode node, IEventualServer server) => node.Handle((PromptRequest request) =>
     {
         try
         {

@@ -74,7 +74,7 @@ public sealed class SessionClient : NodeHandle
         var call = _cluster.History.Begin(this, Session, key, what);
         var answer = await AskAsync(server, key, what, session => session.GetAsync(server.Node.Address, key));
         if (answer.Status == AnswerStatus.Ok)
-            _cluster.History.AddGet(call, answer.Value, answer.Stamp);
+            _cluster.History.EndGet(call, answer.Value, answer.Stamp);
         CheckBehind(server, answer.Status);
         return answer;
     }
@@ -86,9 +86,9 @@ public sealed class SessionClient : NodeHandle
         var answer = await AskAsync(server, key, what, session => session.PutAsync(server.Node.Address, key, value));
         // Behind means that the put did not happen. Without an answer, it may have happened, which a null stamp records.
         if (answer.Status == AnswerStatus.Behind)
-            _cluster.History.Refuse(call);
+            _cluster.History.DiscardRefusedPut(call);
         else
-            _cluster.History.AddPut(call, value, answer.Status == AnswerStatus.Ok ? answer.Stamp : null);
+            _cluster.History.EndPut(call, value, answer.Status == AnswerStatus.Ok ? answer.Stamp : null);
         CheckBehind(server, answer.Status);
         return answer;
     }

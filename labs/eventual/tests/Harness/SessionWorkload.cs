@@ -21,7 +21,7 @@ internal sealed class SessionWorkload(EventualCluster cluster) : Workload<Sessio
         if (ShouldInclude(client, what, isNeeded: false))
             await (isGet ? client.GetAsync(server, key) : client.PutAsync(server, key, value));
         else
-            cluster.History.LeaveOut();
+            cluster.History.RecordSkippedOperation();
         Done++;
     }
 

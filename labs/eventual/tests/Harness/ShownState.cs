@@ -21,11 +21,11 @@ internal static class ShownState
         if (NullIfUnimplemented(() => server.Total) is { } total)
             yield return new("total", total == 0 && !isCounting ? "" : $"{total}");
         foreach (var key in keys.TakeLast(ShownKeysMax))
-            yield return Of(NameOf(key), NullIfUnimplemented(() => server.Find(key)));
+            yield return Of(NameOfKey(key), NullIfUnimplemented(() => server.Find(key)));
     }
 
     /// <summary>Returns the name under which a key appears in the state.</summary>
-    public static string NameOf(string key) => $"\"{Shorten(key)}\"";
+    public static string NameOfKey(string key) => $"\"{Shorten(key)}\"";
 
     private static StateValue Of(string name, StampedValue? found) => found switch
     {

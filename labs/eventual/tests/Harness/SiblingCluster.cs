@@ -42,8 +42,9 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
             return null;
         var history = HistoryOf(key);
         Check(history, server, found.Values);
-        history.Happened(found.Values); // A value that a server shows proves that its write happened, even if that write never returned.
-        return history.Seen(server.Id, found.Values, found.Context);
+        // A value that a server shows proves that its write happened, even if that write never returned.
+        history.RecordShownValues(found.Values);
+        return history.InferSeenValues(server.Id, found.Values, found.Context);
     }
 
     /// <summary>Writes a key on a server, and checks that this server shows the value immediately.</summary>
@@ -96,10 +97,10 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
             foreach (var (server, values) in found)
             {
                 Check(history, server, values);
-                history.Happened(values);
+                history.RecordShownValues(values);
             }
 
-            var problems = found.ToDictionary(one => one.Server, one => history.ProblemOf(one.Values));
+            var problems = found.ToDictionary(one => one.Server, one => history.FindMismatch(one.Values));
             // AllHave works like All, but also notes for the failure report which servers lag behind on this key.
             if (!AllHave(Servers, server => problems[server] is null, $"\"{key}\""))
                 return Servers.Where(server => problems[server] is not null).Select(one => $"\"{key}\": {one} {problems[one]}").First();
@@ -118,7 +119,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     // Fails the trial if the server shows a value that no client wrote.
     private static void Check(SiblingHistory history, SiblingServer server, IReadOnlyList<string> values)
     {
-        var invented = history.InventedIn(values);
+        var invented = history.FindInventedValue(values);
         NothingInvented.Check(invented is null, $"{server} has \"{invented}\", which no client wrote");
     }
 

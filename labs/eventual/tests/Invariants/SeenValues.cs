@@ -11,11 +11,11 @@ public sealed record SeenValues(IReadOnlySet<string> Values, string Context)
     public static readonly SeenValues None = new(new HashSet<string>(), "");
 
     /// <summary>The numbers of the writes that the client has certainly seen. Its next write must replace them.</summary>
-    internal IReadOnlySet<int> Certain { get; init; } = new HashSet<int>();
+    internal IReadOnlySet<int> CertainWrites { get; init; } = new HashSet<int>();
 
-    /// <summary>The numbers of the writes that the client may have seen, including <see cref="Certain"/>. Its next write may replace
+    /// <summary>The numbers of the writes that the client may have seen, including <see cref="CertainWrites"/>. Its next write may replace
     /// them.</summary>
     /// <remarks>The two sets can differ if several writes have the same value, because a read doesn't tell which of them it
     /// shows.</remarks>
-    internal IReadOnlySet<int> Possible { get; init; } = new HashSet<int>();
+    internal IReadOnlySet<int> PossibleWrites { get; init; } = new HashSet<int>();
 }

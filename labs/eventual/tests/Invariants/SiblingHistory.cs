@@ -25,36 +25,36 @@ internal sealed class SiblingHistory
 
     /// <summary>Records that a server shows these values, which proves that their writes happened, even if they never returned.</summary>
     /// <remarks>A value that several writes share proves nothing about any one of them, and is ignored.</remarks>
-    public void Happened(IEnumerable<string> values)
+    public void RecordShownValues(IEnumerable<string> values)
     {
         foreach (var write in UnambiguousWrites(values))
             write.HasHappened = true;
     }
 
     /// <summary>Returns the first value that no client wrote; <see langword="null"/> if there is none.</summary>
-    public string? InventedIn(IEnumerable<string> values) => values.FirstOrDefault(value => !WritesOf(value).Any());
+    public string? FindInventedValue(IEnumerable<string> values) => values.FirstOrDefault(value => !WritesOf(value).Any());
 
     /// <summary>Returns what a client has seen by reading these values on a server: their writes, and all writes that those
     /// replaced.</summary>
     /// <remarks><paramref name="context"/> is the store's own, opaque account of the read. It is just kept for the next write.</remarks>
-    public SeenValues Seen(int server, IReadOnlyList<string> values, string context)
+    public SeenValues InferSeenValues(int server, IReadOnlyList<string> values, string context)
     {
         // A value that only one write has identifies that write. Of several writes with the same value, the client has certainly seen those
         // that this server accepted itself, because a server knows its own writes.
         var acceptedHere = values.SelectMany(WritesOf).Where(write => write.Server == server && write.HasHappened);
         var certain = UnambiguousWrites(values).Union(acceptedHere)
-            .SelectMany(write => write.Seen.Certain.Append(write.Number)).ToHashSet();
+            .SelectMany(write => write.Seen.CertainWrites.Append(write.Number)).ToHashSet();
         return new SeenValues(certain.Select(number => _writes[number].Value).ToHashSet(), context)
         {
-            Certain = certain,
-            Possible = values.SelectMany(WritesOf).SelectMany(write => write.Seen.Possible.Append(write.Number)).ToHashSet(),
+            CertainWrites = certain,
+            PossibleWrites = values.SelectMany(WritesOf).SelectMany(write => write.Seen.PossibleWrites.Append(write.Number)).ToHashSet(),
         };
     }
 
     /// <summary>Compares a server's values with those that no write has replaced. Servers may differ until they have had time to
     /// converge.</summary>
     /// <returns>The first difference, worded to follow the server's name; <see langword="null"/> if there is none.</returns>
-    public string? ProblemOf(IReadOnlyList<string> values)
+    public string? FindMismatch(IReadOnlyList<string> values)
     {
         // Siblings may be equal, but a value can't appear more often than it was written.
         if (values.CountBy(value => value).Any(shown => shown.Value > WritesOf(shown.Key).Count()))
@@ -63,7 +63,7 @@ internal sealed class SiblingHistory
         {
             // A value must be present unless some write may have replaced it.
             if (!values.Contains(write.Value)
-                && !_writes.Exists(other => MayHaveHappened(other) && other.Seen.Possible.Contains(write.Number)))
+                && !_writes.Exists(other => MayHaveHappened(other) && other.Seen.PossibleWrites.Contains(write.Number)))
                 return $"lacks \"{write.Value}\", which no write has replaced";
             // A value must be gone only if every write of that value was certainly replaced.
             if (values.Contains(write.Value) && WritesOf(write.Value).All(sameValue => CertainReplacementOf(sameValue) is not null))
@@ -84,7 +84,7 @@ internal sealed class SiblingHistory
     private bool MayHaveHappened(Write write) => write.HasHappened || WritesOf(write.Value).Count() > 1;
 
     private Write? CertainReplacementOf(Write write) =>
-        _writes.Find(other => other.HasHappened && other.Seen.Certain.Contains(write.Number));
+        _writes.Find(other => other.HasHappened && other.Seen.CertainWrites.Contains(write.Number));
 
     // Number is the index in _writes, Server is the id of the server that was asked, and Seen is what the client had read.
     private sealed record Write(int Number, int Server, string Value, SeenValues Seen)

@@ -9,9 +9,9 @@ namespace Labs.EventualLab.Tests;
 /// the lab's matching rule.</para>
 /// <para>In part B there are no clients, and the scenario calls the servers directly. To use the same checker, those calls count as a
 /// session of the server, which gets a new session after each restart.</para>
-/// <para>An operation is recorded in two calls: <see cref="Begin"/> or <see cref="BeginPut"/> before it is sent, and <see cref="AddGet"/>,
-/// <see cref="AddPut"/> or <see cref="Refuse"/> when it ends. The history is also checked whenever the trial ends, even in the middle of an
-/// operation, and by then another client may have seen the value of a put that has not returned.</para>
+/// <para>An operation is recorded in two calls: <see cref="Begin"/> or <see cref="BeginPut"/> before it is sent, and <see cref="EndGet"/>,
+/// <see cref="EndPut"/> or <see cref="DiscardRefusedPut"/> when it ends. The history is also checked whenever the trial ends, even in the
+/// middle of an operation, and by then another client may have seen the value of a put that has not returned.</para>
 /// </remarks>
 internal sealed class StoreHistory
 {
@@ -40,7 +40,7 @@ internal sealed class StoreHistory
             if (_hasClientSessions)
                 Check(least: 0);
             else
-                CheckKeys();
+                CheckEachKey();
         });
     }
 
@@ -56,7 +56,7 @@ internal sealed class StoreHistory
     /// restart.</summary>
     /// <remarks>The number is negative, unlike those of clients. It has 32 bits each for the server's id and for its incarnation, which
     /// counts the server's starts from 1, so no two sessions have the same number.</remarks>
-    public static long SessionOf(Server server) => -(((long)server.Node.Incarnation << 32) + server.Id);
+    public static long DirectSessionOf(Server server) => -(((long)server.Node.Incarnation << 32) + server.Id);
 
     /// <summary>Records that a client is about to call an operation. For a put, use <see cref="BeginPut"/>.</summary>
     /// <param name="client">The client, or the server that the scenario calls directly.</param>
@@ -72,7 +72,9 @@ internal sealed class StoreHistory
         return new StoreCall(client, session, key, _world.NextMoment(), invokeEvent);
     }
 
-    /// <summary>Records that a client is about to put a value. <see cref="AddPut"/> or <see cref="Refuse"/> ends the put.</summary>
+    /// <summary>
+    /// Records that a client is about to put a value. <see cref="EndPut"/> or <see cref="DiscardRefusedPut"/> ends the put.
+    /// </summary>
     public StoreCall BeginPut(NodeHandle client, long session, string key, string? value, string what)
     {
         var call = Begin(client, session, key, what);
@@ -81,10 +83,10 @@ internal sealed class StoreHistory
     }
 
     /// <summary>Forgets a put that the server has refused, and that therefore must never take effect.</summary>
-    public void Refuse(StoreCall call) => _pendingPuts.RemoveAll(pending => pending.Call == call);
+    public void DiscardRefusedPut(StoreCall call) => _pendingPuts.RemoveAll(pending => pending.Call == call);
 
     /// <summary>Records the result of a get. A get without a result needs no record.</summary>
-    public void AddGet(StoreCall call, string? value, long stamp) =>
+    public void EndGet(StoreCall call, string? value, long stamp) =>
         Add(call, new(call.Session, OperationKind.Get, call.Key, call.At.Ticks, _world.NextMoment().Ticks)
         {
             Value = value,
@@ -95,7 +97,7 @@ internal sealed class StoreHistory
     /// <param name="call">The result of <see cref="BeginPut"/>.</param>
     /// <param name="value">The value; <see langword="null"/> for a deletion.</param>
     /// <param name="stamp">The put's stamp; <see langword="null"/> if it is unknown whether the put happened.</param>
-    public void AddPut(StoreCall call, string? value, long? stamp) =>
+    public void EndPut(StoreCall call, string? value, long? stamp) =>
         Add(call, new(call.Session, OperationKind.Put, call.Key, call.At.Ticks, stamp is null ? null : _world.NextMoment().Ticks)
         {
             Value = value,
@@ -104,7 +106,7 @@ internal sealed class StoreHistory
 
     /// <summary>Checks that the servers have converged on a key: all show the same put, and no confirmed put has a higher stamp.</summary>
     /// <returns>The first problem; <see langword="null"/> if there is none.</returns>
-    public string? ProblemOf(string key, IReadOnlyList<Server> servers)
+    public string? FindConvergenceProblem(string key, IReadOnlyList<Server> servers)
     {
         // A server that is down counts as not having the key, which is stamp 0.
         var found = servers.Select(server => server.Find(key) ?? new StampedValue(null, 0)).Select(shown => (shown.Value, shown.Stamp));
@@ -114,7 +116,7 @@ internal sealed class StoreHistory
     /// <summary>Records that an operation was skipped by shrinking, which reruns a failed trial with fewer operations and faults.</summary>
     /// <remarks>The operation counts toward the minimum of <c>Check</c>. Otherwise, skipping operations would itself fail the
     /// trial.</remarks>
-    public void LeaveOut() => _skippedOperations++;
+    public void RecordSkippedOperation() => _skippedOperations++;
 
     /// <summary>Checks that all sessions have kept their guarantees.</summary>
     /// <param name="least">The minimum number of gets that could have shown a violation, because their session had already seen a put of
@@ -135,7 +137,7 @@ internal sealed class StoreHistory
 
     /// <summary>Checks the values and stamps of each key separately, because only the sessions of part C promise an order between
     /// keys.</summary>
-    public void CheckKeys()
+    public void CheckEachKey()
     {
         var byKey = WithPendingPuts.ToLookup(operation => operation.Key);
         foreach (var key in Keys.Union(byKey.Select(operations => operations.Key)))

@@ -51,16 +51,16 @@ internal sealed class MergeSearch : ReplicaSearch
         // Some trials get extra final checks, such as agreement over bad links.
         new StoreEndings(cluster, () => Operations, hasPuts: false).Define(Endings);
         // Some trials are stress tests, with much data, many losses or a long duration. This call must come last.
-        Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
+        Scale.Allow(Dimensions.All, ReplicaOdds.LargeTrialPercent);
     }
 
-    // The chance that hundreds of DrawWrite steps pile up while a server is cut off.
-    protected override int CrowdPercent => ReplicaOdds.CrowdOfElementsPercent;
+    // The chance that hundreds of DrawRepeatableWrite steps pile up while a server is cut off.
+    protected override int BacklogPercent => ReplicaOdds.SetBacklogPercent;
 
-    protected override void DrawWrite(SimulatedNode server) => _addStep(_cluster.Servers[server.Id], DrawValue());
+    protected override void DrawRepeatableWrite(SimulatedNode server) => _addStep(_cluster.Servers[server.Id], DrawValue());
 
     // Called when the base class wants this particular server to have a change that the others lack.
-    protected override void DrawGrowth(SimulatedNode server) => DrawWrite(server);
+    protected override void DrawDivergingChange(SimulatedNode server) => DrawRepeatableWrite(server);
 
     protected override void DrawOperation()
     {

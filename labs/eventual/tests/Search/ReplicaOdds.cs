@@ -15,7 +15,7 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
 {
     /// <summary>The chance that a trial is a stress test, with much data, many losses or a long duration. A server must not forget or
     /// refuse anything because it is old or long.</summary>
-    public const int LargePercent = 6;
+    public const int LargeTrialPercent = 6;
 
     /// <summary>The chance that the keys are edge-case strings that are easily confused with each other.</summary>
     public const int UnusualKeysPercent = 20;
@@ -34,9 +34,9 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>The chance that all nodes are paused for a long time during a split, which tempts a server to forget old changes.</summary>
     public const int SleepInSplitPercent = 60;
 
-    /// <summary>The chance that a backlog of up to <see cref="CrowdMax"/> changes (a <i>crowd</i>) piles up during a split.</summary>
+    /// <summary>The chance that a backlog of up to <see cref="BacklogMax"/> changes (a <i>crowd</i>) piles up during a split.</summary>
     /// <remarks>The higher chance is for the search that adds elements to the replicated set, because those changes are cheapest.</remarks>
-    public const int CrowdPercent = 3, CrowdOfElementsPercent = 30;
+    public const int BacklogPercent = 3, SetBacklogPercent = 30;
 
     /// <summary>The chance that a fault is an old message that arrives again.</summary>
     public const int OldMessagePercent = 20;
@@ -45,7 +45,7 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     public const int RestartPercent = 25;
 
     // The fewest operations in a plan, the longest one-way exchange, the longest pause in a split, and the largest crowd.
-    public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, SleepSecondsMax = 7200, CrowdMax = 300;
+    public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, SleepSecondsMax = 7200, BacklogMax = 300;
 
     // One entry is picked at random from each of these lists, so a repeated entry is more likely. They give the most operations in a plan
     // (at least OperationsMin), the extra operations at the start and again at the end of a split, and the longest wait after an operation.

@@ -41,7 +41,7 @@ internal abstract class ReplicaSearch : PlanSearch
     }
 
     /// <summary>The percentage of splits with a backlog (a <i>crowd</i>): more changes than fit into a small message.</summary>
-    protected virtual int CrowdPercent => ReplicaOdds.CrowdPercent;
+    protected virtual int BacklogPercent => ReplicaOdds.BacklogPercent;
 
     protected sealed override void Draw()
     {
@@ -87,11 +87,11 @@ internal abstract class ReplicaSearch : PlanSearch
 
     /// <summary>Draws exactly one step, which writes an element or a key on the given server, so that repeating it creates much
     /// data.</summary>
-    protected virtual void DrawWrite(SimulatedNode server) => DrawGrowth(server);
+    protected virtual void DrawRepeatableWrite(SimulatedNode server) => DrawDivergingChange(server);
 
     /// <summary>Draws an operation that should give the server a change that the others lack.</summary>
-    /// <remarks>Unlike <see cref="DrawWrite"/>, this is only a wish: the default draws any operation on any server.</remarks>
-    protected virtual void DrawGrowth(SimulatedNode server) => DrawOperation();
+    /// <remarks>Unlike <see cref="DrawRepeatableWrite"/>, this is only a wish: the default draws any operation on any server.</remarks>
+    protected virtual void DrawDivergingChange(SimulatedNode server) => DrawOperation();
 
     protected string DrawKey() => Dice.Pick(_keys);
 
@@ -118,12 +118,12 @@ internal abstract class ReplicaSearch : PlanSearch
     {
         if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
-            // First leave an exchange half done, by losing the requests in one direction. If DrawGrowth writes on the given server, the one
-            // that will be cut off has the oldest change, and each other server has two newer changes.
+            // First leave an exchange half done, by losing the requests in one direction. If DrawDivergingChange writes on the given
+            // server, the one that will be cut off has the oldest change, and each other server has two newer changes.
             _oneWayLoss = (isolated, Dice.Chance(ReplicaOdds.OwnRequestsAreLostPercent));
-            DrawGrowth(isolated);
+            DrawDivergingChange(isolated);
             foreach (var other in _servers.Concat(_servers).Where(server => server != isolated))
-                DrawGrowth(other);
+                DrawDivergingChange(other);
             Time.Wait(Dice.Between(1, ReplicaOdds.ExchangeMillisecondsMax).Milliseconds());
             _oneWayLoss = null;
         }
@@ -133,14 +133,14 @@ internal abstract class ReplicaSearch : PlanSearch
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds()); // Pauses all nodes for a random time up to this limit.
         var writer = Dice.Pick(_servers);
-        DrawGrowth(writer);
-        bool hasBacklog = Dice.Chance(CrowdPercent);
+        DrawDivergingChange(writer);
+        bool hasBacklog = Dice.Chance(BacklogPercent);
         if (hasBacklog)
         {
             // DrawFill repeats the last step with new keys and values, and aims later faults at large messages. The step must be a write,
             // because repeating a read or a refused put would create no data.
-            DrawWrite(writer);
-            Scale.DrawFill(ReplicaOdds.CrowdMax);
+            DrawRepeatableWrite(writer);
+            Scale.DrawFill(ReplicaOdds.BacklogMax);
         }
         else
         {

@@ -45,7 +45,7 @@ internal sealed class SiblingSearch : ReplicaSearch
         });
         // Some trials are stress tests, but none repeats steps: the check of siblings takes cubic time in the number of equal writes.
         // This call must come last.
-        Scale.Allow(Dimensions.All & ~Dimensions.Repetitions, ReplicaOdds.LargePercent);
+        Scale.Allow(Dimensions.All & ~Dimensions.Repetitions, ReplicaOdds.LargeTrialPercent);
     }
 
     // Runs once per trial. In some trials, clients mostly read just before they write. In others, they mostly read after a write, so that
@@ -53,7 +53,7 @@ internal sealed class SiblingSearch : ReplicaSearch
     protected override void DrawStyle() => _readFirstPercent = Dice.OneOf(0, 10, 55, 80);
 
     // The step that the base class repeats to build up a backlog while a server is cut off. Client 0 does the writing.
-    protected override void DrawWrite(SimulatedNode server) => _writeStep(0, DrawValue(), DrawKey(), _cluster.Servers[server.Id]);
+    protected override void DrawRepeatableWrite(SimulatedNode server) => _writeStep(0, DrawValue(), DrawKey(), _cluster.Servers[server.Id]);
 
     protected override void DrawOperation()
     {

@@ -63,11 +63,11 @@ internal sealed class StoreSearch : ReplicaSearch
         // Some trials get extra final checks, such as agreement over bad links.
         new StoreEndings(cluster, () => Operations, hasPuts: true).Define(Endings);
         // Some trials are stress tests, with much data, many losses or a long duration. This call must come after the clients have started.
-        Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
+        Scale.Allow(Dimensions.All, ReplicaOdds.LargeTrialPercent);
     }
 
     // The step that the base class repeats to build up a backlog while a server is cut off.
-    protected override void DrawWrite(SimulatedNode server) => _put(_cluster.Servers[server.Id], DrawValue(), DrawKey());
+    protected override void DrawRepeatableWrite(SimulatedNode server) => _put(_cluster.Servers[server.Id], DrawValue(), DrawKey());
 
     protected override void DrawOperation()
     {

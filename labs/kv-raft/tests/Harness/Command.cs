@@ -16,7 +16,7 @@ public sealed record Command(Server Server, string Text)
     public bool IsOver => _completion.Task.IsCompleted;
 
     /// <summary>A task that completes when <see cref="IsOver"/> becomes true.</summary>
-    public Task Over => _completion.Task;
+    public Task Completion => _completion.Task;
 
     /// <summary>The state machine's answer; <see langword="null"/> while the call is waiting, or if the server returned null or
     /// crashed.</summary>
@@ -36,7 +36,9 @@ public sealed record Command(Server Server, string Text)
 
     /// <summary>Formats a command like <see cref="Show"/>, unless that would make it look the same as <paramref name="other"/>. In that
     /// case, it shows where the two differ.</summary>
-    internal static string Contrast(string text, string other) => Show(text) == Show(other) ? TraceText.Contrast(text, other) : Show(text);
+    internal static string ShowDifference(string text, string other) => Show(text) == Show(other)
+        ? TraceText.Contrast(text, other)
+        : Show(text);
 
     /// <summary>Records the outcome of the call, once: its answer, or null if the server returned null or crashed.</summary>
     internal void End(string? answer)

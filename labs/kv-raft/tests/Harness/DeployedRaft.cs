@@ -34,12 +34,12 @@ public sealed class DeployedRaft : IRaftHost
         _service = guard.ForRaft(service);
         Raft = subject.Create<IRaft>(node, this);
         // Raft's contract requires that UseLeases and SetFirstMembers are called right after its constructor.
-        if (options.Reads == KvDeployment.Lease)
+        if (options.Reads == KvDeployment.LeaseReadMode)
             (Raft as IRaftReads)?.UseLeases();
         // The nodes beyond options.Servers are spares, which become members only when the operator adds them.
         if (node.GroupSize > options.Servers)
             (Raft as IRaftMembership)?.SetFirstMembers(Enumerable.Range(0, options.Servers).ToHashSet());
-        ForService = guard.ForService(Raft, offersReads: options.Reads is KvDeployment.Index or KvDeployment.Lease);
+        ForService = guard.ForService(Raft, offersReads: options.Reads is KvDeployment.Index or KvDeployment.LeaseReadMode);
         node.Handle((GroupRequest request) => Answer(request));
     }
 

@@ -30,7 +30,7 @@ public sealed class GroupOperator(INode node, IReadOnlyList<string> servers, Fun
 
     /// <summary>Transfers the leadership to the call's server, or adds or removes that server, and waits until the leader confirms
     /// it.</summary>
-    public async Task<CommandReply> DoAsync(CommandCall call)
+    public async Task<CommandReply> RunCommandAsync(CommandCall call)
     {
         var (server, start) = (call.Server!.Value, node.Clock.GetTimestamp());
         var nextTransfer = TimeSpan.Zero;

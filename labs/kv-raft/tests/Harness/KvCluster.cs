@@ -80,7 +80,7 @@ public sealed class KvCluster : ServiceCluster
     /// <remarks>It has <see cref="Limits.Faults"/>, plus extra time after failed elections. <c>IsPastLimit</c> adds that extra time, but
     /// needs a time rule. So this passes a copy of <see cref="Rules.AfterFaults"/> whose limit is raised to
     /// <see cref="Limits.Faults"/>.</remarks>
-    internal bool HasTimeUnderFaults(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
+    internal bool HasStressTimeLeft(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
 
     /// <summary>Lets a client put values until some server has created a snapshot. Fails the trial if a log grows too long first.</summary>
     internal Task ForceSnapshotAsync()

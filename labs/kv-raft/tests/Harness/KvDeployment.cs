@@ -14,7 +14,7 @@ public sealed class KvDeployment : Deployment
     // Values of --reads for gets that bypass the log. With Index, the leader asks a majority to confirm that it still leads (Raft's read
     // index). With Lease, it relies on its clock instead.
     internal const string Index = "index";
-    internal const string Lease = "lease";
+    internal const string LeaseReadMode = "lease";
 
     // The size in bytes of Raft's saved state at which a server creates a snapshot. It is a compromise: Raft rewrites its whole log at each
     // save, so the log should be short, but each snapshot rewrites all the data.
@@ -60,7 +60,7 @@ public sealed class KvDeployment : Deployment
         nameof(ServiceFaultScenarios.Clients_see_one_copy_while_majorities_alternate),
     ];
 
-    public override IReadOnlyList<string> ReadModes => ["log", Index, Lease];
+    public override IReadOnlyList<string> ReadModes => ["log", Index, LeaseReadMode];
 
     /// <summary>Finds the prompt commands and read modes that are unavailable because the submission lacks an optional part of a lab, such
     /// as part F of the raft lab. Each comes with a message that names the part.</summary>
@@ -76,9 +76,10 @@ public sealed class KvDeployment : Deployment
         }
 
         if (!subject.Implements(typeof(IRaftReads)))
-            missing[Index] = missing[Lease] = Needs("a get without the log", "E of raft", "Raft", nameof(IRaftReads));
+            missing[Index] = missing[LeaseReadMode] = Needs("a get without the log", "E of raft", "Raft", nameof(IRaftReads));
         else if (!subject.Implements(typeof(IReadIndexServer)))
-            missing[Index] = missing[Lease] = Needs("a get without the log", "D of kv-raft", "KeyValueServer", nameof(IReadIndexServer));
+            missing[Index] = missing[LeaseReadMode] =
+                Needs("a get without the log", "D of kv-raft", "KeyValueServer", nameof(IReadIndexServer));
         return missing;
 
         static string Needs(string what, string part, string type, string contract) =>
@@ -116,5 +117,5 @@ public sealed class KvDeployment : Deployment
     /// <remarks><paramref name="perform"/> is the function that <see cref="StartClient"/> has returned for this node.</remarks>
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
-        new GroupOperator(node, servers, perform).DoAsync;
+        new GroupOperator(node, servers, perform).RunCommandAsync;
 }

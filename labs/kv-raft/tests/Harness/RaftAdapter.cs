@@ -82,7 +82,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     {
         watch.Apply(message);
         LastApplied = message.Index;
-        PassAfterPropose(() =>
+        DeliverAfterPropose(() =>
         {
             // ShowApplying doesn't affect the run. It lets a failure report name the first index at which two servers' state machines
             // differ.
@@ -98,7 +98,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         watch.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
         _snapshotDueSince = null;
-        PassAfterPropose(() =>
+        DeliverAfterPropose(() =>
         {
             server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex, isSnapshot: true);
             _service!.ApplySnapshot(message);
@@ -107,7 +107,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
 
     /// <summary>Delivers a callback from Raft to the service, once the guard has let it through. An override may delay callbacks, but must
     /// keep their order.</summary>
-    protected virtual void Pass(Action call) => call();
+    protected virtual void DeliverToService(Action call) => call();
 
-    private void PassAfterPropose(Action call) => _guard.Pass(() => Pass(call));
+    private void DeliverAfterPropose(Action call) => _guard.Pass(() => DeliverToService(call));
 }

@@ -18,7 +18,7 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
     private readonly Server _server = server;
 
     // Callbacks that Raft has made but the service has not finished, oldest first. Arrived is a timestamp of the node's clock.
-    // PassDelayedAsync is running whenever the queue isn't empty.
+    // DeliverDelayedAsync is running whenever the queue isn't empty.
     private readonly Queue<(long Arrived, Action Call)> _delayed = new();
 
     public override IRaft Start(IRaftHost service, Func<IRaftHost, IRaft> create)
@@ -42,7 +42,7 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
     void IRaftReads.UseLeases() => throw new InvalidOperationException("the tests decide whether Raft uses leases; don't call UseLeases");
 
     // The base class calls this for each entry or snapshot that Raft applies; "call" hands it to the service.
-    protected override void Pass(Action call)
+    protected override void DeliverToService(Action call)
     {
         // Even after the delay has been set back to zero, a callback must not overtake those in the queue.
         if (_delayed.Count == 0 && _server.ApplyDelay == TimeSpan.Zero)
@@ -53,10 +53,10 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
 
         _delayed.Enqueue((_node.Clock.GetTimestamp(), call));
         if (_delayed.Count == 1)
-            _node.Start(PassDelayedAsync);
+            _node.Start(DeliverDelayedAsync);
     }
 
-    private async Task PassDelayedAsync()
+    private async Task DeliverDelayedAsync()
     {
         while (_delayed.TryPeek(out var next))
         {

@@ -4,7 +4,7 @@ namespace Labs.KvRaftLab.Tests;
 /// of MIT's course 6.5840. Then the faults end, every operation must return, and the history must be linearizable.</summary>
 /// <remarks>
 /// <para>A run proves little unless the clients complete some operations during the faults. But how many they complete within
-/// <see cref="Length"/> depends on luck: even a correct solution may have no leader for all that time. So the run goes into
+/// <see cref="DurationMin"/> depends on luck: even a correct solution may have no leader for all that time. So the run goes into
 /// <i>overtime</i>, with ever longer rounds, until <see cref="Least"/> operations are done. The trial fails if that takes longer than
 /// <see cref="Limits.Faults"/>, which failed elections extend.</para>
 /// <para>Adding or reordering awaits, faults or random draws changes the trials of stored seeds, in all these scenarios.</para>
@@ -12,7 +12,7 @@ namespace Labs.KvRaftLab.Tests;
 internal sealed class StressRun(KvCluster cluster)
 {
     // The minimum duration of the workload.
-    private static readonly TimeSpan Length = 5.Seconds();
+    private static readonly TimeSpan DurationMin = 5.Seconds();
 
     /// <summary>The number of clients.</summary>
     public int Clients { get; init; } = 5;
@@ -67,7 +67,7 @@ internal sealed class StressRun(KvCluster cluster)
         load.Start(clients);
         var start = cluster.World.Now;
         for (var round = 1; ShouldContinue(load, start); round++)
-            await RoundAsync(cluster.RandomFor(round), ExtraRoundTime(cluster.World.Now - start));
+            await RunRoundAsync(cluster.RandomFor(round), ExtraRoundTime(cluster.World.Now - start));
         string counted = hasFaults ? "operations completed during the faults" : "operations completed without faults";
         // UnderFaults demands one operation, so Times(Least) demands Least. NoteMargin only records how much of the allowed time was used.
         Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, counted);
@@ -97,13 +97,13 @@ internal sealed class StressRun(KvCluster cluster)
     }
 
     private bool ShouldContinue(KvWorkload load, TimeSpan start) =>
-        cluster.World.Now - start < Length || (load.Done < Least && cluster.HasTimeUnderFaults(start));
+        cluster.World.Now - start < DurationMin || (load.Done < Least && cluster.HasStressTimeLeft(start));
 
     // The raft lab allows five seconds for an election, which is longer than a round, so the faults could interrupt every election. Once
     // the run is in overtime, each round therefore grows by a fifth of the overtime so far.
-    private static TimeSpan ExtraRoundTime(TimeSpan elapsed) => elapsed <= Length ? TimeSpan.Zero : (elapsed - Length) / 5;
+    private static TimeSpan ExtraRoundTime(TimeSpan elapsed) => elapsed <= DurationMin ? TimeSpan.Zero : (elapsed - DurationMin) / 5;
 
-    private async Task RoundAsync(Random random, TimeSpan extraTime)
+    private async Task RunRoundAsync(Random random, TimeSpan extraTime)
     {
         var length = random.Between(Round.Least, Round.Most) + extraTime;
         if (HasPartitions)

@@ -56,7 +56,7 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
     {
         var command = cluster.Submit(cluster.Servers[server]);
         _pending.Add(command);
-        await Task.WhenAny(command.Over, cluster.PassAsync(Patience));
+        await Task.WhenAny(command.Completion, cluster.PassAsync(Patience));
         if (command.IsOver)
             _pending.Remove(command);
         if (command.Answer is null)

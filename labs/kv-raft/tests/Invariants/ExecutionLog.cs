@@ -58,7 +58,7 @@ internal sealed class ExecutionLog(World world)
     }
 
     // Compares an execution with the first one at the same position or, if the position is new, records it.
-    private void Execute(Server server, int position, string command)
+    private void RecordExecution(Server server, int position, string command)
     {
         if (position <= Count)
         {
@@ -69,8 +69,8 @@ internal sealed class ExecutionLog(World world)
             first.By.Node.Cite(first.Event);
             server.Node.Cite(server.Node.CurrentEvent);
             if (first.By == server)
-                throw Rules.SameCommands.Fail(world, $"{server} executed {Command.Contrast(first.Command, command)} as command {position} before a restart, and {Command.Contrast(command, first.Command)} as command {position} after it");
-            throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.Contrast(first.Command, command)}, and {server} executed {Command.Contrast(command, first.Command)}");
+                throw Rules.SameCommands.Fail(world, $"{server} executed {Command.ShowDifference(first.Command, command)} as command {position} before a restart, and {Command.ShowDifference(command, first.Command)} as command {position} after it");
+            throw Rules.SameCommands.Fail(world, $"the servers disagree on command {position}: {first.By} executed {Command.ShowDifference(first.Command, command)}, and {server} executed {Command.ShowDifference(command, first.Command)}");
         }
 
         if (!_submitted.TryGetValue(command, out var submissions))
@@ -98,7 +98,7 @@ internal sealed class ExecutionLog(World world)
         // The machine calls this after it has executed a command.
         public void Applied(int position, string command)
         {
-            log.Execute(server, position, command);
+            log.RecordExecution(server, position, command);
             Count = position;
         }
 

@@ -45,7 +45,7 @@ internal abstract class GroupSearch : PlanSearch
     protected GroupSearch(ServiceCluster cluster)
         : base(cluster)
     {
-        (_cluster, Servers, Connected) = (cluster, cluster.Servers, cluster.Servers);
+        (_cluster, Servers, LastConnected) = (cluster, cluster.Servers, cluster.Servers);
         Faults.Allow(Harm.All, World.Nodes);
         // Define takes a step's text, the type of the argument for each {}, and the step's code. Passive steps call no node.
         Connect = Steps.Define("only {} are connected, until they have a leader", StepWord.ListOf(StepWord.OneOf(Servers)), DoConnect);
@@ -63,7 +63,7 @@ internal abstract class GroupSearch : PlanSearch
             Odds.WithoutMinority,
             [.. Servers.Select(server => server.Node)],
             away => Servers.Count - away.Count >= cluster.Majority,
-            away => WorksWithAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
+            away => DemandProgressAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
         // Sometimes declares a coverage goal, a situation that some trials should reach. LogLimit is long.MaxValue if snapshots are off.
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
         if (cluster.LogLimit < long.MaxValue)
@@ -78,7 +78,7 @@ internal abstract class GroupSearch : PlanSearch
     protected Action<IReadOnlyList<Server>> Connect { get; }
 
     /// <summary>The servers that were passed to the last <see cref="Connect"/>; at first, all servers.</summary>
-    protected IReadOnlyList<Server> Connected { get; private set; }
+    protected IReadOnlyList<Server> LastConnected { get; private set; }
 
     /// <summary>The servers that believe that they lead, ordered by term, so that the newest leader is last.</summary>
     protected List<Server> Leaders => [.. Servers.Where(server => server.Leads).OrderBy(server => server.Term)];
@@ -92,14 +92,15 @@ internal abstract class GroupSearch : PlanSearch
     {
         DrawOpening();
         // Scale turns a few trials into large stress tests, and Drawn says in which way. Don't add a long log to those trials.
-        if (Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Filled))
+        if (Scale.Drawn == Dimensions.None && Dice.Chance(Odds.FillLogPercent))
             FillLog();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
             // A move that is listed several times is more likely. SomeOf picks a random subset.
             List<Action> moves = [DrawWork, DrawWork, DrawWork, DrawWork, DrawWork, WaitForAnswers, .. Dice.SomeOf<Action>(
-                Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, SlowLinks, DeliverOld, Sleep, Restart)];
+                Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, SlowLinks, DeliverOldMessage, Sleep,
+                Restart)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
             {
                 Dice.Pick(moves)();
@@ -113,10 +114,10 @@ internal abstract class GroupSearch : PlanSearch
                 Faults.Recover(Dice.Pick(faults).Node);
         }
 
-        if (Dice.Chance(_cluster.LogLimit < long.MaxValue ? Odds.RestartOftenWithSnapshots : Odds.RestartOften))
+        if (Dice.Chance(_cluster.LogLimit < long.MaxValue ? Odds.SnapshotRestartSeriesPercent : Odds.RestartSeriesPercent))
             RestartOften();
 
-        void Depose() => Split(Dice.Chance(Odds.DeposeLeader) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers));
+        void Depose() => Split(Dice.Chance(Odds.SplitAtLeaderPercent) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers));
 
         void Heal() => Connect(Servers);
 
@@ -130,7 +131,7 @@ internal abstract class GroupSearch : PlanSearch
         void HarmLeader() => RandomFaults.HarmNode(Leaders.LastOrDefault()?.Node);
 
         void SlowLinks() => _slowDownStep(
-            Dice.Chance(Odds.SlowLinksToLeader) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
+            Dice.Chance(Odds.SlowLeaderPercent) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
             Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
 
         // Pauses all nodes for a random time.
@@ -155,7 +156,7 @@ internal abstract class GroupSearch : PlanSearch
             return;
         if (Dice.Chance(_percents.Race))
         {
-            if (Messages.Held.Count > 0 && Dice.Chance(Odds.RaceWithHeldMessage))
+            if (Messages.Held.Count > 0 && Dice.Chance(Odds.RaceWithHeldPercent))
                 Messages.Deliver(Dice.Pick(Messages.Held));
             else
                 DrawWork();
@@ -169,7 +170,8 @@ internal abstract class GroupSearch : PlanSearch
 
         // If the leader has been cut off during this move, hold back its followers' last replies. They then arrive much later, when the
         // leader is recovered.
-        if (point.Message is { IsReply: true, IsHeld: false } reply && reply.To == _split?.Leader.Node && Dice.Chance(Odds.HoldLastReplies))
+        if (point.Message is { IsReply: true, IsHeld: false } reply && reply.To == _split?.Leader.Node
+            && Dice.Chance(Odds.HoldLastRepliesPercent))
             Messages.Hold(SearchFaults.Forever);
     }
 
@@ -178,14 +180,14 @@ internal abstract class GroupSearch : PlanSearch
     {
         RandomFaults.DrawStyle();
         // The durations of faults are drawn around Timeout. PerMille is the chance of a fault at an average point.
-        RandomFaults.Timeout = Dice.Pick(Odds.TimeoutMilliseconds).Milliseconds();
+        RandomFaults.Timeout = Dice.Pick(Odds.FaultMilliseconds).Milliseconds();
         RandomFaults.PerMille = Dice.Pick(Odds.FaultsPerMille);
         // Faults are more likely at this node than at the others.
         RandomFaults.Pivot = Dice.Pick(World.Nodes);
         // Harms lists the kinds of fault at points, and Left is how many of them may still be injected.
-        if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesWithSnapshots))
+        if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesPercent))
             (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], Odds.CrashesMax);
-        _percents = (Dice.Pick(Odds.Races), Dice.Pick(Odds.Depositions), Dice.Pick(Odds.AskOldLeader));
+        _percents = (Dice.Pick(Odds.RacePercents), Dice.Pick(Odds.DeposeAtPointPercents), Dice.Pick(Odds.AskOldLeaderPercents));
     }
 
     /// <summary>Draws the steps, if any, that come before the first round.</summary>
@@ -195,22 +197,22 @@ internal abstract class GroupSearch : PlanSearch
 
     /// <summary>Draws one step that adds to the state, which <see cref="FillLog"/> repeats to get a long log and a large
     /// snapshot.</summary>
-    protected abstract void DrawGrowth(Server leader);
+    protected abstract void DrawLogFiller(Server leader);
 
     /// <summary>Demands an answer from a majority, while the other servers stay down, paused or cut off.</summary>
-    protected abstract Task WorksWithAsync(IReadOnlyList<Server> majority);
+    protected abstract Task DemandProgressAsync(IReadOnlyList<Server> majority);
 
     /// <summary>Draws a step in which a caller begins some work, such as a command or a get.</summary>
     protected abstract void DrawWork();
 
     /// <summary>Draws work that changes the state.</summary>
-    protected virtual void DrawChange() => DrawWork();
+    protected virtual void DrawWrite() => DrawWork();
 
     /// <summary>Draws the work between two restarts, when all servers restart many times in a row.</summary>
-    protected virtual void DrawChangeAfterRestart() => DrawChange();
+    protected virtual void DrawWriteAfterRestart() => DrawWrite();
 
-    /// <summary>Draws work whose answer depends on the last <see cref="DrawChange"/>, so that a stale answer is noticed.</summary>
-    protected virtual void DrawQuestion() => DrawWork();
+    /// <summary>Draws work whose answer depends on the last <see cref="DrawWrite"/>, so that a stale answer is noticed.</summary>
+    protected virtual void DrawStaleProbe() => DrawWork();
 
     /// <summary>If any caller is waiting, adds a step that lets time pass until none is, or until the time is over.</summary>
     protected void WaitForAnswersUpTo(TimeSpan time)
@@ -243,9 +245,9 @@ internal abstract class GroupSearch : PlanSearch
         if (Leaders is not [var leader])
             return;
         Connect([leader, .. Dice.Shuffled(_cluster.Except(leader)).Take(_cluster.Majority - 1)]);
-        DrawGrowth(leader);
-        // Repeats the previous step up to FillMax times, with new texts.
-        Scale.DrawFill(Odds.FillMax);
+        DrawLogFiller(leader);
+        // Repeats the previous step up to FillCommandsMax times, with new texts.
+        Scale.DrawFill(Odds.FillCommandsMax);
         Connect(Servers);
     }
 
@@ -259,7 +261,7 @@ internal abstract class GroupSearch : PlanSearch
         {
             _restartAllStep();
             Connect(Servers);
-            DrawChangeAfterRestart();
+            DrawWriteAfterRestart();
             WaitForAnswersUpTo(Odds.AnswerAfterRestartMilliseconds.Milliseconds());
         }
     }
@@ -283,16 +285,16 @@ internal abstract class GroupSearch : PlanSearch
         var savedRates = (_percents, RandomFaults.PerMille);
         (_percents, RandomFaults.PerMille) = (default, 0);
         Connect(others);
-        DrawChange();
+        DrawWrite();
         WaitForAnswersUpTo(1.Seconds());
-        for (int left = Dice.Between(0, Odds.QuestionsMax); left > 0; left--)
-            DrawQuestion();
+        for (int left = Dice.Between(0, Odds.StaleProbesMax); left > 0; left--)
+            DrawStaleProbe();
         // This delivers the held replies, which may convince the old leader that it still has a majority. The partition stays, because
         // _cutOwner is on the majority's side.
         Faults.Recover(leader.Node);
         Time.Wait(1.Milliseconds());
-        for (int left = Dice.Between(1, Odds.QuestionsMax); left > 0; left--)
-            DrawQuestion();
+        for (int left = Dice.Between(1, Odds.StaleProbesMax); left > 0; left--)
+            DrawStaleProbe();
 
         (_percents, RandomFaults.PerMille) = savedRates;
     }
@@ -303,7 +305,7 @@ internal abstract class GroupSearch : PlanSearch
         foreach (var server in _cutOwner is null ? group : group.Append(_cutOwner))
             Faults.Recover(server.Node);
         var others = _cluster.Except(group);
-        (Connected, _cutOwner) = (group, group.Count > 0 && others.Count > 0 ? group[0] : null);
+        (LastConnected, _cutOwner) = (group, group.Count > 0 && others.Count > 0 ? group[0] : null);
         // The first node that Separate is given owns the new partition.
         if (_cutOwner is not null)
             Faults.Separate([.. group.Select(server => server.Node)], [.. others.Select(server => server.Node)], SearchFaults.Forever);
@@ -337,9 +339,9 @@ internal abstract class GroupSearch : PlanSearch
     }
 
     // Delivers a duplicate of an earlier request, or a message that is being held.
-    private void DeliverOld()
+    private void DeliverOldMessage()
     {
-        var receiver = Dice.Chance(Odds.OldMessageToLeader) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers);
+        var receiver = Dice.Chance(Odds.OldMessageToLeaderPercent) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers);
         if (RandomFaults.OldMessage(receiver.Node, Odds.OldMessagesMax) is { } old)
             Messages.Deliver(old);
     }

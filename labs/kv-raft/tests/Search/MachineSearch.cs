@@ -56,16 +56,16 @@ internal sealed class MachineSearch : GroupSearch
             (text, server) => Watch([cluster.Submit(server, Machine.Text(Machine.Bytes(text)))]));
         // A paused server can't release anyone, so its time limit starts again whenever a pause begins or ends.
         Faults.Changed += (harm, node, _) => _waiting
-            .FindAll(caller => harm == Harm.Pause && caller.Command.Server.Node == node).ForEach(caller => caller.Deposed = null);
+            .FindAll(caller => harm == Harm.Pause && caller.Command.Server.Node == node).ForEach(caller => caller.DeposedSince = null);
         World.Tester.Start(CheckReleasesAsync);
         DefineStarts();
-        NameSituations();
+        DefineCoverageGoals();
         // Some trials get an extra check. Quiet runs before FinishAsync, and must submit nothing. HealthyAgain runs after FinishAsync, and
         // checks the limits on time and work that hold without faults.
         Endings.Quiet(Odds.Quiet, CatchUpAsync);
         Endings.HealthyAgain(Odds.HealthyAgain, new MachineLimits(cluster).CheckAsync);
         // Turns a few trials into large stress tests. This call must come last in the constructor.
-        Scale.Allow(Dimensions.All, Odds.LargeTrial);
+        Scale.Allow(Dimensions.All, Odds.LargeTrialPercent);
     }
 
     // A large trial repeats a step only as long as these calls don't pile up.
@@ -77,7 +77,7 @@ internal sealed class MachineSearch : GroupSearch
     protected override void DrawStyle()
     {
         base.DrawStyle();
-        _percents = (Dice.Pick(Odds.EqualCommands), Dice.Pick(Odds.UnusualCommands), Dice.Pick(Odds.LongCommands));
+        _percents = (Dice.Pick(Odds.EqualCommandPercents), Dice.Pick(Odds.UnusualCommandPercents), Dice.Pick(Odds.LongCommandPercents));
         _commandsAtOnceMax = Dice.Pick(Odds.CommandsAtOnceMax);
     }
 
@@ -85,7 +85,7 @@ internal sealed class MachineSearch : GroupSearch
     {
         if (_workStepsDrawn++ >= WorkStepsMax)
             return;
-        var server = Leaders is { Count: > 0 } leaders && Dice.Chance(Odds.ToLeader) ? Dice.Pick(leaders) : Dice.Pick(Servers);
+        var server = Leaders is { Count: > 0 } leaders && Dice.Chance(Odds.SubmitToLeaderPercent) ? Dice.Pick(leaders) : Dice.Pick(Servers);
         if (Dice.Chance(_percents.Unusual))
             _submitStep(DrawUnusualCommand(), server);
         else if (Dice.Chance(_percents.Long))
@@ -97,17 +97,17 @@ internal sealed class MachineSearch : GroupSearch
     }
 
     // Runs between two restarts, when all servers restart many times in a row. If snapshots are enabled (LogLimit is finite), use long
-    // commands, because short ones would seldom fill the log enough for a snapshot. The inherited DrawChange just calls DrawWork.
-    protected override void DrawChangeAfterRestart()
+    // commands, because short ones would seldom fill the log enough for a snapshot. The inherited DrawWrite just calls DrawWork.
+    protected override void DrawWriteAfterRestart()
     {
         if (_cluster.LogLimit < long.MaxValue && Leaders is [.., var leader])
             DrawLongCommand(leader);
         else
-            DrawChange();
+            DrawWrite();
     }
 
     // The base class repeats this step with new texts, to get a long log.
-    protected override void DrawGrowth(Server leader) => _submitStep("many", leader);
+    protected override void DrawLogFiller(Server leader) => _submitStep("many", leader);
 
     protected override async Task FinishAsync()
     {
@@ -125,7 +125,7 @@ internal sealed class MachineSearch : GroupSearch
 
     // Runs before FinishAsync in some trials, while the other servers stay down, paused or cut off. AnswerAsync submits new commands until
     // one is answered.
-    protected override Task WorksWithAsync(IReadOnlyList<Server> majority)
+    protected override Task DemandProgressAsync(IReadOnlyList<Server> majority)
     {
         EndSlowLinks();
         return _cluster.AnswerAsync(Rules.WithoutMinority, majority);
@@ -146,7 +146,7 @@ internal sealed class MachineSearch : GroupSearch
     private void DrawLongCommand(Server server) => _submitStep($"{_workStepsDrawn} ".PadRight(LongCommandLength, '.'), server);
 
     private string DrawUnusualCommand() =>
-        Dice.Chance(Odds.EmptyCommand) ? "" : Dice.Chance(Odds.BinaryCommand) ? BinaryCommand : Dice.Pick(UnusualTexts.All);
+        Dice.Chance(Odds.EmptyCommandPercent) ? "" : Dice.Chance(Odds.BinaryCommandPercent) ? BinaryCommand : Dice.Pick(UnusualTexts.All);
 
     // Registers newly submitted commands for both checks, and then lets the messages that they cause arrive.
     private void Watch(IReadOnlyList<Command> commands)
@@ -167,13 +167,13 @@ internal sealed class MachineSearch : GroupSearch
         var (server, leaderTerm) = (caller.Command.Server, caller.Term);
         var start = World.Now;
         // Over completes when SubmitAsync returns, or when the server crashes.
-        await caller.Command.Over;
+        await caller.Command.Completion;
         _waiting.Remove(caller);
         if (World.Now - start >= PlausibleTimeoutMin)
             return;
 
         Rules.KeepsCallers.Check(
-            caller.Command.Answer is not null || server.Node.Incarnation != caller.Life
+            caller.Command.Answer is not null || server.Node.Incarnation != caller.IncarnationAtSubmit
                 || !server.Leads || server.Term != leaderTerm,
             $"{server} still leads in term {leaderTerm}, but returned null to {Command.Show(caller.Command.Text)}");
     }
@@ -192,9 +192,9 @@ internal sealed class MachineSearch : GroupSearch
                     caller.Term ??= server.Term;
                 if (caller.MayWait)
                 {
-                    caller.Deposed = null;
+                    caller.DeposedSince = null;
                 }
-                else if (World.Now - (caller.Deposed ??= World.Now) > Rules.Release.Limit)
+                else if (World.Now - (caller.DeposedSince ??= World.Now) > Rules.Release.Limit)
                 {
                     string since = caller.Term is null ? "has not led since it got" : $"no longer leads in term {caller.Term}, in which it got";
                     // Makes the failure report show this call's messages.
@@ -222,7 +222,7 @@ internal sealed class MachineSearch : GroupSearch
     });
 
     // Coverage goals: situations that some trials should reach.
-    private void NameSituations()
+    private void DefineCoverageGoals()
     {
         Sometimes("callers with equal commands wait at two servers", _ => _waiting.GroupBy(caller => caller.Command.Text)
             .Any(equal => equal.DistinctBy(caller => caller.Command.Server).Count() > 1));
@@ -238,7 +238,7 @@ internal sealed class MachineSearch : GroupSearch
         public Command Command => command;
 
         /// <summary>The server's incarnation when the command was submitted. A restart changes it.</summary>
-        public int Life { get; } = command.Server.Node.Incarnation;
+        public int IncarnationAtSubmit { get; } = command.Server.Node.Incarnation;
 
         /// <summary>The first term in which the server was seen to lead while the caller waited; null if it has not been seen to
         /// lead.</summary>
@@ -254,6 +254,6 @@ internal sealed class MachineSearch : GroupSearch
         /// <summary>The time at which <see cref="MayWait"/> was first seen to be false, from which the limit for the release
         /// counts.</summary>
         /// <remarks>It is reset to null when <see cref="MayWait"/> is true again, and when a pause of the server begins or ends.</remarks>
-        public TimeSpan? Deposed { get; set; }
+        public TimeSpan? DeposedSince { get; set; }
     }
 }

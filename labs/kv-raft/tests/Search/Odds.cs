@@ -28,43 +28,43 @@ internal static class Odds
 
     // The chance that a move which partitions the servers cuts off the leader rather than a random server. Most bugs of this lab need a
     // leader that is replaced while its callers wait.
-    public const int DeposeLeader = 85;
+    public const int SplitAtLeaderPercent = 85;
 
     // The chance that a reply to a leader which has just been cut off is held back. This finds a lease or a read that trusts late replies.
-    public const int HoldLastReplies = 85;
+    public const int HoldLastRepliesPercent = 85;
 
     // At a point where a reply is about to reach a server, the leader is this many times as likely to be cut off (see Depositions). That
     // gives more replies to hold back.
     public const int DepositionAtReplyFactor = 5;
 
     // The chance that a move which slows links aims at the leader rather than a random node.
-    public const int SlowLinksToLeader = 60;
+    public const int SlowLeaderPercent = 60;
 
     // The chance that a move which delivers a duplicate or a held message aims at the leader rather than a random server.
-    public const int OldMessageToLeader = 70;
+    public const int OldMessageToLeaderPercent = 70;
 
     // How many of the latest messages that move chooses from.
     public const int OldMessagesMax = 400;
 
-    // A "question" is an operation that probes a deposed leader for a stale answer (see AskOldLeader). Up to this many begin before the
-    // leader's held replies arrive, and as many again afterwards.
-    public const int QuestionsMax = 3;
+    // A "question" is an operation that probes a deposed leader for a stale answer (see AskOldLeaderPercents). Up to this many begin before
+    // the leader's held replies arrive, and as many again afterwards.
+    public const int StaleProbesMax = 3;
 
     // The chance that a race (see Races) delivers a held message rather than starting new work. A message that arrives in the middle of
     // other work finds state that two activities share.
-    public const int RaceWithHeldMessage = 60;
+    public const int RaceWithHeldPercent = 60;
 
     // The chance that a restart hits all servers rather than one node. This finds state that is neither in the log nor in a snapshot.
     public const int RestartAll = 50;
 
     // In a trial with snapshots, the chance that a round's random faults at points are all crashes, up to CrashesMax of them.
-    public const int OnlyCrashesWithSnapshots = 30;
+    public const int OnlyCrashesPercent = 30;
     public const int CrashesMax = 12;
 
     // The chance that a trial, without or with snapshots, ends with a series of restarts of all servers. This finds a server that measures
     // its log only from its last start.
-    public const int RestartOften = 3;
-    public const int RestartOftenWithSnapshots = 12;
+    public const int RestartSeriesPercent = 3;
+    public const int SnapshotRestartSeriesPercent = 12;
 
     // The number of restarts in that series, and the longest wait for an answer between two of them.
     public const int RestartsMin = 4;
@@ -78,66 +78,66 @@ internal static class Odds
     // The shares of the trials that end with a stricter check of progress. A trial gets at most one of these three:
     // - Quiet (state machine only): no new command comes. This finds a server that executes old commands only when the next one arrives.
     // - WithoutMinority: a minority of the servers stays unavailable. This finds a server or a clerk that waits for that minority.
-    // - BadLinks (service only): one server's links stay slow or lossy. This finds timeouts that are too short.
+    // - BadLinksPercent (service only): one server's links stay slow or lossy. This finds timeouts that are too short.
     public const int Quiet = 20;
     public const int WithoutMinority = 10;
-    public const int BadLinks = 10;
+    public const int BadLinksPercent = 10;
 
     // The share of the trials that finally check the limits that hold without faults. This finds needless requests, entries or timers.
     public const int HealthyAgain = 5;
 
     // The share of the trials that are large: they have many repetitions, many losses, long texts or a long duration. They find tables that
     // are full, texts that are cut off, entries that expire, and loops that give up.
-    public const int LargeTrial = 6;
+    public const int LargeTrialPercent = 6;
 
-    // The chance that a trial which is not large begins by filling the log with up to FillMax commands that a minority misses. Long logs
-    // and large snapshots find batches and queues with a limit.
-    public const int Filled = 2;
-    public const int FillMax = 160;
+    // The chance that a trial which is not large begins by filling the log with up to FillCommandsMax commands that a minority misses. Long
+    // logs and large snapshots find batches and queues with a limit.
+    public const int FillLogPercent = 2;
+    public const int FillCommandsMax = 160;
 
     // ---- The state machine ---------------------------------------------------------------------------------------------------
 
     // The chance that a command goes to a server that believes that it leads, rather than to any server.
-    public const int ToLeader = 90;
+    public const int SubmitToLeaderPercent = 90;
 
     // The chance that an unusual command is empty or, failing that, is not valid UTF-8. Solutions get these two wrong most often, in this
     // order.
-    public const int EmptyCommand = 35;
-    public const int BinaryCommand = 25;
+    public const int EmptyCommandPercent = 35;
+    public const int BinaryCommandPercent = 25;
 
     // ---- The service ---------------------------------------------------------------------------------------------------------
 
     // The chance that a round uses all clients rather than a random subset.
-    public const int AllClientsWork = 70;
+    public const int AllClientsWorkPercent = 70;
 
-    // The chance that a question (see QuestionsMax) is a get rather than a random operation.
-    public const int QuestionIsGet = 50;
+    // The chance that a question (see StaleProbesMax) is a get rather than a random operation.
+    public const int StaleProbeIsGetPercent = 50;
 
-    // The chance that a fault from ClientMessageFaults loses a reply, or a request. Otherwise, it delays the message. A lost reply makes a
+    // The chance that a fault from ClientFaultPercents loses a reply, or a request. Otherwise, it delays the message. A lost reply makes a
     // clerk resend a put that was executed, and a delayed request races with its own resend.
-    public const int LoseReply = 60;
-    public const int LoseRequest = 20;
+    public const int LoseReplyPercent = 60;
+    public const int LoseRequestPercent = 20;
 
     // Half of those delays last up to this long. The others last until a later move or fault delivers the message.
     public const int HoldMillisecondsMax = 1500;
 
     // The chance that such a fault also delivers a message of the same clerk that was delayed earlier.
-    public const int DeliverLateMessage = 50;
+    public const int DeliverHeldPercent = 50;
 
     // If such a fault doesn't lose a reply: the chance that the request is duplicated, and the reply to the duplicate arrives first. This
     // finds a server that answers a repeated request wrongly.
-    public const int ReplyToCopy = 40;
+    public const int ReplyToCopyPercent = 40;
 
     // The chance that a trial begins with a put that its clerk can resend only much later. This finds a table of executed requests that
     // forgets clerks.
-    public const int LateResend = 9;
+    public const int LateResendPercent = 9;
 
     // The chance that all nodes sleep before that resend, and the longest sleep. Otherwise, many other puts come before the resend.
-    public const int SleepBeforeResend = 35;
+    public const int SleepBeforeResendPercent = 35;
     public const int SleepSecondsBeforeResendMax = 3600;
 
-    // Replaces LateResend in a large trial with many repetitions or a long duration. These then fill the time before the resend.
-    public const int LateResendInLargeTrial = 50;
+    // Replaces LateResendPercent in a large trial with many repetitions or a long duration. These then fill the time before the resend.
+    public const int LargeLateResendPercent = 50;
 
     // The most puts before that resend in any other trial. The framework supports values from 100 to 3,000.
     public const int PutsBeforeResendMax = 300;
@@ -145,21 +145,21 @@ internal static class Odds
     // ---- Lists for all searches ----------------------------------------------------------------------------------------------
 
     // Picked per round. Faults last about as long as one of these times, which are near the timeouts that solutions use.
-    public static readonly int[] TimeoutMilliseconds = [100, 500, 500];
+    public static readonly int[] FaultMilliseconds = [100, 500, 500];
 
     // Picked per round: the chance of a random fault at a point, in thousandths. It is an average, because the points are weighted.
     public static readonly int[] FaultsPerMille = [0, 15, 40, 100];
 
     // Picked per round: the percentage of the points at which new work races with the work in progress. This, like Depositions, finds
     // callers that are registered late or mixed up.
-    public static readonly int[] Races = [0, 1, 4];
+    public static readonly int[] RacePercents = [0, 1, 4];
 
     // Picked per round: the percentage of the points at which the leader is cut off from the majority while callers wait.
-    public static readonly int[] Depositions = [0, 1, 2, 3];
+    public static readonly int[] DeposeAtPointPercents = [0, 1, 2, 3];
 
     // Picked per round: the percentage of the deposed leaders that are probed after their successor has changed the state. This finds a
     // leader that answers from its own, stale copy.
-    public static readonly int[] AskOldLeader = [0, 50, 90];
+    public static readonly int[] AskOldLeaderPercents = [0, 50, 90];
 
     // Picked per move: the upper bound of a plain wait, and the longest wait for answers.
     public static readonly int[] WaitMillisecondsMax = [60, 250, 1200];
@@ -172,13 +172,13 @@ internal static class Odds
 
     // Picked per round: the percentage of the commands that have the same text. These find a server that tells callers apart by their
     // command.
-    public static readonly int[] EqualCommands = [0, 0, 50, 100];
+    public static readonly int[] EqualCommandPercents = [0, 0, 50, 100];
 
     // Picked per round: the percentage of the commands with unusual content. These find an encoding that changes commands.
-    public static readonly int[] UnusualCommands = [0, 0, 30];
+    public static readonly int[] UnusualCommandPercents = [0, 0, 30];
 
     // Picked per round: the percentage of long commands. These fill the log, and find a server that counts commands instead of bytes.
-    public static readonly int[] LongCommands = [0, 0, 90];
+    public static readonly int[] LongCommandPercents = [0, 0, 90];
 
     // Picked per round: the most ordinary commands that are submitted to a server at the same instant.
     public static readonly int[] CommandsAtOnceMax = [1, 1, 3, 6];
@@ -187,5 +187,5 @@ internal static class Odds
 
     // Picked per round: the percentage of the messages between a clerk and a server that get an extra fault. These faults find a clerk that
     // misjudges whether a resent put was executed.
-    public static readonly int[] ClientMessageFaults = [0, 0, 10, 30];
+    public static readonly int[] ClientFaultPercents = [0, 0, 10, 30];
 }

@@ -44,14 +44,14 @@ internal sealed class ServiceSearch : GroupSearch
         _clientSteps = new(Steps, Faults, Dice, cluster.History, cluster.Clients,
             (client, run) => Operate(client, () => RunCountedAsync(run)));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
-        NameSituations();
+        DefineCoverageGoals();
         // Some trials get an extra check. OverBadLinks runs before FinishAsync, while one server's links stay slow or lossy. HealthyAgain
         // runs after FinishAsync, and checks the limits on time and work that hold without faults.
         Endings.OverBadLinks(
-            Odds.BadLinks, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => DemandAnswersAsync(Rules.BadLinks));
+            Odds.BadLinksPercent, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => DemandAnswersAsync(Rules.BadLinks));
         Endings.HealthyAgain(Odds.HealthyAgain, new ServiceLimits(cluster).CheckAsync);
         // Turns a few trials into large stress tests. This call must come last in the constructor.
-        Scale.Allow(Dimensions.All, Odds.LargeTrial);
+        Scale.Allow(Dimensions.All, Odds.LargeTrialPercent);
     }
 
     protected override bool IsAllAnswered => _pendingCount == 0;
@@ -64,8 +64,8 @@ internal sealed class ServiceSearch : GroupSearch
     {
         base.DrawStyle();
         _clientSteps.DrawStyle();
-        _activeClients = Dice.Chance(Odds.AllClientsWork) ? _cluster.Clients : Dice.SomeOf(_cluster.Clients);
-        _messageFaultPercent = Dice.Pick(Odds.ClientMessageFaults);
+        _activeClients = Dice.Chance(Odds.AllClientsWorkPercent) ? _cluster.Clients : Dice.SomeOf(_cluster.Clients);
+        _messageFaultPercent = Dice.Pick(Odds.ClientFaultPercents);
     }
 
     // Runs just before a message (point.Message) arrives, and just after a node has sent or saved something. Most messages are Raft's, so
@@ -81,13 +81,13 @@ internal sealed class ServiceSearch : GroupSearch
         }
 
         var heldEarlier = Messages.Held.Where(held => held.Caller == message.Caller).ToList();
-        if (Dice.Chance(message.IsReply ? Odds.LoseReply : Odds.LoseRequest))
+        if (Dice.Chance(message.IsReply ? Odds.LoseReplyPercent : Odds.LoseRequestPercent))
             Messages.Lose();
-        else if (message.IsReply && Dice.Chance(Odds.ReplyToCopy))
+        else if (message.IsReply && Dice.Chance(Odds.ReplyToCopyPercent))
             RandomFaults.ReplyToCopy(message);
         else
             Messages.Hold(Dice.OneOf(SearchFaults.Forever, Dice.Between(1, Odds.HoldMillisecondsMax).Milliseconds()));
-        if (heldEarlier.Count > 0 && Dice.Chance(Odds.DeliverLateMessage))
+        if (heldEarlier.Count > 0 && Dice.Chance(Odds.DeliverHeldPercent))
             Messages.Deliver(Dice.Pick(heldEarlier));
     }
 
@@ -98,20 +98,20 @@ internal sealed class ServiceSearch : GroupSearch
     }
 
     // The base class repeats this step with new keys and values, to get a long log. The clerk finds the leader by itself.
-    protected override void DrawGrowth(Server leader) => _clientSteps.Put(_cluster.Clients[^1], "many", "x");
+    protected override void DrawLogFiller(Server leader) => _clientSteps.Put(_cluster.Clients[^1], "many", "x");
 
-    // After cutting off a leader, the base class may call DrawChange and then DrawQuestion, to provoke a stale answer about the same key.
-    protected override void DrawChange()
+    // After cutting off a leader, the base class may call DrawWrite and then DrawStaleProbe, to provoke a stale answer about the same key.
+    protected override void DrawWrite()
     {
         if (PickReadyClient(_cluster.Clients) is { } client)
             _clientSteps.Put(client, LastKey, $"change {_cluster.History.Operations.Count}");
     }
 
-    protected override void DrawQuestion()
+    protected override void DrawStaleProbe()
     {
         if (PickReadyClient(_cluster.Clients) is not { } client)
             return;
-        if (Dice.Chance(Odds.QuestionIsGet))
+        if (Dice.Chance(Odds.StaleProbeIsGetPercent))
             _clientSteps.Get(client, LastKey);
         else
             _clientSteps.Draw(client, LastKey);
@@ -122,9 +122,9 @@ internal sealed class ServiceSearch : GroupSearch
         EndFaults();
         // EndFaults doesn't reset Connected, which still lists one side of the plan's last partition. If that side is a majority, restore
         // the partition: the pending operations (the inherited task Operations) must return without the minority.
-        if (!IsAllAnswered && Connected.Count >= _cluster.Majority && Connected.Count < Servers.Count)
+        if (!IsAllAnswered && LastConnected.Count >= _cluster.Majority && LastConnected.Count < Servers.Count)
         {
-            _cluster.ConnectOnly(Connected);
+            _cluster.ConnectOnly(LastConnected);
             await _cluster.WithinAsync(
                 Rules.WithoutMinority, "the pending operations while only a minority is cut off", "all clients", Operations);
             // The search's own faults have already ended, so only the cluster's new partition is left to heal.
@@ -148,7 +148,7 @@ internal sealed class ServiceSearch : GroupSearch
     }
 
     // Runs before FinishAsync in some trials, while the other servers stay down, paused or cut off.
-    protected override Task WorksWithAsync(IReadOnlyList<Server> majority) => DemandAnswersAsync(Rules.WithoutMinority);
+    protected override Task DemandProgressAsync(IReadOnlyList<Server> majority) => DemandAnswersAsync(Rules.WithoutMinority);
 
     // Runs before the first round, and sometimes stages a very late resend, to catch a server that forgets which puts it has executed. The
     // reply to a put is lost, and its client is paused while many other puts are executed or a long time passes. Then the client wakes up
@@ -157,7 +157,7 @@ internal sealed class ServiceSearch : GroupSearch
     {
         // Drawn says in which way, if any, this trial was chosen to be large.
         bool isLarge = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations;
-        if (!Dice.Chance(isLarge ? Odds.LateResendInLargeTrial : Odds.LateResend) || Leaders is not [var leader])
+        if (!Dice.Chance(isLarge ? Odds.LargeLateResendPercent : Odds.LateResendPercent) || Leaders is not [var leader])
             return;
         var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
         // Let the clerk find the leader first. Otherwise the client would be paused before its put reached the leader.
@@ -171,7 +171,7 @@ internal sealed class ServiceSearch : GroupSearch
         // lets a long time pass, depending on Drawn.
         if (isLarge)
             Scale.DrawNow();
-        else if (Dice.Chance(Odds.SleepBeforeResend))
+        else if (Dice.Chance(Odds.SleepBeforeResendPercent))
             Scale.DrawSleep(World.Nodes, Odds.SleepSecondsBeforeResendMax.Seconds());
         else
             Scale.DrawRepetitions(Odds.PutsBeforeResendMax);
@@ -223,7 +223,7 @@ internal sealed class ServiceSearch : GroupSearch
     });
 
     // Coverage goals: situations that some trials should reach.
-    private void NameSituations()
+    private void DefineCoverageGoals()
     {
         Sometimes("a put returns Maybe", _ => Puts().Any(put => put is { Returned: not null, Result: OperationResult.Maybe }));
         Sometimes("a client crashes during a put", _ => Puts().Any(put => put is { Returned: null, Client.IsUp: false }));

@@ -15,14 +15,14 @@ internal sealed class ClientProgram
     public ClientProgram(INode node, Subject subject, string server)
     {
         (_node, _subject, _server) = (node, subject, server);
-        Clerk = NewClerk();
+        Clerk = CreateClerk();
     }
 
     /// <summary>The clerk that the client's operations use by default, and that all of its locks share.</summary>
     public IClerk Clerk { get; }
 
     /// <summary>Creates a further instance of the student's clerk.</summary>
-    public IClerk NewClerk() => _subject.Create<IClerk>(_node, _server);
+    public IClerk CreateClerk() => _subject.Create<IClerk>(_node, _server);
 
     /// <summary>Returns the student's lock object for a lock name and a holder number, and creates it on first use.</summary>
     /// <remarks>Each object competes for the lock on its own, so different holder numbers let one client have several rivals for the same

@@ -24,7 +24,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
 
     /// <summary>Puts a value through a clerk that is created for this one call.</summary>
     public Task<PutResult> PutByNewClerkAsync(string key, string value, long version) =>
-        PutAsync(key, value, version, (ClientProgram client) => client.NewClerk().PutAsync(key, value, version));
+        PutAsync(key, value, version, (ClientProgram client) => client.CreateClerk().PutAsync(key, value, version));
 
     // True makes the history check that a put that returned VersionMismatch was not executed. The base class drops this check on networks
     // that duplicate requests, where the mismatch could be the reply to the put's own duplicate. This lab keeps the check, because it
@@ -53,16 +53,16 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
 
         if (IsUp)
             _locksInUse.Add((name, holder, incarnation));
-        var call = _cluster.Locks.Acquires(name, this, holder);
+        var call = _cluster.Locks.RecordAcquireCall(name, this, holder);
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).AcquireAsync());
-        _cluster.Locks.Acquired(call);
+        _cluster.Locks.RecordAcquireReturn(call);
     }
 
     /// <summary>Releases a lock that this holder has, and fails the trial if the student's call returns too early.</summary>
     /// <exception cref="NodeDownException">The client crashed before the release returned.</exception>
     public async Task ReleaseAsync(string name, int holder = 0)
     {
-        var call = _cluster.Locks.Releases(name, this, holder);
+        var call = _cluster.Locks.RecordReleaseCall(name, this, holder);
         int incarnation = Node.Incarnation;
         long repliesBefore = Node.CallsAnswered;
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());

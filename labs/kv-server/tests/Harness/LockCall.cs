@@ -19,14 +19,14 @@ internal sealed class LockCall(KvClient client, int holder, string does, string 
     public string Name { get; } = name;
 
     /// <summary>The virtual time at which the call returned; <see cref="TimeSpan.MaxValue"/> until then.</summary>
-    public TimeSpan Returned { get; set; } = TimeSpan.MaxValue;
+    public TimeSpan ReturnedAt { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>The numbers of the trace events at which the call began and ended; 0 if the run isn't traced, or the call hasn't
     /// ended.</summary>
     public (int Began, int Ended) Events { get; set; }
 
     /// <summary>Whether the client has not crashed since the call.</summary>
-    public bool IsAlive => Client.IsUp && Client.Node.Incarnation == _incarnationAtCall;
+    public bool HasClientSurvived => Client.IsUp && Client.Node.Incarnation == _incarnationAtCall;
 
     /// <summary>Names the client for messages, and also the holder unless that is the default, 0.</summary>
     public string Caller => Holder == 0 ? $"{Client}" : $"{Client} (its holder {Holder})";

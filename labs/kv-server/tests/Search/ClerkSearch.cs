@@ -6,10 +6,10 @@ namespace Labs.KvServerLab.Tests;
 /// <para>A put names the version that it replaces (0 creates the key). The cluster's history checks the results, and this class checks time
 /// limits and budgets. An operation that meets no fault must be fast, even if earlier operations of its clerk are stuck. Once a fault may
 /// have affected an operation, it is <i>excused</i> from that limit, and only has to return after the faults have ended.</para>
-/// <para>The base class calls <see cref="DrawLargeStart"/> once, and then in each round <see cref="DrawStyle"/> once and
+/// <para>The base class calls <see cref="DrawLargeOpening"/> once, and then in each round <see cref="DrawStyle"/> once and
 /// <see cref="DrawWork"/> repeatedly. These methods choose <i>steps</i> at random and run them, and the steps are recorded as the trial's
 /// <i>plan</i>. A replay runs only the steps, so any state that the final checks read must be set by a step.</para>
-/// <para>The final checks are <see cref="WorkAsync"/> (in some trials), <see cref="FinishAsync"/> (always), and
+/// <para>The final checks are <see cref="DemandProgressAsync"/> (in some trials), <see cref="FinishAsync"/> (always), and
 /// <see cref="CheckBudgetsAsync"/> (in some trials), in this order. Their time limits come from <c>WithinAsync</c>, which fails the trial
 /// if a task exceeds a rule's limit, and from <c>PatienceRule</c>, which does the same for every later get and put (null: no limit).</para>
 /// </remarks>
@@ -20,7 +20,7 @@ internal sealed class ClerkSearch : ClientSearch
     private const int PutsBeforeIdleCheck = 100;
 
     // The number of puts that CheckResendsAsync makes on a lossy network.
-    private const int LossyOperations = 10;
+    private const int LossyPutCount = 10;
 
     // A clerk that limits its concurrent calls needs several round trips for this many, and so exceeds the time limit.
     private const int CallsAtOnce = 300;
@@ -52,9 +52,9 @@ internal sealed class ClerkSearch : ClientSearch
             (client, run) => Begin(client, () => RunWithTimeLimitAsync(client.Node, run)));
         // A new fault excuses the pending operations of its client. A cut link, or a fault of the server, excuses those of all clients.
         Faults.Changed += (harm, node, begins) =>
-            Excuse(client => begins && (harm == Harm.Cut || node == cluster.Server || node == client));
+            LiftTimeLimits(client => begins && (harm == Harm.Cut || node == cluster.Server || node == client));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
-        NameSituations();
+        DefineCoverageGoals();
         if (!isReliable)
         {
             _checkResendsStep = Steps.Passive.Define(
@@ -63,19 +63,22 @@ internal sealed class ClerkSearch : ClientSearch
                 client => _resendCheckClient = client);
         }
 
-        // Enables WorkAsync and CheckBudgetsAsync, and makes some trials "large": stress tests with many repetitions, many losses in a row,
-        // long texts or a long duration. No extra check is needed for progress without new operations, because FinishAsync begins with one.
-        DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrial);
+        // Enables DemandProgressAsync and CheckBudgetsAsync, and makes some trials "large": stress tests with many repetitions, many losses
+        // in a row, long texts or a long duration. No extra check is needed for progress without new operations, because FinishAsync begins
+        // with one.
+        DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrialPercent);
     }
 
     // Each round picks one of these, in milliseconds, as the typical length of its faults and waits.
-    protected override IReadOnlyList<int> Timeouts => IsReliable ? Odds.ReliableTimeouts : Odds.ClerkTimeouts;
+    protected override IReadOnlyList<int> TimeScaleMilliseconds => IsReliable
+        ? Odds.ReliableScaleMilliseconds
+        : Odds.ClerkScaleMilliseconds;
 
     // Scale.Drawn is the way in which a large trial grows. DrawNow then repeats the put many times, or lets a long time pass after it. The
     // put is one that succeeds, because only such a put fills the server's table, or leaves a key that could wrongly expire.
-    protected override void DrawLargeStart()
+    protected override void DrawLargeOpening()
     {
-        if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeStart))
+        if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeOpeningPercent))
             return;
         _operationSteps.Put(Dice.Pick(Cluster.Clients), "k", "first");
         Scale.DrawNow();
@@ -86,7 +89,7 @@ internal sealed class ClerkSearch : ClientSearch
         base.DrawStyle();
         _operationSteps.DrawStyle();
         _activeClients = Dice.SomeOf(Cluster.Clients);
-        if (!IsReliable && _resendCheckClient is null && Dice.Chance(Odds.ResendLimits))
+        if (!IsReliable && _resendCheckClient is null && Dice.Chance(Odds.ResendCheckPercent))
             _checkResendsStep!(Dice.Pick(Cluster.Clients));
     }
 
@@ -95,7 +98,7 @@ internal sealed class ClerkSearch : ClientSearch
     {
         var client = Dice.Pick(_activeClients);
         if (IsReady(client) && _operationSteps.Drawn < Odds.OperationsMax
-            && _underWay.Count(operation => operation.Client == client.Node) < Odds.OverlappingMax)
+            && _underWay.Count(operation => operation.Client == client.Node) < Odds.PendingPerClientMax)
             _operationSteps.Draw(client);
     }
 
@@ -103,7 +106,7 @@ internal sealed class ClerkSearch : ClientSearch
     protected override void SlowDown(KvClient client, TimeSpan time)
     {
         base.SlowDown(client, time);
-        Excuse(node => node == client.Node);
+        LiftTimeLimits(node => node == client.Node);
     }
 
     // Ends all faults. Every operation begun so far (Begun) must then return, and the clients must fall silent. Finally, one client reads
@@ -113,13 +116,13 @@ internal sealed class ClerkSearch : ClientSearch
         Repair();
         Cluster.Profile = Cluster.Reliable;
         // A slow link is not a fault, so Repair leaves it slow, and the pending operations get extra time. EndFaults then resets it.
-        await (!HasSlowLinks ? Cluster.FinishAsync(Begun) : Cluster.WithinAsync(
+        await (!HasSlowLinks ? Cluster.FinishAsync(AllWorkDone) : Cluster.WithinAsync(
             Rules.AfterFaults.Plus(Rules.SlowOperation.Limit),
             "the pending operations on slow links",
             "after the end of all faults",
-            Begun));
+            AllWorkDone));
         Cluster.EndFaults();
-        await StaysQuietAsync();
+        await CheckNoRequestsAsync();
         Cluster.PatienceRule = Rules.Operation;
         await _operationSteps.ReadAllAsync(Cluster.Clients[^1]);
         if (_resendCheckClient is not null)
@@ -128,9 +131,9 @@ internal sealed class ClerkSearch : ClientSearch
     }
 
     // Demands progress of a client while its own link stays slow or lossy (hasBadLink), or while another client stays unavailable.
-    protected override async Task WorkAsync(KvClient client, bool hasBadLink)
+    protected override async Task DemandProgressAsync(KvClient client, bool hasBadLink)
     {
-        Excuse(node => hasBadLink && node == client.Node);
+        LiftTimeLimits(node => hasBadLink && node == client.Node);
         var rule = hasBadLink ? Rules.BadLinks : Rules.Operation;
         string what = hasBadLink ? "an operation on a bad link" : "an operation while another client is away";
         string key = $"key of {client}";
@@ -179,7 +182,7 @@ internal sealed class ClerkSearch : ClientSearch
 
     private async Task CheckCallsAtOnceAsync(KvClient client)
     {
-        client.SlowDown(SlowMessage, SlowMessage);
+        client.SlowDown(MessageDelayMax, MessageDelayMax);
         Cluster.PatienceRule = Rules.SlowOperation;
         await Task.WhenAll(Enumerable.Range(0, CallsAtOnce).Select(number => client.GetAsync($"at once {number}")));
     }
@@ -190,22 +193,22 @@ internal sealed class ClerkSearch : ClientSearch
     private async Task CheckResendsAsync(KvClient client)
     {
         Cluster.BecomeUnreliable();
-        for (int version = 0; version < LossyOperations; version++)
+        for (int version = 0; version < LossyPutCount; version++)
             await client.PutAsync("resent", $"{version}", version);
 
         (Cluster.Profile, Cluster.PatienceRule) = (Networks.Prompt, null);
         Cluster.Network.Isolate(client.Node);
         long calls = client.Node.Calls;
-        Task[] operations = [client.GetAsync("resent"), client.PutAsync("resent", "last", LossyOperations)];
+        Task[] operations = [client.GetAsync("resent"), client.PutAsync("resent", "last", LossyPutCount)];
         await Cluster.PassAsync(10.Seconds());
         Rules.RequestsWhileCutOff.Check(World, client.Node.Calls - calls, "requests in 10 s for two unanswered operations");
         Cluster.EndFaults();
         await Cluster.FinishAsync(operations);
-        await StaysQuietAsync();
+        await CheckNoRequestsAsync();
         Cluster.PatienceRule = Rules.Operation;
     }
 
-    private void Excuse(Func<SimulatedNode, bool> isClientAffected) =>
+    private void LiftTimeLimits(Func<SimulatedNode, bool> isClientAffected) =>
         _underWay.FindAll(operation => isClientAffected(operation.Client)).ForEach(operation => operation.Excused.TrySetResult());
 
     // Runs one operation. If nothing is in its way when it begins, it must return or be excused within the time limit.
@@ -256,7 +259,7 @@ internal sealed class ClerkSearch : ClientSearch
     }
 
     // Coverage goals: "labs soak" reports how many trials reach each situation. They don't affect a trial's verdict.
-    private void NameSituations()
+    private void DefineCoverageGoals()
     {
         Sometimes(
             "one clerk has three operations under way",

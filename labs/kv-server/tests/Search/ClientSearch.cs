@@ -16,7 +16,7 @@ namespace Labs.KvServerLab.Tests;
 internal abstract class ClientSearch : PlanSearch
 {
     /// <summary>The longest one-way delay on a slow link. In part A, a single message isn't held back for longer either.</summary>
-    protected static readonly TimeSpan SlowMessage = 2.Seconds();
+    protected static readonly TimeSpan MessageDelayMax = 2.Seconds();
 
     // The ways in which a caller can learn that its message was lost. The names appear in saved plans.
     private static readonly (string Name, NetworkProfile Profile)[] LossNotices =
@@ -48,7 +48,7 @@ internal abstract class ClientSearch : PlanSearch
         // A further condition on each allowed fault. False vetoes the fault.
         Faults.Permits = (harm, node, duration) => harm switch
         {
-            Harm.Hold => !isReliable || duration <= SlowMessage,
+            Harm.Hold => !isReliable || duration <= MessageDelayMax,
             // The lab promises that the reply to a duplicate never overtakes the reply to the original. So duplicate a request only while
             // its client awaits no reply at all.
             Harm.Duplicate => !Messages.All.Any(message => message.Caller == node && message.IsAwaited),
@@ -71,10 +71,10 @@ internal abstract class ClientSearch : PlanSearch
     protected bool IsReliable { get; }
 
     /// <summary>A task that completes when all work that was passed to <see cref="Begin"/> so far has ended.</summary>
-    protected Task Begun => Task.WhenAll(_begunWork);
+    protected Task AllWorkDone => Task.WhenAll(_begunWork);
 
     /// <summary>The candidates, in milliseconds, for a round's time scale: the typical length of its faults and waits.</summary>
-    protected abstract IReadOnlyList<int> Timeouts { get; }
+    protected abstract IReadOnlyList<int> TimeScaleMilliseconds { get; }
 
     /// <summary>Whether <see cref="IsSlow"/> is true for any client.</summary>
     protected bool HasSlowLinks => _slowClients.Count > 0;
@@ -84,7 +84,7 @@ internal abstract class ClientSearch : PlanSearch
 
     protected sealed override void Draw()
     {
-        DrawLargeStart();
+        DrawLargeOpening();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
@@ -119,9 +119,9 @@ internal abstract class ClientSearch : PlanSearch
     {
         // RandomFaults generates the faults. Their durations are drawn around Timeout, and PerMille is the chance of one at each point.
         RandomFaults.DrawStyle();
-        (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(Timeouts).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
-        _overlapPercent = Dice.Pick(Odds.Overlaps);
-        if (!IsReliable && Dice.Chance(Odds.OtherLossNotice))
+        (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(TimeScaleMilliseconds).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
+        _overlapPercent = Dice.Pick(Odds.OverlapPercents);
+        if (!IsReliable && Dice.Chance(Odds.NewLossNoticePercent))
             _setLossNoticeStep(Dice.Pick(LossNotices));
     }
 
@@ -135,8 +135,8 @@ internal abstract class ClientSearch : PlanSearch
         // such lasting faults. The first argument of each ending is the percentage of trials that get it.
         if (!IsReliable)
         {
-            Endings.WithoutMinority(Odds.ClientStaysAway, clients, unavailable => unavailable.Count == 1, WorkWithoutClientAsync);
-            Endings.OverBadLinks(Odds.LinkStaysBad, clients, SlowMessage, WorkOverBadLinkAsync);
+            Endings.WithoutMinority(Odds.ClientAwayPercent, clients, unavailable => unavailable.Count == 1, CheckWithoutClientAsync);
+            Endings.OverBadLinks(Odds.BadLinkPercent, clients, MessageDelayMax, CheckOverBadLinkAsync);
         }
 
         Endings.HealthyAgain(Odds.HealthyAgain, CheckBudgetsAsync);
@@ -146,7 +146,7 @@ internal abstract class ClientSearch : PlanSearch
     /// <summary>Has a client do some new work during an ending, and fails the trial if a call exceeds its time limit.</summary>
     /// <param name="client">The client.</param>
     /// <param name="hasBadLink">Whether the client's link stays slow or lossy; otherwise it is fast and reliable.</param>
-    protected abstract Task WorkAsync(KvClient client, bool hasBadLink);
+    protected abstract Task DemandProgressAsync(KvClient client, bool hasBadLink);
 
     /// <summary>An ending that runs after <c>FinishAsync</c>: checks that the limits for a healthy system, such as on requests, hold
     /// again.</summary>
@@ -156,7 +156,7 @@ internal abstract class ClientSearch : PlanSearch
     protected bool IsSlow(SimulatedNode client) => _slowClients.Contains(client);
 
     /// <summary>In a large trial, may draw the first steps: those to repeat many times, or after which a long time passes.</summary>
-    protected abstract void DrawLargeStart();
+    protected abstract void DrawLargeOpening();
 
     /// <summary>Draws a client's next action, such as a put or the release of a lock.</summary>
     /// <param name="isAtPoint">Whether this happens in the middle of another step, where no time can pass.</param>
@@ -166,7 +166,7 @@ internal abstract class ClientSearch : PlanSearch
     /// <remarks>An edited plan may give a time that the lab doesn't allow. The link's delay then stays as it is.</remarks>
     protected virtual void SlowDown(KvClient client, TimeSpan time)
     {
-        if (time > TimeSpan.Zero && time <= SlowMessage)
+        if (time > TimeSpan.Zero && time <= MessageDelayMax)
             client.SlowDown(time / 2, time);
         _slowClients.Add(client.Node);
     }
@@ -182,7 +182,7 @@ internal abstract class ClientSearch : PlanSearch
 
     /// <summary>Checks that clients send nothing when they have no work.</summary>
     /// <remarks>The first wait is the grace period that <see cref="Rules.Quiet"/> grants, and the second is the measurement.</remarks>
-    protected async Task StaysQuietAsync()
+    protected async Task CheckNoRequestsAsync()
     {
         await Cluster.PassAsync(15.Seconds());
         long before = Cluster.Network.Calls;
@@ -191,17 +191,17 @@ internal abstract class ClientSearch : PlanSearch
     }
 
     // The other clients must keep the time limits of a fast link, so clients with a slowed link are left out.
-    private async Task WorkWithoutClientAsync(IReadOnlyList<SimulatedNode> unavailable)
+    private async Task CheckWithoutClientAsync(IReadOnlyList<SimulatedNode> unavailable)
     {
         Cluster.Profile = Cluster.Reliable;
         foreach (var client in Cluster.Clients.Where(client => !unavailable.Contains(client.Node) && !IsSlow(client.Node)))
-            await WorkAsync(client, hasBadLink: false);
+            await DemandProgressAsync(client, hasBadLink: false);
     }
 
-    private Task WorkOverBadLinkAsync(SimulatedNode node)
+    private Task CheckOverBadLinkAsync(SimulatedNode node)
     {
         Cluster.Profile = Cluster.Reliable;
-        return WorkAsync(Cluster.Clients.First(client => client.Node == node), hasBadLink: true);
+        return DemandProgressAsync(Cluster.Clients.First(client => client.Node == node), hasBadLink: true);
     }
 
     private async Task RunIgnoringCrashAsync(Func<Task> work)
@@ -227,7 +227,7 @@ internal abstract class ClientSearch : PlanSearch
         Time.Wait(time + 100.Milliseconds());
     }
 
-    private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitsMax(RandomFaults.Timeout))));
+    private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitUpperBounds(RandomFaults.Timeout))));
 
     // Delivers one of the earlier requests to the server: late if it is still held back, and otherwise as a duplicate.
     private void DeliverOldMessage()

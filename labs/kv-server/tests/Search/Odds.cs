@@ -24,7 +24,7 @@ internal static class Odds
 
     // Caps on gets and puts, which keep the history small enough for the linearizability check: per trial, and at once per client.
     public const int OperationsMax = 40;
-    public const int OverlappingMax = 4;
+    public const int PendingPerClientMax = 4;
 
     // Caps that keep the waiting clients few: acquisitions per trial, and holders that are acquiring, holding or releasing at once.
     public const int AcquisitionsMax = 30;
@@ -35,56 +35,56 @@ internal static class Odds
     public const int Recovery = 80;
 
     // The chance that a round picks anew how callers learn of a loss. Some clerks treat a timeout differently from an immediate failure.
-    public const int OtherLossNotice = 40;
+    public const int NewLossNoticePercent = 40;
 
     // The chance per round of adding a final check that the clerk's pauses between resends are neither missing nor too long.
-    public const int ResendLimits = 2;
+    public const int ResendCheckPercent = 2;
 
     // The chance of the ending in which one client stays unavailable. It finds a server that waits for that client.
-    public const int ClientStaysAway = 8;
+    public const int ClientAwayPercent = 8;
 
     // The chance of the ending in which one client's link stays slow or lossy. It finds timeouts that are too short.
-    public const int LinkStaysBad = 6;
+    public const int BadLinkPercent = 6;
 
     // The chance of the ending that checks the budgets of a fault-free system. It finds needless requests or timers.
     public const int HealthyAgain = 4;
 
     // The chance of the ending in which holders keep their locks. It finds holders that keep sending requests. A trial gets at most one of
-    // this ending, ClientStaysAway and LinkStaysBad, so keep their sum within 100.
-    public const int QuietHolders = 15;
+    // this ending, ClientAwayPercent and BadLinkPercent, so keep their sum within 100.
+    public const int KeepLocksPercent = 15;
 
     // The share of trials that are large, that is, stress tests. They find tables that are full, texts that are cut off, entries that
     // expire, and loops that give up.
-    public const int LargeClerkTrial = 16;
-    public const int LargeLockTrial = 12;
+    public const int LargeClerkTrialPercent = 16;
+    public const int LargeLockTrialPercent = 12;
 
     // Some large trials repeat steps many times, or let a long time pass. This is the chance that they do so right at the start, with a put
     // or a lock that is set up for the purpose. Otherwise, they do so at a random place.
-    public const int LargeStart = 70;
+    public const int LargeOpeningPercent = 70;
 
     // The chance that a trial uses several similar lock names instead of a single name. They find locks that share a key.
-    public const int UnusualNames = 35;
+    public const int UnusualNamesPercent = 35;
     public const int UnusualNameCount = 3;
 
     // The chance that a round of the lock search loses messages instead of crashing clients. A crash often leaves the lock taken forever,
     // and then nothing more can happen.
-    public const int NoCrashes = 60;
+    public const int NoCrashesPercent = 60;
 
     // The chance per round of adding a final race of all clients for one lock. It finds a client that sleeps for too long after losing.
-    public const int Race = 10;
+    public const int FinalRacePercent = 10;
 
     // Multiplied by the number of holders, including those that wait, this is the chance that client work releases a held lock.
-    public const int ReleasePerHolder = 30;
+    public const int ReleasePercentPerHolder = 30;
 
     // These find a leftover of a release, such as a resent request, that frees the lock after its holder has acquired it again. The first
     // two are the chance of acquiring again right after a release, without and with other holders. The third is the chance of aiming a lost
     // message at that release.
-    public const int TakeAgainAlone = 70;
-    public const int TakeAgainAmongOthers = 15;
-    public const int LossInRelease = 60;
+    public const int ReacquireAlonePercent = 70;
+    public const int ReacquireContendedPercent = 15;
+    public const int LossInReleasePercent = 60;
 
     // Before it acquires again, the holder waits for its release in this many short waits at most: long enough for a resend.
-    public const int WaitsForRelease = 8;
+    public const int ReleaseWaitsMax = 8;
     public const int ReleaseWaitMilliseconds = 30;
 
     // After the holder has begun to acquire again, a rival gets this long to take the same lock wrongly.
@@ -92,7 +92,7 @@ internal static class Odds
 
     // The chance of starting more client work in the middle of a move, as when a message is about to arrive. Overlapping calls find a clerk
     // that keeps a call's state in a field.
-    public static readonly int[] Overlaps = [0, 3, 10, 20];
+    public static readonly int[] OverlapPercents = [0, 3, 10, 20];
 
     // The longest one-way delay of a slowed link. Slow links let requests overtake each other, and find timeouts that are too short. The
     // lab allows at most 2 s, and a larger value would be ignored.
@@ -100,14 +100,14 @@ internal static class Odds
 
     // A round's time scale in milliseconds, for parts A, B and C, in this order. Its faults last about that long, so the values are near
     // the timeouts that solutions use.
-    public static readonly int[] ReliableTimeouts = [20, 500];
-    public static readonly int[] ClerkTimeouts = [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000];
-    public static readonly int[] LockTimeouts = [30, 100, 100, 1000];
+    public static readonly int[] ReliableScaleMilliseconds = [20, 500];
+    public static readonly int[] ClerkScaleMilliseconds = [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000];
+    public static readonly int[] LockScaleMilliseconds = [30, 100, 100, 1000];
 
     // The chance of a fault at a message or another effect of a node. Keep the highest value last: LockSearch uses it to make a loss
     // likely.
     public static readonly int[] FaultsPerMille = [40, 100, 200, 400];
 
     // The upper bounds for a random wait, given the round's time scale. They let the wait end before, around or after the round's faults.
-    public static TimeSpan[] WaitsMax(TimeSpan timeout) => [120.Milliseconds(), timeout, 3 * timeout];
+    public static TimeSpan[] WaitUpperBounds(TimeSpan timeout) => [120.Milliseconds(), timeout, 3 * timeout];
 }

@@ -19,7 +19,7 @@ internal abstract class Functions
     /// <summary>Lists the values of each key, for tests that dictate the exact pairs through the input.</summary>
     /// <remarks>Each input line is a key, a space and a value, and must end with a newline. An empty file yields one pair, too, so that
     /// skipping its map changes the output.</remarks>
-    public static Functions Collect { get; } = new Lines();
+    public static Functions CollectValues { get; } = new Lines();
 
     /// <summary>Returns the pairs of an input file.</summary>
     public abstract IReadOnlyList<Pair> Map(string file, string text);
@@ -28,7 +28,7 @@ internal abstract class Functions
     public abstract string Reduce(string key, IReadOnlyList<string> values);
 
     /// <summary>Splits a text into words, which are sequences of letters.</summary>
-    protected static IEnumerable<string> Words(string text)
+    protected static IEnumerable<string> SplitWords(string text)
     {
         int start = 0;
         for (int end = 0; end <= text.Length; end++)
@@ -43,7 +43,7 @@ internal abstract class Functions
 
     private sealed class Counts : Functions
     {
-        public override IReadOnlyList<Pair> Map(string file, string text) => [.. Words(text).Select(word => new Pair(word, "1"))];
+        public override IReadOnlyList<Pair> Map(string file, string text) => [.. SplitWords(text).Select(word => new Pair(word, "1"))];
 
         public override string Reduce(string key, IReadOnlyList<string> values) => $"{values.Count}";
     }
@@ -62,7 +62,7 @@ internal abstract class Functions
         public override IReadOnlyList<Pair> Map(string file, string text)
         {
             string name = string.Concat(file.Split('.')[0].Where(char.IsLetterOrDigit));
-            return [.. Words(text).Distinct().Select(word => new Pair(word, name))];
+            return [.. SplitWords(text).Distinct().Select(word => new Pair(word, name))];
         }
 
         public override string Reduce(string key, IReadOnlyList<string> values) =>
@@ -77,7 +77,7 @@ internal abstract class Functions
         public override IReadOnlyList<Pair> Map(string file, string text) =>
             // A key may contain anything but white space, so "whale" becomes "w,whale". A value contains all separators and a tab, and ends
             // with a space. For a word of one letter, the value is empty.
-            [.. Words(text).Distinct().Select(word => new Pair(
+            [.. SplitWords(text).Distinct().Select(word => new Pair(
                 $"{word[0]}{Separators[word.Length % Separators.Length]}{word}",
                 word.Length == 1 ? "" : $"{file}{Separators}\t{text.Length} "))];
 

@@ -72,7 +72,7 @@ public sealed class JobCluster : Cluster
             node.Start(async () =>
             {
                 await worker.RunAsync();
-                Watch.Ended(self);
+                Watch.RecordWorkerEnd(self);
             });
             return worker;
         });
@@ -168,7 +168,7 @@ public sealed class JobCluster : Cluster
     internal async Task FinishAsync(TimeRule rule, TimeSpan extraTimeForFiles)
     {
         await UntilAsync(rule, "the job to finish", "IsDone", () => IsDone);
-        Watch.CheckDone();
+        Watch.CheckOutputComplete();
         if (DemandsEndOfWorkers)
             await UntilAsync(Rules.WorkersEnd.Plus(extraTimeForFiles), "all workers to exit", "after the end of the job", AllEndedOrDown);
         // A worker that is still busy can damage the finished output. So keep the trial running even if workers aren't required to end.
@@ -229,7 +229,7 @@ public sealed class JobCluster : Cluster
     private static TimeRule JobRuleWithLimit(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
 
     // This invariant and the next run after each event, and get the node whose code ran. IsDone may become true only once the output is
-    // complete, which CheckDone verifies, and must then stay true.
+    // complete, which CheckOutputComplete verifies, and must then stay true.
     // Don't read IsDone before the first map. The starter code's IsDone throws "not written yet", which would hide the failures that guide
     // a student through the earlier steps.
     private void CheckIsDone(SimulatedNode node)
@@ -240,13 +240,13 @@ public sealed class JobCluster : Cluster
         if (_wasDone && !isDone)
             throw Rules.DoneWhenWritten.Fail(World, "the coordinator said that the job is done, but now IsDone is false again");
         if (isDone && !_wasDone)
-            Watch.CheckDone();
+            Watch.CheckOutputComplete();
         _wasDone = isDone;
     }
 
     private void CheckWorkerEndsAfterJob(SimulatedNode node)
     {
-        if (DemandsEndOfWorkers && Watch.HasEnded(node) && !IsDone)
+        if (DemandsEndOfWorkers && Watch.HasWorkerEnded(node) && !IsDone)
             throw Rules.EndAfterJob.Fail(World, $"worker {node.Id} has ended, but the coordinator's IsDone is still false");
     }
 }

@@ -10,7 +10,7 @@ public sealed class JobWorker : NodeHandle
         : base(node, $"worker {node.Id}") => _cluster = cluster;
 
     /// <summary>Whether the worker's <c>RunAsync</c> has completed since the worker last started.</summary>
-    public bool HasEnded => _cluster.Watch.HasEnded(Node);
+    public bool HasEnded => _cluster.Watch.HasWorkerEnded(Node);
 
     /// <summary>Whether the worker is inside a call of the map function. Reading and writing files doesn't count.</summary>
     public bool IsMapping => _cluster.Watch.Running.Any(task => task.Worker == Node && task.IsMap);

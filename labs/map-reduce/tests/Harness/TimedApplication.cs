@@ -3,8 +3,8 @@ namespace Labs.MapReduceLab.Tests;
 /// <summary>The map and reduce functions that the tests give to a student's worker.</summary>
 /// <remarks>
 /// <para>Each call takes the virtual time that the plan prescribes, and is reported to the watch, which learns of tasks only in this way.
-/// <c>IsRightMap</c> and <c>IsRightReduce</c> count the call, so call them exactly once. If the arguments are wrong, they fail the run
-/// instead. The call then returns a dummy result, because an exception would pass through the student's code.</para>
+/// <c>CheckAndCountMap</c> and <c>CheckAndCountReduce</c> count the call, so call them exactly once. If the arguments are wrong, they fail
+/// the run instead. The call then returns a dummy result, because an exception would pass through the student's code.</para>
 /// <para>Each start of a worker gets a new instance. <c>node</c> and <c>worker</c> are the same machine, as the student's code and as the
 /// tests see it.</para>
 /// </remarks>
@@ -15,7 +15,7 @@ internal sealed class TimedApplication(INode node, SimulatedNode worker, JobPlan
 
     public async Task<IReadOnlyList<Pair>> MapAsync(string file, string text)
     {
-        if (!watch.IsRightMap(worker, file, text))
+        if (!watch.CheckAndCountMap(worker, file, text))
             return [];
         await RunAsync(new RunningTask(worker, _incarnation, $"map {file}"), plan.MapTime(file));
         return plan.Functions.Map(file, text);
@@ -25,7 +25,7 @@ internal sealed class TimedApplication(INode node, SimulatedNode worker, JobPlan
     {
         // Copy the values, because the caller may reuse its list while this call waits.
         string[] valuesCopy = [.. values];
-        if (!watch.IsRightReduce(worker, key, valuesCopy))
+        if (!watch.CheckAndCountReduce(worker, key, valuesCopy))
             return "";
         await RunAsync(new RunningTask(worker, _incarnation, $"reduce {Job.PartitionOf(key, plan.Reduces)}"), plan.KeyTime(key));
         return plan.Functions.Reduce(key, valuesCopy);

@@ -45,7 +45,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 
     /// <summary>Records that a fault of a worker begins or ends.</summary>
     /// <remarks>From then on, the worker's attempts are no longer checked for being too early.</remarks>
-    public void Disturb(Harm harm, SimulatedNode worker, bool begins)
+    public void RecordFaultChange(Harm harm, SimulatedNode worker, bool begins)
     {
         _workersWithFaults.Add(worker);
         _lastStartOrFault = cluster.World.Now;
@@ -54,7 +54,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     }
 
     /// <summary>Whether the worker's latest task had already been begun by another worker, or by this worker before a crash.</summary>
-    public bool IsRepeating(SimulatedNode worker) => _repeatingWorkers.Contains(worker);
+    public bool IsRepeatingTask(SimulatedNode worker) => _repeatingWorkers.Contains(worker);
 
     /// <summary>Checks a call of the application as it begins.</summary>
     public void Check(RunningTask task)
@@ -83,9 +83,9 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 
     /// <summary>Checks, as a map ends, that no worker has stayed idle while that map ran far beyond its timeout.</summary>
     /// <remarks>An idle worker should have been given the same map. Only the first attempt to finish is checked, because the map need not
-    /// be reassigned after that. Call this before the end of the call is recorded in <c>Watch.LastWork</c>, which would hide the
+    /// be reassigned after that. Call this before the end of the call is recorded in <c>Watch.LastWorkTime</c>, which would hide the
     /// stall.</remarks>
-    public void CheckEnd(RunningTask task)
+    public void CheckCallEnd(RunningTask task)
     {
         if (!task.IsMap || !task.IsAlive || !_finishedMaps.Add(task.Name) || _hasNonCrashFaults)
             return;
@@ -120,7 +120,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 
     // The time since a call of the application last began or ended, a file changed, or a fault began or ended.
     private TimeSpan TimeWithoutActivity(TimeSpan now) =>
-        now - (_lastStartOrFault > cluster.Watch.LastWork ? _lastStartOrFault : cluster.Watch.LastWork);
+        now - (_lastStartOrFault > cluster.Watch.LastWorkTime ? _lastStartOrFault : cluster.Watch.LastWorkTime);
 
     // If all faults were crashes, the only reason for the job to stall is waiting for a lost task to time out.
     private void CheckStall(RunningTask task, TimeSpan now)

@@ -13,7 +13,7 @@ namespace Labs.MapReduceLab.Tests;
 /// asked before 1.2 s, so that breaks the rule.</para>
 /// <para>The inference assumes that a worker does one thing at a time. Once any worker is seen to overlap its tasks or requests, this check
 /// stays off for the rest of the trial.</para>
-/// <para>In the names below, <i>calls</i> are requests to the coordinator, except in <c>RunningCalls</c>.</para>
+/// <para>In the names below, <i>calls</i> are requests to the coordinator, except in <c>RunningApplicationCalls</c>.</para>
 /// </remarks>
 internal sealed class DoneTaskWatch(World world, SharedFolder files)
 {
@@ -31,32 +31,32 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     /// <summary>Catches up with the requests that a node has sent and the replies that it has got.</summary>
     /// <remarks>Call it after every event. The node only has running totals: <c>Calls</c> of requests, and <c>CallsAnswered</c> of
     /// replies.</remarks>
-    public void CountCalls(SimulatedNode node)
+    public void UpdateRequestCounts(SimulatedNode node)
     {
         if (!node.IsRunning)
             return;
         var worker = StateOf(node);
-        if (node.CallsAnswered > worker.CallsAnswered)
+        if (node.CallsAnswered > worker.RepliesReceived)
             NoteReply(worker);
-        for (; worker.CallsSent < node.Calls; worker.CallsSent++)
+        for (; worker.RequestsSent < node.Calls; worker.RequestsSent++)
         {
             // A request during a call of the application, or two requests at the same instant, show that the worker is concurrent.
-            _hasSeenConcurrency |= worker.RunningCalls > 0 || worker.WaitsSince == world.Now;
+            _hasSeenConcurrency |= worker.RunningApplicationCalls > 0 || worker.WaitsSince == world.Now;
             // A new request while the previous one is unanswered means that the worker has given up on that reply.
             worker.HasMissedReply |= worker.WaitsSince is not null;
             worker.WaitsSince = world.Now;
         }
 
-        worker.CallsAnswered = node.CallsAnswered;
+        worker.RepliesReceived = node.CallsAnswered;
     }
 
     /// <summary>Checks a call of the application as it begins.</summary>
     public void Begin(RunningTask task)
     {
-        CountCalls(task.Worker);
+        UpdateRequestCounts(task.Worker);
         var worker = StateOf(task.Worker);
-        _hasSeenConcurrency |= worker.RunningCalls > 0 && worker.Task != task;
-        worker.RunningCalls++;
+        _hasSeenConcurrency |= worker.RunningApplicationCalls > 0 && worker.Task != task;
+        worker.RunningApplicationCalls++;
         // A reduce makes one call for each key, all with equal RunningTask records. So this call may just continue the current attempt.
         if (worker.Task == task && worker.WrittenAt is null)
             return;
@@ -78,7 +78,7 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     public void End(RunningTask task)
     {
         var worker = StateOf(task.Worker);
-        worker.RunningCalls--;
+        worker.RunningApplicationCalls--;
         worker.EarliestRequestForTask = world.Now;
         worker.AnsweredRequests.Clear();
     }
@@ -135,7 +135,7 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     {
         if (_workers.TryGetValue((node, node.Incarnation), out var worker))
             return worker;
-        worker = new Worker { CallsSent = node.Calls, CallsAnswered = node.CallsAnswered, EarliestRequestForTask = world.Now };
+        worker = new Worker { RequestsSent = node.Calls, RepliesReceived = node.CallsAnswered, EarliestRequestForTask = world.Now };
         _workers.Add((node, node.Incarnation), worker);
         return worker;
     }
@@ -144,13 +144,13 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     private sealed class Worker
     {
         /// <summary>The node's count of sent requests, as far as they have been processed here.</summary>
-        public long CallsSent { get; set; }
+        public long RequestsSent { get; set; }
 
         /// <summary>The node's count of replies, as far as they have been processed here.</summary>
-        public long CallsAnswered { get; set; }
+        public long RepliesReceived { get; set; }
 
         /// <summary>The number of calls of the application that are under way.</summary>
-        public int RunningCalls { get; set; }
+        public int RunningApplicationCalls { get; set; }
 
         /// <summary>The task that the worker began last; null before its first task.</summary>
         public RunningTask? Task { get; set; }

@@ -7,8 +7,9 @@ namespace Labs.MapReduceLab.Tests;
 /// functions), and its changes to the shared folder. Each call and each change is checked as it happens, so that a failure points to the
 /// first wrong step rather than to the final output.</para>
 /// <para>A map task makes one call. A reduce task makes one for each key, so a reduce without keys is invisible. Each call is reported in
-/// this order: <see cref="IsRightMap"/> or <see cref="IsRightReduce"/>, then <see cref="Begin"/>, and <see cref="End"/> once the call's
-/// virtual time has passed. All calls of one task by one incarnation of a worker have equal <see cref="RunningTask"/> records.</para>
+/// this order: <see cref="CheckAndCountMap"/> or <see cref="CheckAndCountReduce"/>, then <see cref="Begin"/>, and <see cref="End"/> once
+/// the call's virtual time has passed. All calls of one task by one incarnation of a worker have equal <see cref="RunningTask"/>
+/// records.</para>
 /// <para><c>Rule.Fail</c> ends the run by itself, and returns an exception. Checks that run inside a call of the application must not throw
 /// that exception, because it would pass through the student's code. The other checks throw it.</para>
 /// </remarks>
@@ -43,7 +44,7 @@ internal sealed class JobWatch
         _doneTasks = new DoneTaskWatch(world, files);
         _firstAttempts = new FirstAttemptWatch(world);
         // An invariant runs after every event in which a node's code ran.
-        world.AddInvariant(_doneTasks.CountCalls);
+        world.AddInvariant(_doneTasks.UpdateRequestCounts);
     }
 
     /// <summary>The calls of the application that are under way on running workers.</summary>
@@ -72,25 +73,25 @@ internal sealed class JobWatch
     public IReadOnlyDictionary<string, int> Reduces => _reduces;
 
     /// <summary>The last time at which a call of the application has ended, or a file has changed.</summary>
-    public TimeSpan LastWork { get; private set; }
+    public TimeSpan LastWorkTime { get; private set; }
 
     /// <summary>The callback for each call of the application that begins, which may inject a fault into the calling worker.</summary>
-    public Action<RunningTask>? Begun { get; set; }
+    public Action<RunningTask>? OnCallBegin { get; set; }
 
-    /// <summary>The callback for each call of the application that ends, run before <see cref="LastWork"/> is updated.</summary>
-    public Action<RunningTask>? Ending { get; set; }
+    /// <summary>The callback for each call of the application that ends, run before <see cref="LastWorkTime"/> is updated.</summary>
+    public Action<RunningTask>? OnCallEnd { get; set; }
 
     /// <summary>Returns the last time at which a call of the application has ended on a worker.</summary>
-    public TimeSpan LastWorkOf(SimulatedNode worker) => _lastCallEndOf.GetValueOrDefault(worker);
+    public TimeSpan LastCallEndOf(SimulatedNode worker) => _lastCallEndOf.GetValueOrDefault(worker);
 
     /// <summary>Resets <see cref="MapsAtOnce"/> and <see cref="ReducesAtOnce"/>, so that they measure only from now on.</summary>
-    public void ForgetPeaks() => (MapsAtOnce, ReducesAtOnce) = (0, 0);
+    public void ResetPeaks() => (MapsAtOnce, ReducesAtOnce) = (0, 0);
 
     /// <summary>Returns the name of the reduce that a key belongs to.</summary>
     public string ReduceOf(string key) => $"reduce {Job.PartitionOf(key, _plan.Reduces)}";
 
     /// <summary>Whether a worker's <c>RunAsync</c> has completed since the worker last started.</summary>
-    public bool HasEnded(SimulatedNode worker) => _endedWorkers.Contains((worker, worker.Incarnation));
+    public bool HasWorkerEnded(SimulatedNode worker) => _endedWorkers.Contains((worker, worker.Incarnation));
 
     /// <summary>Records that a call of the application begins, and checks that its task wasn't given out needlessly.</summary>
     public void Begin(RunningTask task)
@@ -111,17 +112,17 @@ internal sealed class JobWatch
         else
             (HasReduced, ReducesAtOnce) = (true, Math.Max(ReducesAtOnce, workers));
         _doneTasks.Begin(task);
-        Begun?.Invoke(task);
+        OnCallBegin?.Invoke(task);
         _firstAttempts.Begin(task);
     }
 
     /// <summary>Records that a call of the application has ended.</summary>
     public void End(RunningTask task)
     {
-        Ending?.Invoke(task);
+        OnCallEnd?.Invoke(task);
         _running.Remove(task);
         _doneTasks.End(task);
-        LastWork = _lastCallEndOf[task.Worker] = _world.Now;
+        LastWorkTime = _lastCallEndOf[task.Worker] = _world.Now;
     }
 
     /// <summary>Returns the name of a worker's current task; <see langword="null"/> if it has none.</summary>
@@ -134,7 +135,7 @@ internal sealed class JobWatch
     }
 
     /// <summary>Records that a worker's <c>RunAsync</c> has completed, and checks that all output files exist by then.</summary>
-    public void Ended(SimulatedNode worker)
+    public void RecordWorkerEnd(SimulatedNode worker)
     {
         _endedWorkers.Add((worker, worker.Incarnation));
         if (Missing is [var first, ..])
@@ -142,7 +143,7 @@ internal sealed class JobWatch
     }
 
     /// <summary>Checks that the output is complete when the coordinator says that the job is done.</summary>
-    public void CheckDone()
+    public void CheckOutputComplete()
     {
         if (Missing is [var first, ..])
             throw Rules.DoneWhenWritten.Fail(_world, $"the coordinator says that the job is done, but {DescribeMissing(first)}");
@@ -150,7 +151,7 @@ internal sealed class JobWatch
 
     /// <summary>Checks the arguments of a call of the map function, and counts the call. A wrong call fails the run and returns
     /// false.</summary>
-    public bool IsRightMap(SimulatedNode worker, string file, string text)
+    public bool CheckAndCountMap(SimulatedNode worker, string file, string text)
     {
         if (!_plan.Inputs.TryGetValue(file, out string? expected))
             return Reject(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
@@ -166,7 +167,7 @@ internal sealed class JobWatch
 
     /// <summary>Checks the arguments of a call of the reduce function, and counts the call. A wrong call fails the run and returns
     /// false.</summary>
-    public bool IsRightReduce(SimulatedNode worker, string key, IReadOnlyList<string> values)
+    public bool CheckAndCountReduce(SimulatedNode worker, string key, IReadOnlyList<string> values)
     {
         var expected = _expected.ValuesOf(key);
         if (expected.Count == 0)
@@ -225,7 +226,7 @@ internal sealed class JobWatch
     // atomic, and is also reported when the file has only its first lines. So a solution must rename its output into place.
     private void OnFileChanged(SimulatedNode worker, string name)
     {
-        LastWork = _world.Now;
+        LastWorkTime = _world.Now;
         // A rename is reported as two changes: the removal of the old name (Read returns null), and then the write of the new one.
         bool isRenamed = _lastChangeWasRemoval;
         _lastChangeWasRemoval = _files.Read(name) is null;

@@ -18,16 +18,16 @@ internal static class BusyJob
     private static readonly TimeSpan ReduceTime = 5.Seconds();
 
     /// <summary>Returns the job for a number of workers.</summary>
-    /// <remarks>Each input file holds one line with a key and a value, which <c>Functions.Collect</c> maps to that pair. Each reduce has
-    /// exactly one key, so it takes <see cref="ReduceTime"/>. Saved test cases refer to this job by its sentence, so don't reword
+    /// <remarks>Each input file holds one line with a key and a value, which <c>Functions.CollectValues</c> maps to that pair. Each reduce
+    /// has exactly one key, so it takes <see cref="ReduceTime"/>. Saved test cases refer to this job by its sentence, so don't reword
     /// that.</remarks>
-    public static JobInput Input(int workers) => new("the job keeps all workers busy for a minute", (_, _) =>
+    public static JobInput CreateInput(int workers) => new("the job keeps all workers busy for a minute", (_, _) =>
     {
         int reduces = ReducesPerWorker * workers;
         // Try enough candidates to find one key for each partition.
         string[] keys = [.. Enumerable.Range(0, 1000).Select(i => $"key{i}").DistinctBy(key => Job.PartitionOf(key, reduces))];
         var inputs = Enumerable.Range(0, MapsPerWorker * workers).ToDictionary(i => $"part {i}.txt", i => $"{keys[i % reduces]} {i}\n");
-        return new JobPlan(Functions.Collect, inputs, reduces) { MapTime = _ => MapTime, KeyTime = _ => ReduceTime };
+        return new JobPlan(Functions.CollectValues, inputs, reduces) { MapTime = _ => MapTime, KeyTime = _ => ReduceTime };
     });
 
     /// <summary>Checks that all workers share the rest of the maps, and then the reduces. Call it right after the repair.</summary>
@@ -51,7 +51,7 @@ internal static class BusyJob
 
         // MapsAtOnce and ReducesAtOnce are the peak numbers of busy workers, so reset them first. Each of the following waits fails the
         // trial if it exceeds the time limit of its rule.
-        watch.ForgetPeaks();
+        watch.ResetPeaks();
         await cluster.UntilAllWorkAsync(
             Rules.TwelveMaps,
             "three maps for each worker, with all workers at the same time",
@@ -61,8 +61,8 @@ internal static class BusyJob
         await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => watch.ReducesAtOnce == workers.Count);
 
-        // LastWorkOf is the time at which the worker last finished a call of the map or reduce function. A worker may hold two tasks from
-        // before the repair, so only a call that ends more than two map times later shows that the worker gets new tasks.
-        bool IsBackAtWork(JobWorker worker) => !hadFaults || watch.LastWorkOf(worker.Node) > repairedAt + (2 * MapTime);
+        // LastCallEndOf is the time at which the worker last finished a call of the map or reduce function. A worker may hold two tasks
+        // from before the repair, so only a call that ends more than two map times later shows that the worker gets new tasks.
+        bool IsBackAtWork(JobWorker worker) => !hadFaults || watch.LastCallEndOf(worker.Node) > repairedAt + (2 * MapTime);
     }
 }

@@ -35,7 +35,7 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
 
     /// <summary>An input with awkward keys and values, which a careless file format or sort order garbles.</summary>
     public static JobInput Unusual { get; } = new("the input has unusual texts", (dice, job) => WithPairs(job, _ => dice.Shuffled(Keys)
-        .Take(dice.Chance(Odds.EmptyFile) ? 0 : dice.Between(1, Keys.Length)).Select(key => new Pair(key, dice.Pick(Values)))));
+        .Take(dice.Chance(Odds.EmptyFilePercent) ? 0 : dice.Between(1, Keys.Length)).Select(key => new Pair(key, dice.Pick(Values)))));
 
     /// <summary>Inputs that are large in some respect, to find limits that a solution has built in.</summary>
     public static IReadOnlyList<JobInput> Large { get; } =
@@ -61,7 +61,7 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
 
     /// <summary>An input with enough keys to need several batches or chunks, yet cheap enough to be combined with faults in many
     /// trials.</summary>
-    public static JobInput Middling { get; } = new("the input has hundreds of keys", (dice, job) => WithFirstFile(
+    public static JobInput HundredsOfKeys { get; } = new("the input has hundreds of keys", (dice, job) => WithFirstFile(
         job, Enumerable.Range(0, dice.Between(MiddlingKeysMin, MiddlingKeysMax)).Select(number => new Pair($"key{number}", "1"))));
 
     /// <summary>An input whose first map takes from two timeouts up to a few minutes, so that it is reassigned again and again.</summary>
@@ -73,7 +73,7 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
 
     // Picks the maximum often, because it exceeds every built-in limit that a smaller size would, and grading runs only a few trials of
     // each kind.
-    private static int Size(Dice dice, int max) => dice.Chance(Odds.LargestSize) ? max : dice.Magnitude(max / 64, max);
+    private static int Size(Dice dice, int max) => dice.Chance(Odds.LargestSizePercent) ? max : dice.Magnitude(max / 64, max);
 
     // Puts the given pairs into the first file, and a single pair into each other file.
     private static JobPlan WithFirstFile(JobPlan job, IEnumerable<Pair> pairs) =>
@@ -83,7 +83,7 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     // function parses each line back into a pair. Keys are reduced quickly, because there may be thousands.
     private static JobPlan WithPairs(JobPlan job, Func<int, IEnumerable<Pair>> pairsOf) => job with
     {
-        Functions = Functions.Collect,
+        Functions = Functions.CollectValues,
         Inputs = job.Inputs.Keys.Index().ToDictionary(
             file => file.Item, file => string.Concat(pairsOf(file.Index).Select(pair => $"{pair.Key} {pair.Value}\n"))),
         KeyTime = _ => 1.Milliseconds(),

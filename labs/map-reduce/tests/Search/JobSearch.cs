@@ -33,7 +33,7 @@ internal sealed class JobSearch : PlanSearch
     private Action? _inputStep;
 
     // Two inputs need special treatment. A BusyJob is a long job that checks whether all workers are busy again after the faults.
-    // JobInput.Middling has hundreds of keys, each of which adds a point.
+    // JobInput.HundredsOfKeys has hundreds of keys, each of which adds a point.
     private bool _isBusyJob;
     private bool _hasManyKeys;
 
@@ -57,15 +57,16 @@ internal sealed class JobSearch : PlanSearch
         // large input. The framework handles Losses (many lost messages in a row) and Durations (minutes or hours between two steps).
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
-            harms switch { Harm.None => Odds.LargeWithoutFaults, Harm.Crash => Odds.LargeWithCrashes, _ => Odds.LargeWithAllFaults });
+            harms switch { Harm.None => Odds.LargeWithoutFaultsPercent, Harm.Crash => Odds.LargeWithCrashesPercent,
+                _ => Odds.LargeWithAllFaultsPercent });
         var job = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
         World.Tell($"the job has {job.Inputs.Count} input files and {job.Reduces} reduces");
         cluster.Start(job, pollInterval: 500.Milliseconds());
         // AttemptWatch fails the trial if a task is reassigned too early or too late. It must learn of every call and every fault.
         _attempts = new AttemptWatch(cluster, job);
-        cluster.Watch.Ending = _attempts.CheckEnd;
+        cluster.Watch.OnCallEnd = _attempts.CheckCallEnd;
         // Make each call of the application a point, named "map" or "reduce". The framework adds the other points, such as "write".
-        cluster.Watch.Begun = task =>
+        cluster.Watch.OnCallBegin = task =>
         {
             _attempts.Check(task);
             Reach(task.Worker, task.IsMap ? "map" : "reduce");
@@ -75,7 +76,7 @@ internal sealed class JobSearch : PlanSearch
         // runs when a fault begins or ends. The durations of random faults are drawn below, around and above Timeout.
         Faults.Allow(harms, cluster.Workers);
         Faults.Allow(harms == Harm.None ? Harm.None : Harm.Jump, World.Nodes);
-        (Faults.Permits, Faults.Changed) = (KeepsJobFinishable, _attempts.Disturb);
+        (Faults.Permits, Faults.Changed) = (KeepsJobFinishable, _attempts.RecordFaultChange);
         RandomFaults.Timeout = Pace.TaskTimeout;
         // Define returns a delegate that runs the step and records it in the plan, with its argument in place of {}. Passive only labels a
         // step that calls no node.
@@ -88,7 +89,7 @@ internal sealed class JobSearch : PlanSearch
         // An exhaustive search doesn't draw. It replays this small situation again and again, with every placement of a few faults.
         DefineStart("a job of one map and two reduces", () => _runStep(Rules.Job.Limit));
         DefineCoverageGoals();
-        _stopsEarly = !_isBusyJob && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStop);
+        _stopsEarly = !_isBusyJob && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStopPercent);
         DefineEndings();
     }
 
@@ -97,18 +98,18 @@ internal sealed class JobSearch : PlanSearch
         _inputStep?.Invoke();
         // Let the workers of a busy job finish some maps before the first fault.
         if (_isBusyJob)
-            _runStep(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
+            _runStep(Dice.Between(TimeSpan.Zero, Odds.BusyJobWarmUpMax));
         // DrawStyle draws the trial's weights for the random faults, and lets them happen at points from now on. PerMille is the chance of
         // a fault at an average point, and Left is how many faults may follow.
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         // In a stress test of durations, the framework inserts a long time between two steps. Short steps give it places to do so in the
         // middle of the job.
-        for (int run = 0; run < Odds.ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
-            _runStep(Odds.ShortRun);
-        if (Faults.Allowed != Harm.None && !_isBusyJob && Dice.Chance(Odds.FailingAttempts))
+        for (int run = 0; run < Odds.ShortRunCount && Scale.Drawn == Dimensions.Durations; run++)
+            _runStep(Odds.ShortRunTime);
+        if (Faults.Allowed != Harm.None && !_isBusyJob && Dice.Chance(Odds.CrashSeriesPercent))
             DrawFailingAttempts();
-        else if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FaultAtAnyTime))
+        else if (Faults.Allowed != Harm.None && Dice.Chance(Odds.FaultAtAnyTimePercent))
             DrawFaultAtAnyTime();
         _runStep(_isBusyJob || _stopsEarly
             ? Dice.Magnitude(Odds.StopMillisecondsMin, Odds.StopMillisecondsMax).Milliseconds()
@@ -121,16 +122,17 @@ internal sealed class JobSearch : PlanSearch
     {
         bool isApplicationCall = point.What is "map" or "reduce";
         // Each key's reduce call is a point. Skip most of them, or they would use up the faults before the task writes anything.
-        if (isApplicationCall && _hasManyKeys && !Dice.Chance(Odds.FaultsAtOneOfManyKeys))
+        if (isApplicationCall && _hasManyKeys && !Dice.Chance(Odds.FaultAtKeyPercent))
             return;
         base.DrawAt(point);
         // An idle point belongs to a message that only repeats an earlier one, as in polling.
         if (point.IsIdle)
             return;
         bool isCrashPoint = _crashesAttemptsAtWrite ? point.What == "write" : isApplicationCall;
-        if (isCrashPoint && _attemptCrashesLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(Odds.FirstAttemptFails)))
+        if (isCrashPoint && _attemptCrashesLeft > 0
+            && (_attempts.IsRepeatingTask(point.Node) || Dice.Chance(Odds.FirstAttemptCrashPercent)))
             CrashAttempt(point.Node);
-        else if (isApplicationCall && _attempts.IsRepeating(point.Node))
+        else if (isApplicationCall && _attempts.IsRepeatingTask(point.Node))
             _pointsUntilReturn = Dice.Between(1, Odds.PointsUntilReturnMax);
         if (--_pointsUntilReturn != 0)
             return;
@@ -142,16 +144,16 @@ internal sealed class JobSearch : PlanSearch
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
-            if (Dice.Chance(Odds.PauseAtReturn) && point.Message is null)
+            if (Dice.Chance(Odds.PauseAtReturnPercent) && point.Message is null)
                 Faults.Pause(point.Node, Dice.Between(1.Milliseconds(), Dice.Pick(Odds.PauseMillisecondsMax).Milliseconds()));
         }
         else if (Messages.Held is [var held, ..])
         {
             Messages.Deliver(held);
         }
-        else if (_cluster.Workers.Count > 1 && Faults.Allows(Harm.Pause, point.Node) && Dice.Chance(Odds.PauseOfRepeater))
+        else if (_cluster.Workers.Count > 1 && Faults.Allows(Harm.Pause, point.Node) && Dice.Chance(Odds.RepeaterPausePercent))
         {
-            Faults.Pause(point.Node, Dice.Between(Odds.RepeaterPause.Min, Odds.RepeaterPause.Max));
+            Faults.Pause(point.Node, Dice.Between(Odds.RepeaterPauseTime.Min, Odds.RepeaterPauseTime.Max));
         }
     }
 
@@ -205,19 +207,20 @@ internal sealed class JobSearch : PlanSearch
     {
         SimulatedNode[] workers = [.. _cluster.Workers.Select(worker => worker.Node)];
         Endings.Quiet(
-            ShareIfStoppingEarly(Odds.QuietEnding), () => FinishJobAsync(Rules.Job, "the rest of the job after the end of all faults"));
+            ShareIfStoppingEarly(Odds.QuietEndingPercent),
+            () => FinishJobAsync(Rules.Job, "the rest of the job after the end of all faults"));
         Endings.WithoutMinority(
-            ShareIfStoppingEarly(Odds.OneWorkerRemains),
+            ShareIfStoppingEarly(Odds.AbsentWorkersEndingPercent),
             workers,
             unavailable => unavailable.Count < workers.Length,
             _ => FinishJobAsync(Rules.JobWithFaults, "the rest of the job while workers stay away"));
         // The README promises nothing if the only worker keeps a bad link, and part B has a reliable network.
         if (workers.Length == 1 || !Faults.Allowed.HasFlag(Harm.Lose))
             return;
-        Endings.OverBadLinks(ShareIfStoppingEarly(Odds.LinkStaysBad), workers, BadLinkDelayMax, worker =>
+        Endings.OverBadLinks(ShareIfStoppingEarly(Odds.BadLinkEndingPercent), workers, BadLinkDelayMax, worker =>
         {
             // Faults.Changed doesn't report this fault, so tell the watch directly.
-            _attempts.Disturb(Harm.Lose, worker, begins: true);
+            _attempts.RecordFaultChange(Harm.Lose, worker, begins: true);
             return FinishJobAsync(Rules.JobWithFaults, "the rest of the job while one worker has a bad link");
         });
 
@@ -236,9 +239,9 @@ internal sealed class JobSearch : PlanSearch
     // Sets up a series of attempts for DrawAt to crash, and lets the job run long enough for all of them.
     private void DrawFailingAttempts()
     {
-        _attemptCrashesLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
-        _crashesAttemptsAtWrite = Dice.Chance(Odds.AttemptsFailAtWrite);
-        RandomFaults.Left = Dice.Pick(Odds.FaultsBesidesFailedAttempts);
+        _attemptCrashesLeft = Dice.Chance(Odds.LongCrashSeriesPercent) ? Odds.CrashSeriesLengthMax : Dice.Pick(Odds.CrashSeriesLengths);
+        _crashesAttemptsAtWrite = Dice.Chance(Odds.CrashAtWritePercent);
+        RandomFaults.Left = Dice.Pick(Odds.FaultsBesidesCrashSeries);
         _runStep(_attemptCrashesLeft * Odds.DownTime.Max);
     }
 
@@ -246,9 +249,9 @@ internal sealed class JobSearch : PlanSearch
     private void DrawFaultAtAnyTime()
     {
         _runStep(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
-        if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(Odds.LongCut))
+        if (Faults.Allowed.HasFlag(Harm.Cut) && Dice.Chance(Odds.LongCutPercent))
             Faults.CutOff(Dice.Pick(_cluster.Workers).Node, Dice.Between(Odds.LongCutTime.Min, Odds.LongCutTime.Max));
-        else if (Dice.Chance(Odds.ClockJump))
+        else if (Dice.Chance(Odds.ClockJumpPercent))
             Faults.Jump(_cluster.Coordinator, Dice.Pick(Odds.JumpSeconds));
         else
             RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
@@ -270,13 +273,13 @@ internal sealed class JobSearch : PlanSearch
     // that step in the plan. Otherwise it just returns isDrawn.
     private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
-        var busy = BusyJob.Input(_cluster.Size);
+        var busy = BusyJob.CreateInput(_cluster.Size);
         // LongMap is left out of part A, in which no task may outlast its timeout.
         List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
         var drawn = DrawInput(large, busy, harms);
-        _hasManyKeys = drawn == JobInput.Middling;
+        _hasManyKeys = drawn == JobInput.HundredsOfKeys;
         // Middling gets extra time like the large inputs. It is added only here, so that DrawInput doesn't pick it as one of them.
-        large.Add(JobInput.Middling);
+        large.Add(JobInput.HundredsOfKeys);
         var job = usual;
         foreach (var input in large.Append(JobInput.Unusual).Append(busy))
         {
@@ -300,14 +303,15 @@ internal sealed class JobSearch : PlanSearch
         var dice = new Dice(World.RandomFor("kind of input"));
         if (Scale.Drawn == Dimensions.Lengths)
             return dice.Pick(large);
-        if (dice.Chance(Odds.UnusualInput))
+        if (dice.Chance(Odds.UnusualInputPercent))
             return JobInput.Unusual;
         if (Scale.Drawn != Dimensions.None)
             return null;
-        if (dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaults : Odds.BusyWithFaults))
+        if (dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaultsPercent : Odds.BusyWithFaultsPercent))
             return busy;
-        int middling = harms switch { Harm.None => 0, Harm.Crash => Odds.MiddlingWithCrashes, _ => Odds.MiddlingWithAllFaults };
-        return dice.Chance(middling) ? JobInput.Middling : null;
+        int middling = harms switch { Harm.None => 0, Harm.Crash => Odds.ManyKeysWithCrashesPercent,
+            _ => Odds.ManyKeysWithAllFaultsPercent };
+        return dice.Chance(middling) ? JobInput.HundredsOfKeys : null;
     }
 
     // Draws the usual job: its size, the texts of its files, and the times of its tasks. HasStart means that an exhaustive search is
@@ -315,19 +319,19 @@ internal sealed class JobSearch : PlanSearch
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)
     {
         var (files, reduces) = HasStart ? (1, 2)
-            : dice.Chance(Odds.TwelveTasks) ? dice.Pick(Odds.TwelveFilesOrReduces)
+            : dice.Chance(Odds.TwelveTasksPercent) ? dice.Pick(Odds.TwelveFilesOrReduces)
             : (dice.Pick(Odds.Files), dice.Pick(Odds.Reduces));
-        var job = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.Words));
-        bool hasOddFiles = !HasStart && dice.Chance(Odds.OddFiles);
-        bool isSlow = !HasStart && hasSlowTasks && dice.Chance(Odds.SlowJob);
+        var job = JobPlan.Draw(dice.Random, dice.OneOf(Functions.WordCount, Functions.Index), files, reduces, dice.Pick(Odds.WordsPerFile));
+        bool hasOddFiles = !HasStart && dice.Chance(Odds.EmptyOrEqualFilesPercent);
+        bool isSlow = !HasStart && hasSlowTasks && dice.Chance(Odds.SlowJobPercent);
         string first = job.Inputs.Values.First();
         // With odd files, each file becomes empty, becomes a copy of the first file, or stays as it is.
         var inputs = job.Inputs.ToDictionary(input => input.Key, input => hasOddFiles ? dice.OneOf("", first, input.Value) : input.Value);
-        if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaults : Odds.FrequentWordWithoutFaults))
+        if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaultsPercent : Odds.FrequentWordWithoutFaultsPercent))
             inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", Odds.FrequentWordCount));
-        bool hasEqualMaps = !HasStart && dice.Chance(Odds.EqualMaps);
+        bool hasEqualMaps = !HasStart && dice.Chance(Odds.EqualMapTimesPercent);
         var times = inputs.Keys.ToDictionary(file => file, _ => hasEqualMaps ? Odds.EqualMapTime
-            : isSlow && dice.Chance(Odds.SlowMap) ? dice.Between(Odds.SlowMapTime.Min, Odds.SlowMapTime.Max)
+            : isSlow && dice.Chance(Odds.SlowMapPercent) ? dice.Between(Odds.SlowMapTime.Min, Odds.SlowMapTime.Max)
             : dice.Between(Odds.MapTimeMin, dice.Pick(Odds.MapMillisecondsMax).Milliseconds()));
         bool hasSlowKeys = isSlow && files <= Odds.FilesWithSlowKeysMax;
         var keyTime = dice.Pick(hasSlowKeys ? Odds.SlowKeyMilliseconds : Odds.KeyMilliseconds).Milliseconds();
@@ -352,7 +356,7 @@ internal sealed class JobSearch : PlanSearch
     // with null after every step.
     private void DefineCoverageGoals()
     {
-        Sometimes("a task is done again", point => point is not null && _attempts.IsRepeating(point.Node));
+        Sometimes("a task is done again", point => point is not null && _attempts.IsRepeatingTask(point.Node));
         Sometimes("two workers run the same task at the same time", _ =>
             _cluster.Watch.Running.CountBy(task => task.Name).Any(task => task.Value > 1));
         Sometimes("a map runs after a reduce has begun", _ =>

@@ -18,117 +18,117 @@ internal static class Odds
 
     // The size comes from TwelveFilesOrReduces. Two-digit task numbers expose a solution that selects files by prefix, so that "map-1" also
     // matches "map-10".
-    public const int TwelveTasks = 6;
+    public const int TwelveTasksPercent = 6;
 
     // Some input files are empty or identical, which exposes a solution that skips their maps.
-    public const int OddFiles = 25;
+    public const int EmptyOrEqualFilesPercent = 25;
 
     // One word occurs FrequentWordCount times, which exposes a reduce that passes the values of a key in batches.
-    public const int FrequentWordWithoutFaults = 8;
-    public const int FrequentWordWithFaults = 1;
+    public const int FrequentWordWithoutFaultsPercent = 8;
+    public const int FrequentWordWithFaultsPercent = 1;
     public const int FrequentWordCount = 2500;
 
-    // In parts B and C, some tasks may outlast the task timeout, which exposes a coordinator that ignores late reports. SlowMap is the
-    // chance for each map of such a job. With at most FilesWithSlowKeysMax input files, its reduces can be slow too.
-    public const int SlowJob = 20;
-    public const int SlowMap = 40;
+    // In parts B and C, some tasks may outlast the task timeout, which exposes a coordinator that ignores late reports. SlowMapPercent is
+    // the chance for each map of such a job. With at most FilesWithSlowKeysMax input files, its reduces can be slow too.
+    public const int SlowJobPercent = 20;
+    public const int SlowMapPercent = 40;
     public const int FilesWithSlowKeysMax = 3;
 
     // All maps take EqualMapTime, even in a slow job, so that the workers do the same things at nearly the same time.
-    public const int EqualMaps = 20;
+    public const int EqualMapTimesPercent = 20;
 
     // ---- Special jobs, which replace the usual one ---------------------------------------------------------------------------
 
-    // A trial gets at most one special job. The chances are tried in the order Large, UnusualInput, Busy, Middling.
+    // A trial gets at most one special job. The chances are tried in the order Large, UnusualInputPercent, Busy, Middling.
 
-    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFile is the chance
-    // for each file of such an input.
-    public const int UnusualInput = 15;
-    public const int EmptyFile = 15;
+    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFilePercent is the
+    // chance for each file of such an input.
+    public const int UnusualInputPercent = 15;
+    public const int EmptyFilePercent = 15;
 
     // An input with hundreds of keys exposes a task that is saved in batches and resumed wrongly.
-    public const int MiddlingWithCrashes = 20;
-    public const int MiddlingWithAllFaults = 3;
+    public const int ManyKeysWithCrashesPercent = 20;
+    public const int ManyKeysWithAllFaultsPercent = 3;
 
     // With such an input, the chance that a call of the map or reduce function is considered for a fault. It is low because the hundreds of
     // calls would otherwise use up all faults before a task writes anything.
-    public const int FaultsAtOneOfManyKeys = 2;
+    public const int FaultAtKeyPercent = 2;
 
     // A stress test exposes limits that a solution has built in. It has a large input or, in part C, perhaps many lost messages or a long
-    // wait instead. LargestSize is the chance that a large input has its maximum size.
-    public const int LargeWithoutFaults = 30;
-    public const int LargeWithCrashes = 3;
-    public const int LargeWithAllFaults = 6;
-    public const int LargestSize = 35;
+    // wait instead. LargestSizePercent is the chance that a large input has its maximum size.
+    public const int LargeWithoutFaultsPercent = 30;
+    public const int LargeWithCrashesPercent = 3;
+    public const int LargeWithAllFaultsPercent = 6;
+    public const int LargestSizePercent = 35;
 
     // The long wait of a stress test comes between two steps, and matters only in the middle of the job. So such a trial begins with this
-    // number of steps, each of length ShortRun.
-    public const int ShortRuns = 12;
+    // number of steps, each of length ShortRunTime.
+    public const int ShortRunCount = 12;
 
     // A BusyJob has enough tasks to keep all workers busy for a minute. It exposes workers that don't run in parallel, and finished maps
     // that are redone after a crash.
-    public const int BusyWithoutFaults = 15;
-    public const int BusyWithFaults = 3;
+    public const int BusyWithoutFaultsPercent = 15;
+    public const int BusyWithFaultsPercent = 3;
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
     // The steps stop in the middle of the job, and an ending then demands the rest of it. This exposes retry pauses that outlast a fault,
     // and a coordinator that waits for a particular worker. It applies to parts B and C, except for stress tests and a BusyJob.
-    public const int EarlyStop = 15;
+    public const int EarlyStopPercent = 15;
 
     // The shares of the three endings: all faults are repaired, some workers stay away, or one worker keeps a slow or lossy link (only in
     // part C). The endings exclude each other, so their sum must not exceed 100.
-    public const int QuietEnding = 35;
-    public const int OneWorkerRemains = 35;
-    public const int LinkStaysBad = 30;
+    public const int QuietEndingPercent = 35;
+    public const int AbsentWorkersEndingPercent = 35;
+    public const int BadLinkEndingPercent = 30;
 
     // The length of the last step if the trial stops early or runs a BusyJob. Each order of magnitude is about equally likely.
     public const int StopMillisecondsMin = 50;
     public const int StopMillisecondsMax = 12_000;
 
     // A series of attempts crash, which exposes a coordinator that gives up on a task or a worker. While the series lasts, every repeated
-    // attempt at a task crashes, and a first attempt crashes with the chance FirstAttemptFails.
-    public const int FailingAttempts = 20;
-    public const int FirstAttemptFails = 60;
+    // attempt at a task crashes, and a first attempt crashes with the chance FirstAttemptCrashPercent.
+    public const int CrashSeriesPercent = 20;
+    public const int FirstAttemptCrashPercent = 60;
 
-    // The chance that such a series has FailedAttemptsMax crashes, instead of a number from FailedAttempts.
-    public const int ManyFailedAttempts = 3;
-    public const int FailedAttemptsMax = 40;
+    // The chance that such a series has CrashSeriesLengthMax crashes, instead of a number from CrashSeriesLengths.
+    public const int LongCrashSeriesPercent = 3;
+    public const int CrashSeriesLengthMax = 40;
 
     // The chance that the crashes of a series come at writes, instead of at calls of the map or reduce function. They then leave files
     // behind, which a later attempt may wrongly trust.
-    public const int AttemptsFailAtWrite = 60;
+    public const int CrashAtWritePercent = 60;
 
     // A trial without such a series may get one fault at a random time instead of at a point, so that idle workers are hit too. That fault
-    // is a LongCut, or else a ClockJump, or else a random fault of a worker.
-    public const int FaultAtAnyTime = 25;
+    // is a LongCutPercent, or else a ClockJumpPercent, or else a random fault of a worker.
+    public const int FaultAtAnyTimePercent = 25;
 
     // The coordinator's clock jumps by one of JumpSeconds, which exposes timeouts that are measured by the time of day.
-    public const int ClockJump = 40;
+    public const int ClockJumpPercent = 40;
 
     // In part C, a worker is cut off for LongCutTime, which exposes workers that give up, or that pause for longer and longer.
-    public const int LongCut = 15;
+    public const int LongCutPercent = 15;
 
     // An old attempt should interfere with a new one. So at most this many points after a worker has begun to repeat a task, a paused
     // worker resumes. If no worker is paused, a delayed message is delivered instead.
     public const int PointsUntilReturnMax = 8;
 
     // If a worker resumes, the chance that the worker at the current point is paused in exchange, so that the two attempts overlap.
-    public const int PauseAtReturn = 50;
+    public const int PauseAtReturnPercent = 50;
 
     // If there is neither a paused worker nor a delayed message, the chance that the worker at the current point is paused for
-    // RepeaterPause, so that its own attempt may become late.
-    public const int PauseOfRepeater = 40;
+    // RepeaterPauseTime, so that its own attempt may become late.
+    public const int RepeaterPausePercent = 40;
 
     // ---- Sizes and times -----------------------------------------------------------------------------------------------------
 
     // The usual job: its numbers of input files, of reduces, and of words in each file.
     public static readonly int[] Files = [1, 1, 2, 2, 3, 4];
     public static readonly int[] Reduces = [1, 1, 2, 2, 3];
-    public static readonly int[] Words = [3, 5, 9];
+    public static readonly int[] WordsPerFile = [3, 5, 9];
 
     // A map takes from MapTimeMin to one of MapMillisecondsMax. A reduce takes one of KeyMilliseconds for each of its keys. Such tasks must
-    // end within the task timeout, because part A demands that no task runs twice. The Slow values are for a SlowJob.
+    // end within the task timeout, because part A demands that no task runs twice. The Slow values are for a SlowJobPercent.
     public static readonly int[] MapMillisecondsMax = [100, 1500];
     public static readonly int[] KeyMilliseconds = [1, 20, 200];
     public static readonly int[] SlowKeyMilliseconds = [20, 2000];
@@ -142,25 +142,25 @@ internal static class Odds
     public static readonly int[] Faults = [1, 2, 3, 4, 6];
 
     // The usual length of a series of crashing attempts, and the number of other faults in the same trial.
-    public static readonly int[] FailedAttempts = [2, 3, 4, 5, 6];
-    public static readonly int[] FaultsBesidesFailedAttempts = [0, 0, 1];
+    public static readonly int[] CrashSeriesLengths = [2, 3, 4, 5, 6];
+    public static readonly int[] FaultsBesidesCrashSeries = [0, 0, 1];
 
     public static readonly int[] JumpSeconds = [-3600, -15, 15, 3600];
 
-    // The longest pause that PauseAtReturn causes.
+    // The longest pause that PauseAtReturnPercent causes.
     public static readonly int[] PauseMillisecondsMax = [5, 1000, 5000];
 
-    public static readonly TimeSpan ShortRun = 100.Milliseconds();
+    public static readonly TimeSpan ShortRunTime = 100.Milliseconds();
 
     // How long a BusyJob may run before its first fault.
-    public static readonly TimeSpan BusyTimeMax = 20.Seconds();
+    public static readonly TimeSpan BusyJobWarmUpMax = 20.Seconds();
 
     // How long a worker stays down after a crashed attempt. This exceeds the task timeout, so another worker can get the task meanwhile.
     public static readonly (TimeSpan Min, TimeSpan Max) DownTime = (11.Seconds(), 18.Seconds());
 
-    // The longest wait before the fault of FaultAtAnyTime.
+    // The longest wait before the fault of FaultAtAnyTimePercent.
     public static readonly TimeSpan FaultTimeMax = 4.Seconds();
 
     public static readonly (TimeSpan Min, TimeSpan Max) LongCutTime = (60.Seconds(), 130.Seconds());
-    public static readonly (TimeSpan Min, TimeSpan Max) RepeaterPause = (5.Seconds(), 15.Seconds());
+    public static readonly (TimeSpan Min, TimeSpan Max) RepeaterPauseTime = (5.Seconds(), 15.Seconds());
 }

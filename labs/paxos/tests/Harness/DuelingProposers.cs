@@ -56,7 +56,7 @@ internal sealed class DuelingProposers
             await _cluster.PassAsync(1.Milliseconds());
         }
 
-        var overtaken = _proposers.Sum(proposer => proposer.Overtaken);
+        var overtaken = _proposers.Sum(proposer => proposer.Phase2Count);
         _cluster.World.Tell(_cluster.Decided() is null
             ? $"the adversary has kept the two proposers from deciding for {time.TotalSeconds} s; {overtaken} promised ballots were preempted"
             : "a decision despite the adversary");
@@ -71,15 +71,15 @@ internal sealed class DuelingProposers
     {
         var hasSent = proposer.Server.Node.Calls != proposer.Calls;
         proposer.Calls = proposer.Server.Node.Calls;
-        if (hasSent && proposer.Asked is null)
+        if (hasSent && proposer.Phase1SentAt is null)
         {
-            proposer.Asked = now;
+            proposer.Phase1SentAt = now;
             Delay(proposer.Server, NextArrival(now, proposer.Turn) - now);
         }
-        else if (proposer.Asked is { } asked && (hasSent || now - asked > ReplyWindow))
+        else if (proposer.Phase1SentAt is { } asked && (hasSent || now - asked > ReplyWindow))
         {
-            proposer.Asked = null;
-            proposer.Overtaken += hasSent ? 1 : 0;
+            proposer.Phase1SentAt = null;
+            proposer.Phase2Count += hasSent ? 1 : 0;
             Delay(proposer.Server, Quick);
         }
     }
@@ -114,11 +114,11 @@ internal sealed class DuelingProposers
         public long Calls { get; set; }
 
         /// <summary>The time at which the proposer sent phase 1; null unless the adversary expects phase 2 next.</summary>
-        public TimeSpan? Asked { get; set; }
+        public TimeSpan? Phase1SentAt { get; set; }
 
         /// <summary>The number of times that the proposer has sent phase 2. As long as nothing is decided, they all count as
         /// preempted.</summary>
-        public int Overtaken { get; set; }
+        public int Phase2Count { get; set; }
 
         public bool HasBegun { get; set; }
     }

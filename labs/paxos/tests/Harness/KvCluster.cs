@@ -38,7 +38,7 @@ public sealed class KvCluster : PaxosGroup
     {
         get
         {
-            var olderDecided = DecisionLog.Begun.Where(sequence => DecisionLog.Decided(sequence) is not null).SkipLast(1).ToList();
+            var olderDecided = DecisionLog.BegunInstances.Where(sequence => DecisionLog.Decided(sequence) is not null).SkipLast(1).ToList();
             return Servers.Max(Missed) * Durations.PauseMax;
 
             int Missed(PaxosServer server) =>

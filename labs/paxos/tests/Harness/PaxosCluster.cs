@@ -7,7 +7,8 @@ namespace Labs.PaxosLab.Tests;
 /// <see cref="Renew"/> to repeat an experiment. Part B's cluster derives from this one, and passes <c>isSequence</c> to turn on the checks
 /// of forgetting.</para>
 /// <para>The base class checks safety after every event, and keeps the <c>DecisionLog</c>: the instances in which any server has proposed
-/// (<c>Begun</c>), and their decisions. This class adds the waits for progress, which fail the trial at a rule's time limit.</para>
+/// (<c>BegunInstances</c>), and their decisions. This class adds the waits for progress, which fail the trial at a rule's time
+/// limit.</para>
 /// </remarks>
 public class PaxosCluster : PaxosGroup
 {
@@ -67,7 +68,7 @@ public class PaxosCluster : PaxosGroup
         rule,
         what,
         $"instance {sequence}, {Name(servers)}",
-        () => AllHave(servers, server => server.HasDecided(sequence), ShownState.NameOf(sequence)));
+        () => AllHave(servers, server => server.HasDecided(sequence), ShownState.NameOfInstance(sequence)));
 
     /// <summary>Checks for some time that an undecided instance stays undecided, because no server can reach a majority.</summary>
     public async Task StaysUndecidedAsync(TimeSpan time, int sequence = 0)
@@ -99,16 +100,16 @@ public class PaxosCluster : PaxosGroup
     public override string Describe() =>
         string.Join(", ", Servers.Select(server => $"{server} {(server.IsUp ? Describe(server) : "is down")}"));
 
-    // The server has forgotten the instances below its LastMin, so those don't count as unknown.
+    // The server has forgotten the instances below its LastReportedMin, so those don't count as unknown.
     private string Describe(PaxosServer server)
     {
-        var decided = DecisionLog.Begun.Where(server.HasDecided).ToList();
+        var decided = DecisionLog.BegunInstances.Where(server.HasDecided).ToList();
         if (decided.Count == 0)
-            return server.LastMin == 0 ? "knows no decision" : $"knows no decision from instance {server.LastMin} on";
+            return server.LastReportedMin == 0 ? "knows no decision" : $"knows no decision from instance {server.LastReportedMin} on";
         if (decided.Count <= InstancesListedMax)
             return $"knows the decision of {(decided.Count == 1 ? "instance" : "instances")} {string.Join(' ', decided)}";
 
-        var unknown = DecisionLog.Begun.Except(decided).Where(sequence => sequence >= server.LastMin).ToList();
+        var unknown = DecisionLog.BegunInstances.Except(decided).Where(sequence => sequence >= server.LastReportedMin).ToList();
         string gap = unknown.Count == 0 ? "" : $" (not that of instance {unknown[0]})";
         return $"knows {decided.Count} decisions{gap}";
     }

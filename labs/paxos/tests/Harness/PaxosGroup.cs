@@ -39,7 +39,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     /// <summary>Lists each server's Min and highest Done, which show in a failure message why old instances aren't forgotten.</summary>
     internal string DescribeForgetting()
     {
-        var mins = Servers.Select(server => server.LastMin);
+        var mins = Servers.Select(server => server.LastReportedMin);
         var dones = Servers.Select(server => DecisionLog.HighestDone(server) is { } done ? $"{done}" : "none");
         return $"the servers' Min is {string.Join(", ", mins)}, and their highest Done is {string.Join(", ", dones)}";
     }

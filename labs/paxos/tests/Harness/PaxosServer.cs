@@ -17,15 +17,15 @@ public sealed class PaxosServer : NodeHandle
         : base(node, $"server {node.Address}") => _decisions = decisions;
 
     /// <summary>The highest instance that the server has heard of; <see langword="null"/> while the server is down.</summary>
-    public int? Max => Look<int?>(static paxos => paxos.Max);
+    public int? Max => Inspect<int?>(static paxos => paxos.Max);
 
     /// <summary>The lowest instance that the server has not forgotten; <see langword="null"/> while the server is down.</summary>
-    public int? Min => Look<int?>(static paxos => paxos.Min);
+    public int? Min => Inspect<int?>(static paxos => paxos.Min);
 
     /// <summary>The Min that the server reported after its last event; 0 in part A, which has no Min yet.</summary>
     /// <remarks>The safety checks (<see cref="Watch"/>) update this copy. Failure messages use it, because reading it runs none of the
     /// student's code.</remarks>
-    internal int LastMin { get; set; }
+    internal int LastReportedMin { get; set; }
 
     /// <summary>The student's Paxos, which the cluster sets each time the server boots; null before the first boot.</summary>
     /// <remarks>A crash doesn't clear it. In part C, the node's own object is the key/value server, so the callbacks below ignore the
@@ -33,7 +33,7 @@ public sealed class PaxosServer : NodeHandle
     internal IPaxos? Paxos { get; set; }
 
     /// <summary>Returns the status of an instance on this server; <see langword="null"/> while the server is down.</summary>
-    public PaxosStatus? Status(int sequence) => Look(paxos => paxos.Status(sequence));
+    public PaxosStatus? Status(int sequence) => Inspect(paxos => paxos.Status(sequence));
 
     /// <summary>Whether the server is up and knows the decision of an instance.</summary>
     public bool HasDecided(int sequence) => Status(sequence) is { Fate: Fate.Decided };
@@ -63,7 +63,7 @@ public sealed class PaxosServer : NodeHandle
         if (!IsUp || Node.IsPaused || !Node.World.ShouldInclude(Node.Address, () => $"{this} is done with instance {sequence}"))
             return;
 
-        _decisions.SayDone(this, sequence);
+        _decisions.RecordDone(this, sequence);
         await InvokeAsync(paxos => paxos.Done(sequence));
     }
 
@@ -72,7 +72,7 @@ public sealed class PaxosServer : NodeHandle
 
     /// <summary>Reads the student's Paxos at once, without a simulated event. Returns the default value while the server is down.</summary>
     /// <remarks>The trial fails if the student's code sends or saves anything meanwhile.</remarks>
-    internal T? Look<T>(Func<IPaxos, T> look) => Node.Inspect<object, T>(_ => look(Paxos!));
+    internal T? Inspect<T>(Func<IPaxos, T> look) => Node.Inspect<object, T>(_ => look(Paxos!));
 
     private async Task InvokeAsync(Action<IPaxos> call)
     {

@@ -21,7 +21,7 @@ internal sealed class PaxosSpy(PaxosServer server, IPaxos paxos, DecisionLog dec
 
     public void Done(int sequence, ReadOnlyMemory<byte> snapshot = default)
     {
-        decisions.SayDone(server, sequence);
+        decisions.RecordDone(server, sequence);
         paxos.Done(sequence, snapshot);
     }
 }

@@ -7,8 +7,8 @@ namespace Labs.PaxosLab.Tests;
 /// Done values, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</para>
 /// <para>The inherited <c>StartAsync</c> makes each given server propose a new value, without waiting. <c>DecidesAsync</c> and
 /// <c>UntilAsync</c> wait, and fail the trial at a rule's time limit. <c>AllHave</c> works like <c>All</c>, but also tells a timeout's
-/// report which servers lag, and which part of their state to compare. <c>DecisionLog.Begun</c> has the instances in which any server has
-/// proposed.</para>
+/// report which servers lag, and which part of their state to compare. <c>DecisionLog.BegunInstances</c> has the instances in which any
+/// server has proposed.</para>
 /// </remarks>
 public sealed class SequenceCluster : PaxosCluster
 {
@@ -19,14 +19,14 @@ public sealed class SequenceCluster : PaxosCluster
         : base(trial, isSequence: true) => World.AddInvariant(new MaxWatch(this).Check);
 
     /// <summary>Allocates the next instance number, starting with 0.</summary>
-    /// <remarks>If instances were begun with numbers from elsewhere, call <see cref="SkipBegun"/> first.</remarks>
+    /// <remarks>If instances were begun with numbers from elsewhere, call <see cref="SkipBegunInstances"/> first.</remarks>
     public int Next() => _next++;
 
     /// <summary>Allocates several consecutive instance numbers.</summary>
     public IReadOnlyList<int> Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
     /// <summary>Lets <see cref="Next()"/> continue after the highest instance that any server has begun.</summary>
-    public void SkipBegun() => _next = DecisionLog.Begun.Max + 1;
+    public void SkipBegunInstances() => _next = DecisionLog.BegunInstances.Max + 1;
 
     /// <summary>Returns a new, unique value of the given length.</summary>
     public string NextValue(int letters) => NextValue().PadRight(letters, '.');
@@ -103,13 +103,14 @@ public sealed class SequenceCluster : PaxosCluster
         EndFaults();
         // Let restarted servers run their first event, which creates their Paxos.
         await PassAsync(PollInterval);
-        foreach (var sequence in DecisionLog.Begun.ToList())
+        foreach (var sequence in DecisionLog.BegunInstances.ToList())
             await StartAsync(Servers.Where(server => !Knows(server, sequence)), sequence);
         await UntilAsync(
             Rules.DecisionAfterFaults,
             "every server to learn the decisions after the faults",
-            $"{DecisionLog.Begun.Count} instances",
-            () => DecisionLog.Begun.All(sequence => AllHave(Servers, server => Knows(server, sequence), ShownState.NameOf(sequence))));
+            $"{DecisionLog.BegunInstances.Count} instances",
+            () => DecisionLog.BegunInstances.All(sequence =>
+                AllHave(Servers, server => Knows(server, sequence), ShownState.NameOfInstance(sequence))));
     }
 
     // The servers' state for the message of a timeout.

@@ -20,25 +20,25 @@ internal static class ShownState
         if (isSequence)
             yield return new(Min, $"{server.Min}");
         var highestPromised = 0L;
-        foreach (var sequence in decisions.ByBeginning.TakeLast(InstancesMax))
+        foreach (var sequence in decisions.InstancesInStartOrder.TakeLast(InstancesMax))
         {
-            var (promised, text) = server.Look(paxos => DescribeInstance(paxos, sequence));
+            var (promised, text) = server.Inspect(paxos => DescribeInstance(paxos, sequence));
             highestPromised = Math.Max(highestPromised, promised);
-            yield return new(NameOf(sequence), text ?? "");
+            yield return new(NameOfInstance(sequence), text ?? "");
         }
 
         // The ballot determines the color of the server's column in the picture.
         if (highestPromised > 0)
             yield return new("ballot", $"{highestPromised}", StateRole.Epoch);
         // This marker makes a failure report suggest implementing the probe.
-        if (decisions.ByBeginning is [.., var newest] && server.Look(paxos => LacksProbe(paxos, newest)))
+        if (decisions.InstancesInStartOrder is [.., var newest] && server.Inspect(paxos => LacksProbe(paxos, newest)))
             yield return StateValue.MissingProbe(nameof(IPaxosProbe));
     }
 
     /// <summary>Returns the name of the value that shows an instance.</summary>
     /// <remarks>A wait for a decision uses the same name to tell the report of a timeout which value to compare across the
     /// servers.</remarks>
-    public static string NameOf(int sequence) => $"instance {sequence}";
+    public static string NameOfInstance(int sequence) => $"instance {sequence}";
 
     private static bool LacksProbe(IPaxos paxos, int sequence)
     {

@@ -17,7 +17,7 @@ internal sealed class MajorityWatch
     public bool DemandsSaves { get; set; }
 
     /// <summary>Records the first proposal of an instance.</summary>
-    public void NoteBeginning(PaxosServer proposer, int sequence) => _beginnings[sequence] =
+    public void RecordFirstProposal(PaxosServer proposer, int sequence) => _beginnings[sequence] =
         new Beginning(proposer, [.. Servers.Select(server => server.Node.Turns)], [.. Servers.Select(server => server.Node.Saves)]);
 
     /// <summary>Checks the first report of an instance's decision.</summary>

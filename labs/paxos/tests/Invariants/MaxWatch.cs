@@ -25,7 +25,7 @@ internal sealed class MaxWatch(SequenceCluster cluster)
             // An unchanged Max has returned above, so the Max of the same incarnation must have grown.
             before.Server != server || before.Incarnation != node.Incarnation || max > before.Max,
             $"Max of {server} went back from {before.Max} to {max} without a restart");
-        var begun = cluster.DecisionLog.Begun;
+        var begun = cluster.DecisionLog.BegunInstances;
         var highestStarted = begun.Count == 0 ? -1 : begun.Max;
         Rules.Max.Check(max <= highestStarted, $"Max of {server} is {max}, but no service has started such a high instance");
     }

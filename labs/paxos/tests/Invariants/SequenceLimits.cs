@@ -80,7 +80,7 @@ internal static class SequenceLimits
     }
 
     /// <summary>Checks the times for a decision over slow links, with a slow minority, and on an unreliable network.</summary>
-    public static async Task CheckTimesAsync(SequenceCluster cluster)
+    public static async Task CheckDecisionTimesAsync(SequenceCluster cluster)
     {
         var random = cluster.RandomFor(1);
         var fastMajority = cluster.Draw(random, cluster.Majority);

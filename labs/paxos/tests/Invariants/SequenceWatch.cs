@@ -9,8 +9,8 @@ namespace Labs.PaxosLab.Tests;
 /// <para>The cluster's invariants catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that stay
 /// too low. It knows which <c>Min</c> to expect only if the test makes all calls of <c>Done</c> through <see cref="DoneAsync"/>.</para>
 /// <para>Servers may spread their <c>Done</c> values only on ordinary Paxos messages. So before <c>Min</c> is checked, <c>GossipAsync</c>
-/// lets each server propose in a new instance. <c>SkipBegun</c> must come first: it moves the cluster's counter of new instances past all
-/// that were started so far (<c>DecisionLog.Begun</c>).</para>
+/// lets each server propose in a new instance. <c>SkipBegunInstances</c> must come first: it moves the cluster's counter of new instances
+/// past all that were started so far (<c>DecisionLog.BegunInstances</c>).</para>
 /// </remarks>
 internal sealed class SequenceWatch
 {
@@ -48,9 +48,9 @@ internal sealed class SequenceWatch
     /// servers remove them from their saved state and no longer work on them.</summary>
     public async Task ForgetAllAsync()
     {
-        var recentInstances = _cluster.DecisionLog.Begun.TakeLast(8).ToList();
+        var recentInstances = _cluster.DecisionLog.BegunInstances.TakeLast(8).ToList();
         // A service may call Done only for instances that its server has heard of, so each server first proposes in a new, higher one.
-        _cluster.SkipBegun();
+        _cluster.SkipBegunInstances();
         await _cluster.GossipAsync();
         await _cluster.PassAsync(Durations.InFlight);
         var last = _cluster.Servers.Min(server => server.Max) ?? -1;
@@ -79,10 +79,10 @@ internal sealed class SequenceWatch
     {
         // Both Converge methods end all faults, let the servers that lack a decision propose, and wait until all know it. If the trial has
         // proposed nothing, as can happen when a failed trial is minimized, ConvergeAsync demands a decision in instance 0.
-        if (_cluster.DecisionLog.Begun.Count == 0)
+        if (_cluster.DecisionLog.BegunInstances.Count == 0)
             await _cluster.ConvergeAsync();
         await _cluster.ConvergeAllAsync();
-        var last = _cluster.DecisionLog.Begun.Max;
+        var last = _cluster.DecisionLog.BegunInstances.Max;
         // A restart may lower Max, so check only the servers that have never restarted.
         foreach (var server in _cluster.Servers.Where(server => server.Node.Incarnation == 1 && server.HasDecided(last)))
             ExpectMaxAtLeast(server, last, "it knows the decision of");
@@ -93,7 +93,7 @@ internal sealed class SequenceWatch
         // A server that has restarted since its highest Done may have crashed before it saved that call, so repeat the call.
         foreach (var server in _cluster.Servers.Where(server => _highestDone[server].Incarnation != server.Node.Incarnation))
             await server.DoneAsync(_highestDone[server].Sequence);
-        _cluster.SkipBegun();
+        _cluster.SkipBegunInstances();
         await _cluster.GossipAsync();
         await _cluster.MinIsAsync(_highestDone.Values.Min(done => done.Sequence) + 1);
     }

@@ -3,9 +3,10 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Remembers which Paxos instances one server has reported as decided or forgotten, so that the checks after each event needn't
 /// query all instances.</summary>
 /// <remarks>A trial can have hundreds of instances, and querying all of them after every event would be slow. The pending (undecided) ones
-/// matter most, so <see cref="Look"/> returns all of those, but only a rotating sample of the others. A lost decision may therefore be
-/// noticed only some events later. For each check, call <see cref="Live"/>, then <see cref="Look"/>, and then record the server's answers
-/// with <see cref="Decide"/> and <see cref="Settle"/>.</remarks>
+/// matter most, so <see cref="NextInstancesToCheck"/> returns all of those, but only a rotating sample of the others. A lost decision may
+/// therefore be noticed only some events later. For each check, call <see cref="RecordIncarnation"/>, then
+/// <see cref="NextInstancesToCheck"/>, and then record the server's answers with <see cref="MarkDecided"/> and
+/// <see cref="MarkForgotten"/>.</remarks>
 internal sealed class ServerMemory
 {
     // Each instance that Look has seen is in exactly one of these three collections.
@@ -22,11 +23,11 @@ internal sealed class ServerMemory
 
     /// <summary>The incarnation in which the server's <c>Min</c> (its lowest unforgotten instance) was last read, so that a failure message
     /// can say whether the server has restarted since.</summary>
-    public int MinLife { get; set; } = 1;
+    public int IncarnationOfLastMin { get; set; } = 1;
 
     /// <summary>Notes the server's current incarnation. A restart may lose decisions, so it makes the decided instances pending again.
     /// Forgotten instances must stay forgotten.</summary>
-    public void Live(int incarnation)
+    public void RecordIncarnation(int incarnation)
     {
         if (_incarnation == incarnation)
             return;
@@ -38,7 +39,7 @@ internal sealed class ServerMemory
     /// <summary>Returns the instances to check: all pending ones, and in round-robin order one decided and one forgotten
     /// instance.</summary>
     /// <param name="begun">All instances that any server has begun. Between calls, the list may only grow at its end.</param>
-    public List<int> Look(IReadOnlyList<int> begun)
+    public List<int> NextInstancesToCheck(IReadOnlyList<int> begun)
     {
         for (; _begunCount < begun.Count; _begunCount++)
             _pending.Add(begun[_begunCount]);
@@ -52,7 +53,7 @@ internal sealed class ServerMemory
     }
 
     /// <summary>Records that the server has forgotten the instance.</summary>
-    public void Settle(int sequence)
+    public void MarkForgotten(int sequence)
     {
         if (_pending.Remove(sequence) || _decided.Remove(sequence))
             _forgotten.Add(sequence);
@@ -60,7 +61,7 @@ internal sealed class ServerMemory
 
     /// <summary>Records that the server knows the decision of an instance.</summary>
     /// <returns>Whether that is new in the current incarnation.</returns>
-    public bool Decide(int sequence)
+    public bool MarkDecided(int sequence)
     {
         if (!_pending.Remove(sequence))
             return false;
@@ -69,6 +70,6 @@ internal sealed class ServerMemory
     }
 
     /// <summary>Whether the server has reported the decision of an instance since its last restart, or has forgotten the instance. Ask only
-    /// about instances that <see cref="Look"/> has returned.</summary>
+    /// about instances that <see cref="NextInstancesToCheck"/> has returned.</summary>
     public bool HasDecided(int sequence) => !_pending.Contains(sequence);
 }

@@ -79,8 +79,9 @@ internal static class ServiceLimits
         var log = cluster.DecisionLog;
         foreach (var server in cluster.Servers.Where(server => server.Node.Incarnation == 1))
         {
-            var highestKnown = log.Begun.Reverse().FirstOrDefault(server.HasDecided);
-            foreach (var missed in log.Begun.Where(sequence => sequence < highestKnown && log.Decided(sequence) is not null).ToList())
+            var highestKnown = log.BegunInstances.Reverse().FirstOrDefault(server.HasDecided);
+            foreach (var missed in log.BegunInstances.Where(sequence => sequence < highestKnown && log.Decided(sequence) is not null)
+                .ToList())
                 await LearnsAsync(cluster, server, missed);
         }
     }

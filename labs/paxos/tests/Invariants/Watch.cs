@@ -46,9 +46,9 @@ internal sealed class Watch
         var memory = _memory[server.Id];
         // Live notes a restart, after which decisions may be lost. Look then selects the instances to query: all pending ones, and a sample
         // of the others.
-        memory.Live(server.Node.Incarnation);
-        var sequences = memory.Look(_decisions.ByBeginning);
-        var (min, statuses) = server.Look(paxos => (
+        memory.RecordIncarnation(server.Node.Incarnation);
+        var sequences = memory.NextInstancesToCheck(_decisions.InstancesInStartOrder);
+        var (min, statuses) = server.Inspect(paxos => (
             _isSequence ? paxos.Min : 0, sequences.Select(sequence => (Sequence: sequence, Status: paxos.Status(sequence))).ToList()));
         // server.Look runs the lambda on the submission's Paxos. It returns the default value if the server is down or not yet constructed.
         if (statuses is null)
@@ -64,15 +64,15 @@ internal sealed class Watch
     {
         var incarnation = server.Node.Incarnation;
         Rules.Min.Check(
-            min >= server.LastMin,
-            $"Min of {server} went back from {server.LastMin} to {min}{(memory.MinLife < incarnation ? " after a restart" : "")}");
+            min >= server.LastReportedMin,
+            $"Min of {server} went back from {server.LastReportedMin} to {min}{(memory.IncarnationOfLastMin < incarnation ? " after a restart" : "")}");
         // The bound is one more than the lowest Done of all services. It is not enforced while shrinking, which minimizes a failed trial,
         // has left out one of the scenario's faults.
-        var highestAllowed = _decisions.MinMax(_servers.Count);
+        var highestAllowed = _decisions.FirstNeededInstance(_servers.Count);
         Rules.Min.Check(
             min <= highestAllowed || server.Node.World.IsFaultSuppressed,
             $"Min of {server} is {min}, but the servers' Done calls allow at most {highestAllowed}");
-        (server.LastMin, memory.MinLife) = (min, incarnation);
+        (server.LastReportedMin, memory.IncarnationOfLastMin) = (min, incarnation);
     }
 
     private void Check(PaxosServer server, ServerMemory memory, int sequence, PaxosStatus? status, int min)
@@ -86,15 +86,15 @@ internal sealed class Watch
         if (isForgotten)
         {
             // Remember the instance as forgotten.
-            memory.Settle(sequence);
+            memory.MarkForgotten(sequence);
             return;
         }
 
         if (status.Fate == Fate.Decided)
         {
             // This fails the trial if the value was never proposed, or differs from an earlier report.
-            _decisions.Decide(server, sequence, status.Value);
-            memory.Decide(sequence);
+            _decisions.CheckAndRecordDecision(server, sequence, status.Value);
+            memory.MarkDecided(sequence);
             return;
         }
 

@@ -22,39 +22,39 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
     public void Define(SearchEndings endings)
     {
         List<SimulatedNode> nodes = [.. cluster.Servers.Select(server => server.Node)];
-        endings.Quiet(PaxosOdds.QuietEnding, QuietAsync);
+        endings.Quiet(PaxosOdds.QuietEndingPercent, QuietAsync);
         endings.WithoutMinority(
-            sequenceWatch is null ? PaxosOdds.EndingWithoutMinority : PaxosOdds.SequenceEndingWithoutMinority,
+            sequenceWatch is null ? PaxosOdds.NoMinorityEndingPercent : PaxosOdds.SequenceNoMinorityEndingPercent,
             nodes,
             absent => nodes.Count - absent.Count >= cluster.Majority,
             absent => ProposeAndDecideAsync(Rules.DecisionAfterFaults, Without(absent), "the decisions of the connected majority"));
         if (nodes.Count >= 3)
-            endings.OverBadLinks(PaxosOdds.EndingOverBadLinks, nodes, Durations.SlowLink, BadLinksAsync);
+            endings.OverBadLinks(PaxosOdds.BadLinksEndingPercent, nodes, Durations.SlowLink, BadLinksAsync);
         // Only part B has this ending, because it needs new instances to measure.
         if (cluster is SequenceCluster group)
-            endings.HealthyAgain(PaxosOdds.HealthyEnding, () => HealthyAsync(group));
+            endings.HealthyAgain(PaxosOdds.HealthyEndingPercent, () => HealthyAsync(group));
     }
 
     /// <summary>Records a call of <c>Start</c>. The server must then keep proposing until it knows the decision, unless it
     /// restarts.</summary>
-    public void NoteStart(PaxosServer server, int instance)
+    public void RecordStart(PaxosServer server, int instance)
     {
         if (server.IsUp)
             _starts.Add((server, server.Node.Incarnation, instance));
     }
 
     /// <summary>Checks the limits for slow and lossy links, after the usual end of part B.</summary>
-    public async Task CheckTimesAsync()
+    public async Task CheckTimeLimitsAsync()
     {
         var group = (SequenceCluster)cluster;
         await CalmDownAsync(group);
-        await SequenceLimits.CheckTimesAsync(group);
+        await SequenceLimits.CheckDecisionTimesAsync(group);
     }
 
     // Prepares for measurements: moves on to unused instance numbers, and waits until all earlier calls have returned.
     private static Task CalmDownAsync(SequenceCluster group)
     {
-        group.SkipBegun();
+        group.SkipBegunInstances();
         return group.PassAsync(Durations.CalmDown);
     }
 
@@ -107,7 +107,7 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         await cluster.PassAsync(Durations.InFlight);
         List<(PaxosServer Server, int Instance)> awaited =
         [
-            .. from instance in cluster.DecisionLog.Begun.DefaultIfEmpty(0)
+            .. from instance in cluster.DecisionLog.BegunInstances.DefaultIfEmpty(0)
                from server in servers
                where LacksDecision(server, instance)
                select (server, instance),
@@ -124,6 +124,7 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         awaited.RemoveAll(pair => !LacksDecision(pair.Server, pair.Instance));
         var serverNames = cluster.Name([.. cluster.Servers.Where(server => awaited.Exists(pair => pair.Server == server))]);
         return cluster.UntilAsync(rule, what, serverNames, () => awaited.GroupBy(pair => pair.Instance, pair => pair.Server)
-            .All(instance => cluster.AllHave(instance, server => !LacksDecision(server, instance.Key), ShownState.NameOf(instance.Key))));
+            .All(instance =>
+                cluster.AllHave(instance, server => !LacksDecision(server, instance.Key), ShownState.NameOfInstance(instance.Key))));
     }
 }

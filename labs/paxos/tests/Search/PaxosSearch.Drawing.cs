@@ -43,29 +43,30 @@ internal sealed partial class PaxosSearch
         DrawStyle();
         // Some trials of part B begin with long values or many instances. The framework makes a few trials large (stress tests), and
         // Scale.Drawn says how: by many repetitions or a long duration, for example. It is None in an ordinary trial.
-        if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.LongValues) && Scale.Drawn == Dimensions.None)
+        if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.LongValuesPercent) && Scale.Drawn == Dimensions.None)
             _lengthenValuesStep();
         if (_sequenceWatch is not null && Scale.Drawn == Dimensions.Repetitions)
             DrawManyInstances(Dice.Magnitude(PaxosOdds.ManyInstancesMin, ManyInstancesMax));
-        else if (_sequenceWatch is not null && Scale.Drawn == Dimensions.None && !_hasLongValues && Dice.Chance(PaxosOdds.MiddlingSequence))
-            DrawManyInstances(Dice.Between(PaxosOdds.MiddlingInstancesMin, PaxosOdds.MiddlingInstancesMax));
-        for (var rounds = _sequenceWatch is null ? 1 : Dice.Pick(PaxosOdds.RoundsInSequence); rounds > 0; rounds--)
+        else if (_sequenceWatch is not null && Scale.Drawn == Dimensions.None && !_hasLongValues
+            && Dice.Chance(PaxosOdds.LaggingMinorityPercent))
+            DrawManyInstances(Dice.Between(PaxosOdds.MissedInstancesMin, PaxosOdds.MissedInstancesMax));
+        for (var rounds = _sequenceWatch is null ? 1 : Dice.Pick(PaxosOdds.SequenceRoundCounts); rounds > 0; rounds--)
         {
             DrawStyle();
             var server = Dice.Pick(_servers);
-            if (_sequenceWatch is not null && _servers.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesAtOnce))
+            if (_sequenceWatch is not null && _servers.Count > 1 && Dice.Chance(PaxosOdds.TwoInstancesPercent))
                 ProposeInTwoInstances(server);
             // Proposers alternate until the instance is decided, or until the round's moves are used up.
-            var isShort = _odds.LateReplies > 0 && Dice.Chance(PaxosOdds.ShortRound);
-            var (min, max) = isShort ? PaxosOdds.MovesOfShortRound
-                : _sequenceWatch is null ? PaxosOdds.Moves : PaxosOdds.MovesInSequence;
+            var isShort = _odds.LateRepliesPercent > 0 && Dice.Chance(PaxosOdds.ShortRoundPercent);
+            var (min, max) = isShort ? PaxosOdds.MovesPerShortRound
+                : _sequenceWatch is null ? PaxosOdds.MovesPerRound : PaxosOdds.MovesPerSequenceRound;
             for (var left = Dice.Between(min, max); left > 0 && _cluster.Decided(_instance) is null; left--)
             {
-                if (!AdvanceProposer(server) || Dice.Chance(_odds.OtherProposer))
+                if (!AdvanceProposer(server) || Dice.Chance(_odds.SwitchProposerPercent))
                     server = Dice.Pick(_servers);
             }
 
-            if (_sequenceWatch is null || Dice.Chance(PaxosOdds.RivalInSequence))
+            if (_sequenceWatch is null || Dice.Chance(PaxosOdds.RivalInSequencePercent))
                 TryToUndoDecision();
             if (_sequenceWatch is not null)
                 FinishInstance();
@@ -79,7 +80,7 @@ internal sealed partial class PaxosSearch
             RunRival();
         }
 
-        if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.EndingWithTimeLimits))
+        if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.TimeLimitsEndingPercent))
             _checkTimesAtEndStep();
     }
 
@@ -88,10 +89,10 @@ internal sealed partial class PaxosSearch
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
-        if (point.Message is { } message && Dice.Chance(_odds.ReplyToCopy))
+        if (point.Message is { } message && Dice.Chance(_odds.ReplyToDuplicatePercent))
             // If the message is a reply, this holds it and delivers its request again, so that the reply to the duplicate comes first.
             RandomFaults.ReplyToCopy(message);
-        if (!Dice.Chance(_odds.FaultAtPoint))
+        if (!Dice.Chance(_odds.FaultAtPointPercent))
             return;
         if (point.Message is null)
             CrashOrJumpClock(_servers[point.Node.Id]);
@@ -104,7 +105,7 @@ internal sealed partial class PaxosSearch
     {
         RandomFaults.DrawStyle();
         _odds = new PaxosOdds(Dice);
-        (RandomFaults.PerMille, RandomFaults.Left) = (_odds.FaultsPerMille, _odds.FaultCount);
+        (RandomFaults.PerMille, RandomFaults.Left) = (_odds.FaultsPerMille, _odds.FaultsMax);
     }
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
@@ -113,7 +114,7 @@ internal sealed partial class PaxosSearch
     // whether the same server should make the next move too.
     private bool AdvanceProposer(PaxosServer server)
     {
-        if (Dice.Chance(_odds.OldMessage))
+        if (Dice.Chance(_odds.OldMessagePercent))
             DeliverOldMessage(Dice.Pick(_servers));
         if (Dice.Chance(_odds.Crash))
             CrashOrJumpClock(Dice.Pick(_servers));
@@ -126,10 +127,10 @@ internal sealed partial class PaxosSearch
         if (unreached.Count > 0 && HasStarted(server) && hasSentSinceLastPhase)
             return DeliverPhase(server, unreached);
         // In a round that favors late replies, the proposer retries instead of waiting, so that its held replies become outdated.
-        if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.WaitForReplies - _odds.LateReplies))
+        if (HasHeldReplies(server) && Dice.Chance(PaxosOdds.WaitForRepliesPercent - _odds.LateRepliesPercent))
         {
             // If the replies stay held, the proposer may learn much later that its value was chosen.
-            if (Dice.Chance(PaxosOdds.RepliesArrive))
+            if (Dice.Chance(PaxosOdds.RepliesArrivePercent))
                 Messages.DeliverReplies(server.Node);
             return !HasHeldReplies(server);
         }
@@ -144,7 +145,7 @@ internal sealed partial class PaxosSearch
     private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);
-        if (!Dice.Chance(_odds.LateReplies) || !Messages.Held.Any(held =>
+        if (!Dice.Chance(_odds.LateRepliesPercent) || !Messages.Held.Any(held =>
             held is { IsReply: true, IsAwaited: true } && (held.To, held.Type) == (server.Node, latest?.Type) && held.Step < latest!.Step))
         {
             return false;
@@ -161,29 +162,29 @@ internal sealed partial class PaxosSearch
     {
         // Students name their own message types. But the oldest message of the trial, All[0], must be a request of the first phase.
         var isFirstPhase = HeldLatestRequest(server, unreached[0])!.Type == Messages.All[0].Type;
-        var reachesNoMajority = Dice.Chance(isFirstPhase ? PaxosOdds.FirstPhaseReachesFew : _odds.ReachesFew);
+        var reachesNoMajority = Dice.Chance(isFirstPhase ? PaxosOdds.Phase1NoMajorityPercent : _odds.Phase2NoMajorityPercent);
         // The proposer itself counts towards the majority.
         var count = reachesNoMajority ? Dice.Between(0, _cluster.Majority - 2)
-            : Dice.Chance(_odds.ReachesAll) ? unreached.Count
+            : Dice.Chance(_odds.ReachesAllPercent) ? unreached.Count
             : _cluster.Majority - 1;
-        var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeld / 2 : _odds.RepliesHeld);
+        var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeldPercent / 2 : _odds.RepliesHeldPercent);
         _callsAtLastPhase[server] = server.Node.Calls;
         // Late promises: the servers that the proposer doesn't need get the request too, but their replies stay held for a later ballot.
-        var hasLatePromises = isFirstPhase && count < unreached.Count && Dice.Chance(_odds.LateReplies);
+        var hasLatePromises = isFirstPhase && count < unreached.Count && Dice.Chance(_odds.LateRepliesPercent);
         if (hasLatePromises)
             _deliverRequestsStep(server, [.. unreached.Skip(count)]);
-        else if (!isFirstPhase && !reachesNoMajority && Dice.Chance(_odds.LateReplies))
+        else if (!isFirstPhase && !reachesNoMajority && Dice.Chance(_odds.LateRepliesPercent))
             count = unreached.Count;
         if (count > 0)
             (getsReplies ? DrawRoundTrip : _deliverRequestsStep)(server, [.. unreached.Take(count)]);
-        return getsReplies && !reachesNoMajority && !(hasLatePromises && Dice.Chance(PaxosOdds.StopAfterLatePromises));
+        return getsReplies && !reachesNoMajority && !(hasLatePromises && Dice.Chance(PaxosOdds.StopAfterLatePromisesPercent));
     }
 
     // Delivers a server's latest requests and their replies. Sometimes it delivers each request twice, and only the replies to the
     // duplicates. DrawAt can't add that fault here, because it isn't called for the messages of _roundTripStep.
     private void DrawRoundTrip(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
-        if (!Dice.Chance(_odds.ReplyToCopy))
+        if (!Dice.Chance(_odds.ReplyToDuplicatePercent))
         {
             _roundTripStep(server, others);
             return;
@@ -201,8 +202,8 @@ internal sealed partial class PaxosSearch
     private void DrawManyInstances(int count)
     {
         var order = Dice.Shuffled(_servers);
-        (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
-        _odds.ReplyToCopy = 0;
+        (RandomFaults.Left, _odds.FaultAtPointPercent) = (0, 0);
+        _odds.ReplyToDuplicatePercent = 0;
         _proposeManyStep(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
         // Only an ordinary trial makes sure that an absent server has to learn all these instances. In a large trial, that costs too much.
@@ -210,7 +211,7 @@ internal sealed partial class PaxosSearch
             _lagging = order[^1];
         // From now on, an ordinary trial injects faults into calls that carry much data, such as those with which a server catches up.
         Scale.DrawTransferFaults();
-        if (Dice.Chance(PaxosOdds.AbsentServerReturns))
+        if (Dice.Chance(PaxosOdds.AbsentServerReturnsPercent))
             Messages.DeliverAmong(Nodes(order[0], [order[^1]]));
     }
 
@@ -224,8 +225,8 @@ internal sealed partial class PaxosSearch
         ProposeOrRetry(server, []);
         _instances.Add(_instance = _instances.Max() + 1);
         ProposeOrRetry(server, []);
-        for (var left = Dice.Pick(PaxosOdds.MessagesOfTwoInstances) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
-            Messages.Deliver(Dice.Chance(PaxosOdds.OldestMessageFirst) ? held[0] : Dice.Pick(held));
+        for (var left = Dice.Pick(PaxosOdds.MessagesPerPeer) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
+            Messages.Deliver(Dice.Chance(PaxosOdds.OldestFirstPercent) ? held[0] : Dice.Pick(held));
         _timeOutStep(server, []);
         var later = _instance;
         _instance = earlier;
@@ -239,8 +240,8 @@ internal sealed partial class PaxosSearch
     // Calls Start if this incarnation has not started the instance, and occasionally even if it has. Otherwise lets the server time out.
     private void ProposeOrRetry(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
-        if (_started.Add((server, server.Node.Incarnation, _instance)) || Dice.Chance(PaxosOdds.StartAgain))
-            _proposeStep(server, _odds.Values.Count > 0 ? Dice.Pick(_odds.Values) : $"v{++_lastValueNumber}", _instance, others);
+        if (_started.Add((server, server.Node.Incarnation, _instance)) || Dice.Chance(PaxosOdds.StartAgainPercent))
+            _proposeStep(server, _odds.ValuePool.Count > 0 ? Dice.Pick(_odds.ValuePool) : $"v{++_lastValueNumber}", _instance, others);
         else
             _timeOutStep(server, others);
     }
@@ -248,14 +249,14 @@ internal sealed partial class PaxosSearch
     // Delivers a late or duplicated message to a server, if there is one.
     private void DeliverOldMessage(PaxosServer server)
     {
-        if (RandomFaults.OldMessage(server.Node, Dice.Pick(PaxosOdds.OldMessageAges)) is { } old)
+        if (RandomFaults.OldMessage(server.Node, Dice.Pick(PaxosOdds.OldMessageLookbacks)) is { } old)
             Messages.Deliver(old);
     }
 
     // A crashed server restarts at once.
     private void CrashOrJumpClock(PaxosServer server)
     {
-        if (Dice.Chance(PaxosOdds.ClockJumps))
+        if (Dice.Chance(PaxosOdds.ClockJumpPercent))
             Faults.Jump(server.Node, Dice.Pick(PaxosOdds.JumpSeconds));
         else
             Faults.Crash(server.Node, TimeSpan.Zero);
@@ -267,26 +268,26 @@ internal sealed partial class PaxosSearch
     private void TryToUndoDecision()
     {
         // Stop the random faults within steps. If the round has no decision yet, try to get one first.
-        (RandomFaults.Left, _odds.FaultAtPoint) = (0, 0);
+        (RandomFaults.Left, _odds.FaultAtPointPercent) = (0, 0);
         if (_cluster.Decided(_instance) is null)
             RunRival();
         // Sometimes let a long time pass. If a server's votes wrongly expire, the rival can then choose another value.
         if (Scale.Drawn == Dimensions.Durations)
             Scale.DrawNow();
-        else if (Dice.Chance(PaxosOdds.SleepBeforeRival))
+        else if (Dice.Chance(PaxosOdds.SleepBeforeRivalPercent))
             Scale.DrawSleep(World.Nodes, PaxosOdds.SleepMax);
-        if (Dice.Chance(PaxosOdds.LosersHearTheWinner))
+        if (Dice.Chance(PaxosOdds.DeliverMissedRequestsPercent))
             Undecided.ForEach(DeliverSomeMissedRequests);
         foreach (var server in Undecided)
         {
-            for (var left = PaxosOdds.OldMessagesBeforeRivalMax; left > 0 && Dice.Chance(_odds.OldMessage); left--)
+            for (var left = PaxosOdds.OldMessagesBeforeRivalMax; left > 0 && Dice.Chance(_odds.OldMessagePercent); left--)
                 DeliverOldMessage(server);
             if (Dice.Chance(_odds.Crash))
                 CrashOrJumpClock(server);
         }
 
         // The unfinished ballots resume, and a rival begins a new one, in either order.
-        var isRivalFirst = Dice.Chance(PaxosOdds.RivalFirst);
+        var isRivalFirst = Dice.Chance(PaxosOdds.RivalFirstPercent);
         if (isRivalFirst)
             RunRival();
         foreach (var server in Dice.Shuffled(Undecided).Where(HasStarted))
@@ -302,7 +303,7 @@ internal sealed partial class PaxosSearch
         var missed = Messages.Held.Where(held => !held.IsReply && held.To == server.Node).TakeLast(PaxosOdds.MissedRequestsMax);
         foreach (var request in missed.ToList())
         {
-            if (Dice.Chance(PaxosOdds.MissedRequestArrives))
+            if (Dice.Chance(PaxosOdds.MissedRequestArrivesPercent))
                 Messages.Deliver(request);
         }
     }
@@ -311,7 +312,7 @@ internal sealed partial class PaxosSearch
     // only after it has sent a newer request of the same type.
     private void Resume(PaxosServer server)
     {
-        var delaysReplies = Dice.Chance(_odds.LateReplies);
+        var delaysReplies = Dice.Chance(_odds.LateRepliesPercent);
         if (HasHeldReplies(server) && !delaysReplies)
             Messages.DeliverReplies(server.Node);
         for (var phases = 2; phases > 0 && IsPending(server, _instance); phases--)
@@ -330,7 +331,7 @@ internal sealed partial class PaxosSearch
     private void RunRival()
     {
         var rivals = AllUndecidedFirst().Take(_cluster.Majority).ToList();
-        for (var tries = 0; tries < PaxosOdds.TriesOfRival && IsPending(rivals[0], _instance); tries++)
+        for (var tries = 0; tries < PaxosOdds.RivalBallotsMax && IsPending(rivals[0], _instance); tries++)
             ProposeOrRetry(rivals[0], rivals[1..]);
     }
 
@@ -338,19 +339,19 @@ internal sealed partial class PaxosSearch
     // Then it chooses the next instance: the next number, one after a gap, or an earlier one.
     private void FinishInstance()
     {
-        var percent = Dice.Pick(PaxosOdds.ServicesDone);
+        var percent = Dice.Pick(PaxosOdds.CallDonePercents);
         foreach (var server in Dice.Shuffled(_servers).Where(server => Dice.Chance(percent) && server.Max >= 0 && server != _lagging))
         {
             // Done may name only an instance that the server has heard of, and Max is the highest such instance.
-            _doneStep(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatest) ? _instance : Dice.Pick(_instances)));
+            _doneStep(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatestPercent) ? _instance : Dice.Pick(_instances)));
             if (Dice.Chance(_odds.Crash))
                 CrashOrJumpClock(server);
         }
 
-        if (Dice.Chance(PaxosOdds.StartOldInstance))
+        if (Dice.Chance(PaxosOdds.StartOldInstancePercent))
             _proposeStep(Dice.Pick(_servers), $"v{++_lastValueNumber}", Dice.Pick(_instances), [Dice.Pick(_servers)]);
         var last = _instances.Max();
-        _instance = Dice.Chance(PaxosOdds.NextInstance) ? last + 1 : Math.Max(0, last + Dice.Pick(PaxosOdds.InstanceOffsets));
+        _instance = Dice.Chance(PaxosOdds.NextInstancePercent) ? last + 1 : Math.Max(0, last + Dice.Pick(PaxosOdds.InstanceOffsets));
         _instances.Add(_instance);
     }
 

@@ -98,7 +98,7 @@ internal sealed partial class PaxosSearch : PlanSearch
         // Scale.Allow must come last.
         _endings = new PaxosEndings(cluster, _sequenceWatch);
         _endings.Define(Endings);
-        Scale.Allow(Dimensions.All, PaxosOdds.Large);
+        Scale.Allow(Dimensions.All, PaxosOdds.LargeTrialPercent);
     }
 
     // Ends all faults, and demands that every server learns the decisions that it lacks. Messages that are held only because the clocks
@@ -117,7 +117,7 @@ internal sealed partial class PaxosSearch : PlanSearch
         // Both methods let the servers that lack a decision propose, and wait until all know it. ConcludeAsync also checks Max and Min.
         await (_sequenceWatch?.ConcludeAsync() ?? _cluster.ConvergeAsync());
         if (_checksTimes && _servers.Count >= 3)
-            await _endings.CheckTimesAsync();
+            await _endings.CheckTimeLimitsAsync();
     }
 
     private static SimulatedNode[] Nodes(PaxosServer one, IReadOnlyList<PaxosServer> others) =>
@@ -162,7 +162,7 @@ internal sealed partial class PaxosSearch : PlanSearch
             var (callsBefore, text) =
                 (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLength, '.') : value);
             // One ending demands that this proposal is decided without another call of Start.
-            _endings.NoteStart(server, instance);
+            _endings.RecordStart(server, instance);
             // A step can't await. So it starts the call as a task of the test's own node, and Settle runs the simulation briefly.
             World.Tester.Start(() =>
                 _sequenceWatch is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
@@ -226,11 +226,11 @@ internal sealed partial class PaxosSearch : PlanSearch
     // evaluated at each "point" within a step (before a message arrives, or after a send or save), and with null after each step.
     private void DefineCoverageGoals()
     {
-        Sometimes("a majority doesn't know a decision that a server has reported", _ => _cluster.DecisionLog.Begun.Any(
+        Sometimes("a majority doesn't know a decision that a server has reported", _ => _cluster.DecisionLog.BegunInstances.Any(
             instance => _cluster.Decided(instance) is not null
                 && _servers.Count(server => IsPending(server, instance)) >= _cluster.Majority));
-        Sometimes("two servers have accepted different values", _ => _cluster.DecisionLog.Begun.Any(instance => _servers
-            .Select(server => server.Look(paxos => (paxos as IPaxosProbe)?.AcceptedValue(instance)))
+        Sometimes("two servers have accepted different values", _ => _cluster.DecisionLog.BegunInstances.Any(instance => _servers
+            .Select(server => server.Inspect(paxos => (paxos as IPaxosProbe)?.AcceptedValue(instance)))
             .OfType<string>().Distinct().Count() > 1));
         Sometimes("a request waits for a server that has restarted", _ =>
             Messages.Held.Any(message => message is { IsReply: false, To.Incarnation: > 1 }));

@@ -48,10 +48,10 @@ internal sealed class ServiceSearch : KvSearch
 
         // An ending's first argument is its chance, and the last is its check. A trial with a gap (see DrawGap) always gets the quiet
         // ending, which checks that the gap is filled. So the gap must be chosen here, before the endings are defined.
-        _leavesGap = Servers.Count >= 3 && new Dice(World.RandomFor("gap")).Chance(ServiceOdds.Gap);
-        Endings.Quiet(_leavesGap ? 100 : ServiceOdds.QuietEnding, QuietAsync);
+        _leavesGap = Servers.Count >= 3 && new Dice(World.RandomFor("gap")).Chance(ServiceOdds.LogGapPercent);
+        Endings.Quiet(_leavesGap ? 100 : ServiceOdds.QuietEndingPercent, QuietAsync);
         Endings.WithoutMinority(
-            ServiceOdds.EndingWithoutMinority,
+            ServiceOdds.NoMinorityEndingPercent,
             Servers,
             absent => Servers.Count - absent.Count >= cluster.Majority,
             // A call to a paused server can take very long, so only the lenient limit applies, which costs no points. WithHints selects the
@@ -61,15 +61,15 @@ internal sealed class ServiceSearch : KvSearch
         if (Servers.Count >= 3)
         {
             Endings.OverBadLinks(
-                ServiceOdds.EndingOverBadLinks,
+                ServiceOdds.BadLinksEndingPercent,
                 Servers,
                 Durations.SlowLink,
                 _ => ServeDuringFaultAsync(Rules.LastingFaults.WithHints("no-answer")));
         }
 
-        Endings.HealthyAgain(Servers.Count == 5 ? ServiceOdds.HealthyEndingOfFive : ServiceOdds.HealthyEnding, HealthyAsync);
+        Endings.HealthyAgain(Servers.Count == 5 ? ServiceOdds.HealthyEndingOfFivePercent : ServiceOdds.HealthyEndingPercent, HealthyAsync);
         // Some trials are large (stress tests). Scale.Drawn then says in which dimension; otherwise it is None. This call must come last.
-        Scale.Allow(Dimensions.All, ServiceOdds.Large);
+        Scale.Allow(Dimensions.All, ServiceOdds.LargeTrialPercent);
     }
 
     protected override void Draw()
@@ -77,13 +77,13 @@ internal sealed class ServiceSearch : KvSearch
         // DrawInput chooses the trial's keys and values. DrawStyle chooses a round's kinds of operation, and its rate of faults in steps.
         DrawInput();
         DrawLargeRound();
-        if (Scale.Drawn == Dimensions.None && Servers.Count >= 3 && Dice.Chance(ServiceOdds.ManyKeys))
+        if (Scale.Drawn == Dimensions.None && Servers.Count >= 3 && Dice.Chance(ServiceOdds.ManyKeysPercent))
             DrawManyKeys();
         for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
         {
             DrawStyle();
             // Faults are more likely at the pivot than at other nodes.
-            (RandomFaults.Pivot, _crashAfterSavePercent) = (Dice.Pick(Servers), Dice.Pick(ServiceOdds.CrashAfterSave));
+            (RandomFaults.Pivot, _crashAfterSavePercent) = (Dice.Pick(Servers), Dice.Pick(ServiceOdds.CrashAfterSavePercents));
             // Each round uses operations, waits, and a random subset of the other moves. A move that is listed twice is more likely.
             var operations = Enumerable.Repeat<Action>(DrawOperation, ServiceOdds.OperationWeight);
             List<Action> moves = [.. operations, DrawWait, .. Dice.SomeOf<Action>(
@@ -97,7 +97,7 @@ internal sealed class ServiceSearch : KvSearch
                 () => DrawSlowLink(Dice.Pick(Servers), Dice.Pick(Servers)))];
             for (var left = Dice.Between(ServiceOdds.MovesMin, ServiceOdds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
-            if (Dice.Chance(ServiceOdds.RestartAfterRound))
+            if (Dice.Chance(ServiceOdds.RestartAfterRoundPercent))
                 Restart();
             // Ends each node's faults with this chance.
             DrawRecovery(ServiceOdds.Recovery);
@@ -108,7 +108,7 @@ internal sealed class ServiceSearch : KvSearch
 
         if (_leavesGap)
             DrawGap();
-        if (Dice.Chance(ServiceOdds.EndingWithMinorityLimits))
+        if (Dice.Chance(ServiceOdds.MinorityLimitsEndingPercent))
             _checkMinorityAtEndStep();
     }
 
@@ -154,7 +154,7 @@ internal sealed class ServiceSearch : KvSearch
     {
         if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions))
             return;
-        var isSplit = Servers.Count >= 3 && Dice.Chance(ServiceOdds.SplitInLargeRound);
+        var isSplit = Servers.Count >= 3 && Dice.Chance(ServiceOdds.SplitInLargeRoundPercent);
         var hasNoMajority = isSplit && Scale.Drawn == Dimensions.Durations;
         foreach (var server in Dice.Shuffled(Servers).Take(hasNoMajority ? Servers.Count - 1 : isSplit ? 1 : 0))
             Faults.Separate([server], Servers, SearchFaults.Forever);
@@ -261,7 +261,7 @@ internal sealed class ServiceSearch : KvSearch
     // Crashes one server or all of them. They restart at once.
     private void Restart()
     {
-        if (Dice.Chance(ServiceOdds.WaitBeforeRestart))
+        if (Dice.Chance(ServiceOdds.WaitBeforeRestartPercent))
             DrawWait();
         foreach (var server in Dice.Shuffled(Servers).Take(Dice.OneOf(1, Servers.Count)))
             Faults.Crash(server, TimeSpan.Zero);
@@ -280,38 +280,38 @@ internal static class ServiceOdds
     public const int OperationWeight = 3;
 
     // The ending without new operations. Finds servers that learn decisions only when a client asks, and proposers that never stop.
-    public const int QuietEnding = 6;
+    public const int QuietEndingPercent = 6;
 
     // The chance that a server misses one operation just before the end. Such a trial always gets the quiet ending.
-    public const int Gap = 8;
+    public const int LogGapPercent = 8;
 
     // Finds servers and clients that wait for a server that stays unreachable, or whose links stay bad.
-    public const int EndingWithoutMinority = 20;
-    public const int EndingOverBadLinks = 6;
+    public const int NoMinorityEndingPercent = 20;
+    public const int BadLinksEndingPercent = 6;
 
     // The chance that FinishAsync also checks the time limits with a slow or cut-off minority.
-    public const int EndingWithMinorityLimits = 6;
+    public const int MinorityLimitsEndingPercent = 6;
 
     // Finds backoff that is never reset, and memory that is no longer freed after a fault.
-    public const int HealthyEnding = 6;
+    public const int HealthyEndingPercent = 6;
 
     // The limits for ten clients apply only to five servers. Few trials have five, so more of those get this ending.
-    public const int HealthyEndingOfFive = 20;
+    public const int HealthyEndingOfFivePercent = 20;
 
     // The share of large trials. Finds duplicate detection that expires or overflows, and servers that catch up on only some operations.
-    public const int Large = 12;
+    public const int LargeTrialPercent = 12;
 
     // The chance that servers are cut off in DrawLargeRound.
-    public const int SplitInLargeRound = 40;
+    public const int SplitInLargeRoundPercent = 40;
 
     // The chance that a server misses many writes, and the largest number of them. Finds servers that catch up in batches, and go wrong if
     // a batch is lost, late or repeated.
-    public const int ManyKeys = 1;
+    public const int ManyKeysPercent = 1;
     public const int ManyKeysMax = 110;
 
     // Finds incomplete snapshots. The wait gives the servers time to take a snapshot before they restart.
-    public const int RestartAfterRound = 30;
-    public const int WaitBeforeRestart = 60;
+    public const int RestartAfterRoundPercent = 30;
+    public const int WaitBeforeRestartPercent = 60;
 
     // Finds duplicate detection that doesn't survive a restart, or that works only at the server which got the first request.
     public const int Retry = 25;
@@ -321,7 +321,7 @@ internal static class ServiceOdds
 
     // Finds snapshots and Paxos instances that are saved separately. Each round picks a chance of a crash after a save, and each such crash
     // divides that chance by one of the divisors.
-    public static readonly int[] CrashAfterSave = [0, 0, 0, 12];
+    public static readonly int[] CrashAfterSavePercents = [0, 0, 0, 12];
     public static readonly int[] CrashDivisors = [1, 1, 2];
 
     // The time for which a typical client waits for a server. The durations of faults and waits are chosen around it.

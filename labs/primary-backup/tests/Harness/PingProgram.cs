@@ -34,25 +34,26 @@ internal sealed class PingProgram
     public ServerId Id { get; }
 
     /// <summary>The newest view that the view service has returned to this server.</summary>
-    public View Known { get; private set; } = View.None;
+    public View KnownView { get; private set; } = View.None;
 
     private async Task PingIfEnabledAsync()
     {
         if (!_pinger.IsPinging)
             return;
         // Normally, acknowledge the newest known view. If the scenario has stopped that, Frozen is the highest number that may be sent.
-        var ping = new Ping(Id, _pinger.IsAcknowledging ? Known.Number : _knownNumbers.FindLast(number => number <= _pinger.Frozen));
+        var ping =
+            new Ping(Id, _pinger.IsAcknowledging ? KnownView.Number : _knownNumbers.FindLast(number => number <= _pinger.FrozenViewNumber));
         // Watch.Pings records the ping, and returns the highest view number seen so far. Views never go back, so the reply can't be older.
-        var (lowestValidNumber, sentAt) = (_pinger.Watch.Pings(ping), _pinger.Node.World.Now);
+        var (lowestValidNumber, sentAt) = (_pinger.Watch.RecordPing(ping), _pinger.Node.World.Now);
         if (await _viewService.CallAsync(ping, 1.Seconds()) is { } view)
         {
             // Record that the ping has arrived. Then Told checks the view, and fails the trial if it breaks a rule.
-            _pinger.Watch.Lives.Answered(ping, sentAt);
-            _pinger.Watch.Told(view, lowestValidNumber, sentAt, _pinger.Node.Address);
+            _pinger.Watch.LifeWatch.RecordPingReply(ping, sentAt);
+            _pinger.Watch.RecordAndCheckView(view, lowestValidNumber, sentAt, _pinger.Node.Address);
             // Replies can arrive out of order.
-            if (view.Number > Known.Number)
+            if (view.Number > KnownView.Number)
             {
-                Known = view;
+                KnownView = view;
                 _knownNumbers.Add(view.Number);
             }
         }

@@ -32,7 +32,7 @@ public sealed class Pinger
     public bool IsAcknowledging { get; private set; } = true;
 
     /// <summary>The highest view number that a ping may carry while <see cref="IsAcknowledging"/> is false.</summary>
-    internal long Frozen { get; private set; }
+    internal long FrozenViewNumber { get; private set; }
 
     /// <summary>The checker to which the server reports its pings and the views that it gets.</summary>
     internal ViewWatch Watch { get; }
@@ -40,7 +40,7 @@ public sealed class Pinger
     /// <summary>Makes the server acknowledge no view after the given one, like a primary that can't copy its data to a backup.</summary>
     public void Freeze(long number)
     {
-        (IsAcknowledging, Frozen) = (false, number);
+        (IsAcknowledging, FrozenViewNumber) = (false, number);
         Tell($"stops acknowledging views after view {number}");
     }
 

@@ -122,7 +122,7 @@ public sealed partial class Service
     // ---- Views ---------------------------------------------------------------------------------------------------------------
 
     /// <summary>Gets the current view from the view service.</summary>
-    public Task<View> ViewAsync() => _observer.InvokeAsync((ObserverProgram program) => program.AskAsync(ViewService.Address));
+    public Task<View> ViewAsync() => _observer.InvokeAsync((ObserverProgram program) => program.GetViewAsync(ViewService.Address));
 
     /// <summary>Returns the node of a view's primary or backup. Fails the trial if the view has no such server, or names an unknown
     /// address.</summary>

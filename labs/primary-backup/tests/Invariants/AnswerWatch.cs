@@ -4,7 +4,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// view service. This catches a primary that waits for its backup.</summary>
 /// <remarks>
 /// <para>The view service names the primary in a <i>view</i>, which servers learn from the replies to their pings. The tests poll that view
-/// during a trial with random faults, and call <see cref="NoteView"/> and then <see cref="Check"/> with the results.</para>
+/// during a trial with random faults, and call <see cref="RecordView"/> and then <see cref="Check"/> with the results.</para>
 /// <para>A correct solution can also be slow, for example while a client is looking for the primary. So an operation is judged only if its
 /// client certainly knows the primary: that primary answered the client's previous operation, and no fault has disturbed the two nodes'
 /// communication since that previous operation began.</para>
@@ -31,7 +31,7 @@ internal sealed class AnswerWatch(Service service)
     private World World => service.Cluster.World;
 
     /// <summary>Records a view that the tests got by polling the view service.</summary>
-    public void NoteView(View view)
+    public void RecordView(View view)
     {
         if (view != _view)
             (_view, _excusedUntil) = (view, World.Now);
@@ -39,7 +39,7 @@ internal sealed class AnswerWatch(Service service)
     }
 
     /// <summary>Records that a fault of a node has begun or ended; <paramref name="harm"/> is the kind of fault.</summary>
-    public void NoteFault(Harm harm, SimulatedNode node)
+    public void RecordFaultChange(Harm harm, SimulatedNode node)
     {
         UpdateExcuse();
         foreach (var client in service.Clients)

@@ -30,7 +30,7 @@ internal sealed class AsynchronousWatch(Service service)
     public AnswerWatch Answers { get; } = new(service);
 
     /// <summary>Whether the first primary has not been replaced, as far as the observer knows.</summary>
-    public bool HasOnePrimary => _tenures.Count == 1;
+    public bool HasFirstPrimary => _tenures.Count == 1;
 
     /// <summary>The time that the primary gets, after the end of all faults, to send everything that its backup lacks.</summary>
     /// <remarks>The first two terms are the README's limits for recovery and for the lag. <c>Grace</c> is zero, except in a stress test,
@@ -40,12 +40,12 @@ internal sealed class AsynchronousWatch(Service service)
 
     /// <summary>Records that a fault has begun or ended.</summary>
     /// <param name="isAnyLeft">Whether any fault is in force now.</param>
-    public void NoteFaults(bool isAnyLeft) => _calmSince = isAnyLeft ? null : service.Cluster.World.Now;
+    public void RecordFaultChange(bool isAnyLeft) => _calmSince = isAnyLeft ? null : service.Cluster.World.Now;
 
     /// <summary>Updates the tenures with the result of a poll, and checks for overdue operations.</summary>
     /// <param name="view">The view that the observer got.</param>
     /// <param name="asked">The time at which the observer sent its request. The view can't have been replaced before then.</param>
-    public void NoteView(View view, TimeSpan asked)
+    public void RecordAndCheckView(View view, TimeSpan asked)
     {
         // A new primary gets a new tenure. So does the same primary after a jump of three or more views: between two polls, it may have
         // been replaced, become the backup, and been promoted again.
@@ -61,7 +61,7 @@ internal sealed class AsynchronousWatch(Service service)
             tenure.From ??= asked;
         if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
             tenure.CopiedUntil = asked - Durations.Lag;
-        Answers.NoteView(view);
+        Answers.RecordView(view);
         if (tenure.From is { } from && view.Primary is not null)
             Answers.Check(service.Node(view.Primary), from, asked);
     }
@@ -72,15 +72,15 @@ internal sealed class AsynchronousWatch(Service service)
         // If the first primary has certainly given all answers, check linearizability. An answer after its tenure's known end is uncertain,
         // because it may follow a failover that the observer hasn't seen yet. Pending operations pass, because their Returned is null.
         var operations = service.History.Operations;
-        if (HasOnePrimary && operations.All(operation => !(operation.Returned > _tenures[0].To)))
+        if (HasFirstPrimary && operations.All(operation => !(operation.Returned > _tenures[0].To)))
         {
             service.CheckHistory();
             return;
         }
 
         // Otherwise, judge the gets that lie in a tenure. A Reading is a get, with the writes that its value contains (Kept) and the
-        // earlier writes that it lacks (Lost). AllOf itself fails the run at a value that no order of the writes can produce.
-        List<(Reading Reading, int Tenure)> readings = [.. Reading.AllOf(service.History)
+        // earlier writes that it lacks (Lost). AnalyzeGets itself fails the run at a value that no order of the writes can produce.
+        List<(Reading Reading, int Tenure)> readings = [.. Reading.AnalyzeGets(service.History)
             .Select(reading => (Reading: reading, Tenure: TenureOf(reading.Get)))
             .Where(entry => entry.Tenure >= 0)];
         List<Loss> losses = [.. readings.SelectMany(entry => entry.Reading.Lost.Select(

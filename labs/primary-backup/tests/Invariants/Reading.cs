@@ -18,7 +18,7 @@ internal sealed record Reading(ClientOperation Get, IReadOnlyList<ClientOperatio
     /// <summary>Analyzes all gets that have returned, and fails the run at a value that no order of the writes can produce.</summary>
     /// <remarks>A key is skipped if its values can't be split into one piece per write. That happens only if someone has edited the
     /// test's generated steps by hand.</remarks>
-    public static IEnumerable<Reading> AllOf(ClientHistory history)
+    public static IEnumerable<Reading> AnalyzeGets(ClientHistory history)
     {
         var writes = history.Operations.Where(operation => operation.Kind != OperationKind.Get).ToLookup(write => write.Key);
         return history.Operations

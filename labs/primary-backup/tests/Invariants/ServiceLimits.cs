@@ -100,7 +100,7 @@ internal static class ServiceLimits
     /// <summary>Checks the limits of synchronous mode under a series of faults, one at a time. It needs at least two servers.</summary>
     /// <remarks>Each check ends the faults of the previous one. <see cref="CheckCrashesAsync"/> must come last, because it stops the
     /// service forever. <c>CheckHistory</c> then checks that all operations were linearizable.</remarks>
-    public static async Task CheckFaultsAsync(Service service)
+    public static async Task CheckFaultLimitsAsync(Service service)
     {
         await TimeAppendsAsync(service);
         await CheckPingsAsync(service);

@@ -5,8 +5,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>A <i>view</i> has a number, and names a primary and perhaps a backup. The primary <i>acknowledges</i> a view by pinging with its
 /// number, which means that the backup has all data. A server that restarts has lost its data, and pings with a new
 /// <see cref="ServerId"/>.</para>
-/// <para>In part A, the tests play the servers, so they know each ping that is sent (<see cref="Pings"/>) and each view that comes back
-/// (<see cref="Told"/>). A view is checked by itself, and against the views numbered just before and after it.</para>
+/// <para>In part A, the tests play the servers, so they know each ping that is sent (<see cref="RecordPing"/>) and each view that comes
+/// back (<see cref="RecordAndCheckView"/>). A view is checked by itself, and against the views numbered just before and after it.</para>
 /// <para>Replies can be lost or overtake each other, so views may be seen out of order, or never. A change is checked as soon as both of
 /// its views are known. A ping counts from the moment it is sent, because it may have arrived even if no reply comes.</para>
 /// </remarks>
@@ -17,7 +17,7 @@ internal sealed class ViewWatch(World world)
     private readonly HashSet<(ServerId Server, long View)> _acknowledged = [];
 
     /// <summary>The checks that depend on the timing of pings: whether a server was alive or dead when the view changed.</summary>
-    public LifeWatch Lives { get; } = new(world);
+    public LifeWatch LifeWatch { get; } = new(world);
 
     /// <summary>The number of <see cref="Newest"/>.</summary>
     public long Highest { get; private set; }
@@ -29,17 +29,18 @@ internal sealed class ViewWatch(World world)
     public bool IsAcknowledged(View view) => view.Primary is { } primary && _acknowledged.Contains((primary, view.Number));
 
     /// <summary>Records that a server is about to ping.</summary>
-    /// <returns>The number of the newest view so far, to pass to <see cref="Told"/> with the reply. The reply must not be older.</returns>
-    public long Pings(Ping ping)
+    /// <returns>The number of the newest view so far, to pass to <see cref="RecordAndCheckView"/> with the reply. The reply must not be
+    /// older.</returns>
+    public long RecordPing(Ping ping)
     {
         _pinged.Add(ping.Server);
-        Lives.Pings(ping.Server);
+        LifeWatch.RecordPing(ping.Server);
         // Log a primary's first acknowledgement of a view. Keep the Add first in the condition: it must run even without logging.
         if (_acknowledged.Add((ping.Server, ping.View)) && world.Tester.IsLogging
             && _views.TryGetValue(ping.View, out var view) && view.Primary == ping.Server)
         {
             // Tell adds a milestone to the failure report.
-            world.Tell($"{Say(ping.Server)} acknowledges view {ping.View}");
+            world.Tell($"{Describe(ping.Server)} acknowledges view {ping.View}");
         }
 
         return Highest;
@@ -50,10 +51,10 @@ internal sealed class ViewWatch(World world)
     /// <param name="highestAtRequest">The value of <see cref="Highest"/> when the request was sent.</param>
     /// <param name="askedAt">The time at which the request was sent.</param>
     /// <param name="caller">The caller's name, for the failure message.</param>
-    public void Told(View view, long highestAtRequest, TimeSpan askedAt, string caller)
+    public void RecordAndCheckView(View view, long highestAtRequest, TimeSpan askedAt, string caller)
     {
         // Pass on even a known view, because Lives uses these times to narrow down when each view changed.
-        Lives.Told(view, askedAt);
+        LifeWatch.RecordView(view, askedAt);
         if (view.Number < highestAtRequest)
             throw Broken(
                 $"{caller} got view {view.Number}, but the service had already returned view {highestAtRequest}",
@@ -68,12 +69,12 @@ internal sealed class ViewWatch(World world)
         _views.Add(view.Number, view);
         Highest = Math.Max(Highest, view.Number);
         if (world.Tester.IsLogging && view.Number > 0)
-            world.Tell(Say(view));
+            world.Tell(Describe(view));
         CheckWellFormed(view);
         if (_views.TryGetValue(view.Number - 1, out var before))
         {
             CheckChange(before, view);
-            if (Lives.FindMistake(before, view) is var (mistake, rule))
+            if (LifeWatch.FindMistake(before, view) is var (mistake, rule))
                 throw Broken($"{SayChange(before, view)}, but {mistake}", rule);
         }
 
@@ -92,11 +93,11 @@ internal sealed class ViewWatch(World world)
             throw Broken($"view {view.Number} has no primary", Rules.PrimaryHasData.WithHints("no-primary"));
         if (view.Primary is not null && view.Primary == view.Backup)
             throw Broken(
-                $"{Say(view.Primary)} is both primary and backup in view {view.Number}", Rules.PrimaryHasData.WithHints("no-primary"));
+                $"{Describe(view.Primary)} is both primary and backup in view {view.Number}", Rules.PrimaryHasData.WithHints("no-primary"));
         foreach (var server in new[] { view.Primary, view.Backup })
         {
             if (server is not null && !_pinged.Contains(server))
-                throw Broken($"view {view.Number} contains {Say(server)}, which has never pinged", Rules.PrimaryHasData);
+                throw Broken($"view {view.Number} contains {Describe(server)}, which has never pinged", Rules.PrimaryHasData);
         }
     }
 
@@ -127,7 +128,7 @@ internal sealed class ViewWatch(World world)
         before.Backup is null && after.Backup is not null && after.Primary == before.Primary;
 
     /// <summary>Describes a view as a sentence: "view 2 is (primary ..., backup ...)".</summary>
-    public static string Say(View view) => $"view {view.Number} is {SayServers(view)}";
+    public static string Describe(View view) => $"view {view.Number} is {SayServers(view)}";
 
     /// <summary>Returns a view's number and servers, for use inside a sentence.</summary>
     internal static string Name(View view) => $"view {view.Number} {SayServers(view)}";
@@ -136,11 +137,11 @@ internal sealed class ViewWatch(World world)
 
     private static string SayServers(View view) => $"({SayRole("primary", view.Primary)}, {SayRole("backup", view.Backup)})";
 
-    private static string SayRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Say(server)}";
+    private static string SayRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Describe(server)}";
 
     /// <summary>Describes a server by its address and its life, the random number that it picks at each start. Failure reports shorten that
     /// number.</summary>
-    public static string Say(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life}";
+    public static string Describe(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life}";
 
     // Creates the failure to throw. A rule's WithHints only selects the section of FAILURES.md to which the report points.
     // This uses Rule.Fail, because a wrong view is a bug under any faults. A failed Rule.Check may not count when a trial is rerun with

@@ -5,7 +5,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal sealed class ObserverProgram(INode node)
 {
     /// <summary>Gets the current view from the view service at this address, and retries until there is a reply.</summary>
-    public async Task<View> AskAsync(string viewService)
+    public async Task<View> GetViewAsync(string viewService)
     {
         while (true)
         {

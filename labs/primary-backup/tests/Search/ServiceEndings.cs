@@ -35,22 +35,22 @@ internal sealed class ServiceEndings(
     /// <remarks>They may demand progress only where the lab's README promises it.</remarks>
     public void Define(SearchEndings endings)
     {
-        endings.Quiet(ServiceOdds.QuietEnding, QuietAsync);
+        endings.Quiet(ServiceOdds.QuietEndingPercent, QuietAsync);
         // Servers stay down, paused or cut off. The first lambda says which sets of servers may be "away", and the second is the check.
         endings.WithoutMinority(
-            ServiceOdds.EndingWithoutServer,
+            ServiceOdds.AbsentServerEndingPercent,
             service.Servers,
             away => away.Count == 1 && service.Servers.Count > 1,
             away => DemandProgressAsync(Rules.AfterFaults, away[0]));
         // Part B only: the checks of part C must be told of each lost message, and this ending doesn't report its losses to them.
         if (asynchronous is null)
             endings.OverBadLinks(
-                ServiceOdds.EndingOverBadLinks, service.Servers, Durations.SlowLink, _ => DemandProgressAsync(Rules.BadLinks));
-        endings.HealthyAgain(ServiceOdds.HealthyEnding, HealthyAsync);
+                ServiceOdds.BadLinksEndingPercent, service.Servers, Durations.SlowLink, _ => DemandProgressAsync(Rules.BadLinks));
+        endings.HealthyAgain(ServiceOdds.HealthyEndingPercent, HealthyAsync);
     }
 
-    /// <summary>Makes the usual end also run <see cref="ServiceLimits.CheckFaultsAsync"/>.</summary>
-    public void CheckFaultsAtEnd() => _checksFaultLimits = true;
+    /// <summary>Makes the usual end also run <see cref="ServiceLimits.CheckFaultLimitsAsync"/>.</summary>
+    public void EnableFaultLimitChecks() => _checksFaultLimits = true;
 
     /// <summary>Runs the usual end: checks the history, repairs all faults, and reads each key.</summary>
     /// <remarks>Part B may then check the limits under single faults. In part C, if the first primary was never replaced, it gets time to
@@ -68,16 +68,16 @@ internal sealed class ServiceEndings(
         {
             // These faults may stop the service.
             _isKnownToWork = false;
-            await ServiceLimits.CheckFaultsAsync(service);
+            await ServiceLimits.CheckFaultLimitsAsync(service);
         }
 
-        if (!_isKnownToWork || asynchronous is not { HasOnePrimary: true } || service.Servers.Count == 1)
+        if (!_isKnownToWork || asynchronous is not { HasFirstPrimary: true } || service.Servers.Count == 1)
             return;
 
-        // Part C, still with the first primary (HasOnePrimary). CatchUp is the time within which it must send everything to its backup.
+        // Part C, still with the first primary (HasFirstPrimary). CatchUp is the time within which it must send everything to its backup.
         // After that, a failover must leave the whole history linearizable.
         await Cluster.PassAsync(asynchronous.CatchUp);
-        if (!asynchronous.HasOnePrimary || MayHaveStopped())
+        if (!asynchronous.HasFirstPrimary || MayHaveStopped())
             return;
         var primary = service.Node(views.Newest.Primary);
         primary.Crash();
@@ -105,7 +105,7 @@ internal sealed class ServiceEndings(
             "the backup to become the primary, after a long time without faults and operations",
             service.ViewAsync,
             view => service.Node(view.Primary) != primary,
-            ViewWatch.Say);
+            ViewWatch.Describe);
         primary.Start();
         // Let the observer's next poll see the new view.
         await Cluster.PassAsync(2 * Pace.Ping);

@@ -25,101 +25,102 @@ internal static class ServiceOdds
     public const int LateOperationsMax = 2;
 
     // How many times to wait for a backup that can take over. Reaction, below, is the length of each wait.
-    public const int WaitsForSuccessor = 4;
+    public const int SuccessorWaitsMax = 4;
 
     // Stricter checks of progress at the end. A trial gets at most one of these three, so their sum must not exceed 100.
-    public const int QuietEnding = 20; // No new operation begins. This finds a transfer that only an operation sets off.
-    public const int EndingWithoutServer = 12; // One server never returns. This finds a primary that waits for it.
-    public const int EndingOverBadLinks = 6; // Part B: one server's links stay slow or lossy.
+    public const int QuietEndingPercent = 20; // No new operation begins. This finds a transfer that only an operation sets off.
+    public const int AbsentServerEndingPercent = 12; // One server never returns. This finds a primary that waits for it.
+    public const int BadLinksEndingPercent = 6; // Part B: one server's links stay slow or lossy.
 
     // Final checks of the README's limits on time and requests.
-    public const int HealthyEnding = 6; // Without faults. This finds retry loops and backoffs that outlive a fault.
-    public const int EndingWithFaultLimits = 6; // Part B: under one fault at a time. This finds badly chosen timeouts.
+    public const int HealthyEndingPercent = 6; // Without faults. This finds retry loops and backoffs that outlive a fault.
+    public const int FaultLimitsEndingPercent = 6; // Part B: under one fault at a time. This finds badly chosen timeouts.
 
     // Stress trials. They find duplicate detection that expires or overflows, and transfers or queues that hold only some entries.
-    public const int Large = 12;
+    public const int LargeTrialPercent = 12;
 
     // Trials with so many keys that a solution may transfer them in chunks, of which one is then lost, late or duplicated.
-    public const int ManyKeys = 4;
+    public const int ManyKeysPercent = 4;
 
     // Counts for such a trial.
     public const int ManyKeysMax = 300; // Keys; the framework allows up to 3,000.
-    public const int TransfersOfManyKeys = 6; // Failovers, each of which can cause a transfer.
+    public const int ManyKeysFailoverCount = 6; // Failovers, each of which can cause a transfer.
 
     // Part B: a removed backup returns only after a long time. This finds a primary that sends it only the latest changes.
-    public const int LongAbsence = 25;
+    public const int LongAbsencePercent = 25;
     public static readonly TimeSpan AbsenceMax = 600.Seconds();
 
     // Most trials give the servers time to start. In the others, clients send requests before there is a view.
-    public const int WaitAtStart = 93;
+    public const int WaitAtStartPercent = 93;
 
     // Rounds that may crash a primary with the only copy of the data, to find servers that answer without data. Such a crash ends all
     // progress, so it is rare before the last round.
-    public const int AnyCrashInLastRound = 40;
-    public const int AnyCrashEarlier = 3;
+    public const int AnyCrashInLastRoundPercent = 40;
+    public const int AnyCrashEarlierPercent = 3;
 
     // The special kinds of round. Each chance applies only if no earlier kind was chosen. The remaining rounds mostly change the view.
-    public const int Backlog = 25; // Part C: the backup falls behind.
-    public const int BrokenTransfer = 4; // The primary reaches no other server, so no transfer arrives.
-    public const int Copies = 20; // Transfers are delayed or broken off, or a primary is replaced before it has passed on a write.
-    public const int AsynchronousCopies = 45;
+    public const int BacklogRoundPercent = 25; // Part C: the backup falls behind.
+    public const int BrokenTransferPercent = 4; // The primary reaches no other server, so no transfer arrives.
+    // Transfers are delayed or broken off, or a primary is replaced before it has passed on a write.
+    public const int ReplicationRoundPercent = 20;
+    public const int AsynchronousReplicationRoundPercent = 45;
 
     // What happens after a round.
     public const int Recovery = 90; // For each node with faults: its faults end.
     public const int Reads = 30; // A client reads all keys.
-    public const int AsynchronousReads = 80; // Higher, because in part C only reads show which writes were lost.
+    public const int AsynchronousReadsPercent = 80; // Higher, because in part C only reads show which writes were lost.
 
     // A random fault of a node hits a server, and otherwise the view service.
-    public const int FaultHitsServer = 80;
+    public const int FaultHitsServerPercent = 80;
 
-    // How the first view change of a series comes about. If neither of the first two is chosen, see ReplacedByCrash.
-    public const int PrimaryMissesViews = 45; // The primary is cut off from the view service, and replaced without knowing it.
-    public const int ViewDuringOperation = 30; // Otherwise: the same, but a server learns of the new view during an operation.
-    public const int ViewSurprisesBackup = 80; // In that second case: the server is the backup, and otherwise a random one.
-    public const int FailoverAfterSurprise = 50; // In that second case, in part B: a failover follows.
+    // How the first view change of a series comes about. If neither of the first two is chosen, see ReplacedByCrashPercent.
+    public const int PrimaryMissesViewsPercent = 45; // The primary is cut off from the view service, and replaced without knowing it.
+    public const int ViewDuringOperationPercent = 30; // Otherwise: the same, but a server learns of the new view during an operation.
+    public const int ViewSurprisesBackupPercent = 80; // In that second case: the server is the backup, and otherwise a random one.
+    public const int FailoverAfterSurprisePercent = 50; // In that second case, in part B: a failover follows.
 
     // A primary that is cut off from the view service is also cut off from all other servers.
-    public const int PrimaryIsAlone = 10;
-    public const int AsynchronousPrimaryIsAlone = 60;
+    public const int PrimaryAlonePercent = 10;
+    public const int AsynchronousPrimaryAlonePercent = 60;
 
     // What happens around each view change.
-    public const int WaitAtChange = 40; // A random wait comes before the change, or after the last change of a series.
-    public const int OperationDuringChange = 30; // An operation begins between the fault and the new view.
+    public const int WaitAtChangePercent = 40; // A random wait comes before the change, or after the last change of a series.
+    public const int OperationDuringChangePercent = 30; // An operation begins between the fault and the new view.
     public const int LateView = 20; // The view service's replies to one server are delayed.
-    public const int LateConsent = 30; // The old backup's confirmations to the old primary are delayed.
-    public const int OldMessagesAtChange = 25; // A server gets duplicates or delayed messages after the change.
-    public const int NewClientWrites = 80; // A client restarts, so that it has to look up the new primary, and writes.
-    public const int NewClientReadsFirst = 60; // That client reads before it writes.
+    public const int LateConfirmationPercent = 30; // The old backup's confirmations to the old primary are delayed.
+    public const int OldMessagesAtChangePercent = 25; // A server gets duplicates or delayed messages after the change.
+    public const int NewClientWritesPercent = 80; // A client restarts, so that it has to look up the new primary, and writes.
+    public const int NewClientReadsFirstPercent = 60; // That client reads before it writes.
 
     // How a server is made to leave the view. Only after a cut can it go on in its old role.
-    public const int ReplacedByCrash = 55; // It crashes, and otherwise is cut off from the view service.
-    public const int AlsoCutFromServer = 15; // With such a cut, for each other server: that link is cut, too.
+    public const int ReplacedByCrashPercent = 55; // It crashes, and otherwise is cut off from the view service.
+    public const int AlsoCutFromServerPercent = 15; // With such a cut, for each other server: that link is cut, too.
 
     // A fault on a link of the primary hits the link to its backup, and otherwise the link to a random server.
-    public const int BackupIsHindered = 50;
+    public const int FaultHitsBackupLinkPercent = 50;
 
     // Before a failover, reads establish what the backup must have, and old messages may trick the backup into overwriting it.
-    public const int ReadsBeforeFailover = 60;
-    public const int OldMessagesBeforeFailover = 40;
+    public const int ReadsBeforeFailoverPercent = 60;
+    public const int OldMessagesBeforeFailoverPercent = 40;
 
     // When the primary crashes during a write, each waiting client restarts with this chance. The writer's retry would otherwise hide that
     // a get has seen a write which only the primary had.
-    public const int WriterCrashes = 70;
+    public const int WriterCrashPercent = 70;
 
     // The first requests of a transfer are delayed, so that writes fall between them.
-    public const int SlowTransfer = 70;
+    public const int SlowTransferPercent = 70;
 
     // Part C: the most writes that an isolated primary answers before it is replaced.
     public const int UnsentWritesMax = 3;
 
     // How many of the first requests are targets: for the delays of a slow transfer, or for a crash while the primary sends its backlog.
-    public const int DisturbedPartsMax = 4;
+    public const int DisturbedRequestsMax = 4;
 
-    // The number of backups in a row that get no data, in a round of the kind BrokenTransfer.
-    public const int BrokenTransfers = 2;
+    // The number of backups in a row that get no data, in a round of the kind BrokenTransferPercent.
+    public const int BrokenTransferCount = 2;
 
     // Part C: the writes that the backup has missed because of a cut are the backlog. BacklogMin and BacklogMax count them.
-    public const int BacklogArrives = 35; // The primary gets to send all of it, and otherwise crashes partway.
+    public const int BacklogArrivesPercent = 35; // The primary gets to send all of it, and otherwise crashes partway.
     public const int BacklogMin = 3;
     public const int BacklogMax = 8;
 
@@ -129,21 +130,21 @@ internal static class ServiceOdds
     public static readonly int[] PauseMilliseconds = [30, 70];
 
     // The probability of a fault between the primary and other servers before each view change. Each round picks one of these values.
-    public static readonly int[] Hinder = [0, 50, 90];
+    public static readonly int[] LinkFaultPercents = [0, 50, 90];
 
     // The number of failovers after the last round. Only a failover shows what a backup lacks.
-    public static readonly int[] Failovers = [0, 1];
+    public static readonly int[] FailoverCounts = [0, 1];
     public static readonly int[] AsynchronousFailovers = [0, 1, 1, 2];
 
     // Counts for view changes.
-    public static readonly int[] FurtherChanges = [0, 0, 1, 1, 1, 2]; // The changes that follow the first in a series.
+    public static readonly int[] FurtherChangeCounts = [0, 0, 1, 1, 1, 2]; // The changes that follow the first in a series.
     public static readonly int[] OperationsBeforeChange = [0, 1, 2, 3, 5];
 
     // Several transfers in a row. All but the last break off after their first requests, whose leftovers may corrupt the next transfer.
-    public static readonly int[] Transfers = [1, 2, 2, 3]; // Their number.
-    public static readonly int[] PartsThatArrive = [1, 1, 1, 2]; // The number of requests before one breaks off.
+    public static readonly int[] TransferCounts = [1, 2, 2, 3]; // Their number.
+    public static readonly int[] RequestsBeforeBreak = [1, 1, 1, 2]; // The number of requests before one breaks off.
     public static readonly int[] WritesDuringTransfer = [0, 2, 3];
-    public static readonly int[] SlowPartMilliseconds = [3, 10, 40]; // The delay of a request; see SlowTransfer.
+    public static readonly int[] RequestDelayMilliseconds = [3, 10, 40]; // The delay of a request; see SlowTransferPercent.
 
     // The waits at the start and after each round. The next step comes either before or after the servers have settled in their view. In
     // part C, the longer wait also exceeds the 1 s by which a backup may lag.
@@ -155,14 +156,15 @@ internal static class ServiceOdds
     public static readonly TimeSpan[] DownTimes = [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1.Seconds(), SearchFaults.Forever];
 
     // How long a server stays cut off from the view service. Each time must exceed Pace.Death to cause a view change.
-    public static readonly TimeSpan[] SilentTimes = [700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever];
+    public static readonly TimeSpan[] ViewServiceCutTimes =
+        [700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever];
 
     // How long a link between the primary and another server stays cut.
-    public static readonly TimeSpan[] HinderTimes =
+    public static readonly TimeSpan[] LinkCutTimes =
         [150.Milliseconds(), 900.Milliseconds(), 2.Seconds(), SearchFaults.Forever, SearchFaults.Forever];
 
     // The usual time in which the servers learn of a view and act on it.
-    public static readonly TimeSpan Reaction = 3 * Pace.Ping;
+    public static readonly TimeSpan ViewReactionTime = 3 * Pace.Ping;
 
     // The usual time in which a new backup gets its data.
     public static readonly TimeSpan TransferTime = 4 * Pace.Ping;

@@ -52,7 +52,7 @@ internal sealed partial class ServiceSearch
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: false);
         // Usually restart the clients that are still waiting. Otherwise the writer would retry, and hide that its write was lost.
-        foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashes)))
+        foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashPercent)))
             Faults.Crash(client.Node, TimeSpan.Zero);
         CrashIfAllowed(primary, TimeSpan.Zero);
         AwaitView();
@@ -82,10 +82,10 @@ internal sealed partial class ServiceSearch
     {
         if (Primary is not { } primary)
             return;
-        for (var left = Dice.Pick(ServiceOdds.Transfers); left > 0 && Backup is { } backup; left--)
+        for (var left = Dice.Pick(ServiceOdds.TransferCounts); left > 0 && Backup is { } backup; left--)
         {
-            var requestsThatArrive = left > 1 ? Dice.Pick(ServiceOdds.PartsThatArrive) : int.MaxValue;
-            var isSlow = Dice.Chance(ServiceOdds.SlowTransfer);
+            var requestsThatArrive = left > 1 ? Dice.Pick(ServiceOdds.RequestsBeforeBreak) : int.MaxValue;
+            var isSlow = Dice.Chance(ServiceOdds.SlowTransferPercent);
             InterceptReplication(
                 primary, (request, number) => DisturbRequest(request, number, requestsThatArrive, isSlow), () => ReplaceBackup(backup));
         }
@@ -104,12 +104,12 @@ internal sealed partial class ServiceSearch
         Scale.DrawFill(ServiceOdds.ManyKeysMax);
         if (Backup is { } backup)
             ReplaceBackup(backup);
-        for (var left = ServiceOdds.TransfersOfManyKeys; left > 0; left--)
+        for (var left = ServiceOdds.ManyKeysFailoverCount; left > 0; left--)
         {
             // The write may fall between two chunks. In part B, its answer also shows that the backup has all data.
             Time.Wait(Pace.Ping);
             DrawOperation(AnyReady(), isWrite: true, Pace.Death);
-            Time.Wait(ServiceOdds.Reaction);
+            Time.Wait(ServiceOdds.ViewReactionTime);
             CrashIfAllowed(Primary ?? PickServer(), TimeSpan.Zero);
             AwaitView();
         }
@@ -123,9 +123,9 @@ internal sealed partial class ServiceSearch
         AwaitView();
         // Sometimes the old backup misses a write, and returns only after all nodes have been paused for a long time. Only part B allows
         // pauses of servers.
-        if (Faults.Allows(Harm.Pause, backup) && Dice.Chance(ServiceOdds.LongAbsence))
+        if (Faults.Allows(Harm.Pause, backup) && Dice.Chance(ServiceOdds.LongAbsencePercent))
         {
-            DrawOperation(AnyReady(), isWrite: true, ServiceOdds.Reaction);
+            DrawOperation(AnyReady(), isWrite: true, ServiceOdds.ViewReactionTime);
             Scale.DrawSleep(World.Nodes, ServiceOdds.AbsenceMax);
         }
 
@@ -144,9 +144,9 @@ internal sealed partial class ServiceSearch
             Messages.Lose();
             Faults.CutLink(request.From, request.To, SearchFaults.Forever);
         }
-        else if (isSlow && number <= ServiceOdds.DisturbedPartsMax)
+        else if (isSlow && number <= ServiceOdds.DisturbedRequestsMax)
         {
-            Messages.Hold(Dice.Pick(ServiceOdds.SlowPartMilliseconds).Milliseconds());
+            Messages.Hold(Dice.Pick(ServiceOdds.RequestDelayMilliseconds).Milliseconds());
             DrawOperation(AnyReady(), isWrite: true);
         }
     }
@@ -161,8 +161,8 @@ internal sealed partial class ServiceSearch
             DrawOperation(AnyReady(), isWrite: true);
         Faults.Recover(primary);
         // Requests are numbered from 1, so 0 means no crash.
-        var crashAtRequest = Dice.Chance(ServiceOdds.BacklogArrives) ? 0 : Dice.Between(1, ServiceOdds.DisturbedPartsMax);
-        InterceptReplication(primary, CrashAt, () => Time.Wait(ServiceOdds.Reaction));
+        var crashAtRequest = Dice.Chance(ServiceOdds.BacklogArrivesPercent) ? 0 : Dice.Between(1, ServiceOdds.DisturbedRequestsMax);
+        InterceptReplication(primary, CrashAt, () => Time.Wait(ServiceOdds.ViewReactionTime));
 
         void CrashAt(SearchMessage request, int number)
         {
@@ -178,7 +178,7 @@ internal sealed partial class ServiceSearch
         if (Primary is not { } primary)
             return;
         Faults.Separate([primary], _service.Except(primary), SearchFaults.Forever);
-        for (var left = ServiceOdds.BrokenTransfers; left > 0 && Backup is { } backup; left--)
+        for (var left = ServiceOdds.BrokenTransferCount; left > 0 && Backup is { } backup; left--)
         {
             Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
             AwaitView();

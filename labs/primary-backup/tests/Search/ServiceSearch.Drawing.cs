@@ -34,21 +34,21 @@ internal sealed partial class ServiceSearch
             Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
         // Choose the trial's keys and values. Part C identifies lost writes by their values, so its values must be unique.
         DrawInput(mayRepeat: _asynchronous is null);
-        if (Dice.Chance(ServiceOdds.WaitAtStart))
+        if (Dice.Chance(ServiceOdds.WaitAtStartPercent))
             Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
         if (Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations)
             DrawLargeRound();
-        else if (Dice.Chance(ServiceOdds.ManyKeys))
+        else if (Dice.Chance(ServiceOdds.ManyKeysPercent))
             TransferManyKeys();
         for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
             DrawRound(isLast: rounds == 1);
 
         // The final failovers get no new random faults in the middle of their steps.
         DrawNothingAtPoints();
-        for (var left = Dice.Pick(_asynchronous is null ? ServiceOdds.Failovers : ServiceOdds.AsynchronousFailovers); left > 0; left--)
+        for (var left = Dice.Pick(_asynchronous is null ? ServiceOdds.FailoverCounts : ServiceOdds.AsynchronousFailovers); left > 0; left--)
             FailOver();
         Faults.Permits = null;
-        if (_asynchronous is null && Dice.Chance(ServiceOdds.EndingWithFaultLimits))
+        if (_asynchronous is null && Dice.Chance(ServiceOdds.FaultLimitsEndingPercent))
             _checkFaultsAtEndStep();
     }
 
@@ -57,14 +57,14 @@ internal sealed partial class ServiceSearch
         var isSynchronous = _asynchronous is null;
         // Choose this round's mix of operations, and how often the framework injects random faults in the middle of steps.
         DrawStyle();
-        _allowsAnyCrash = Dice.Chance(isLast ? ServiceOdds.AnyCrashInLastRound : ServiceOdds.AnyCrashEarlier);
+        _allowsAnyCrash = Dice.Chance(isLast ? ServiceOdds.AnyCrashInLastRoundPercent : ServiceOdds.AnyCrashEarlierPercent);
         // The pivot is a node at which random faults are more likely.
-        (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.Hinder), PickServer());
-        if (!isSynchronous && Dice.Chance(ServiceOdds.Backlog))
+        (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.LinkFaultPercents), PickServer());
+        if (!isSynchronous && Dice.Chance(ServiceOdds.BacklogRoundPercent))
             Dice.OneOf<Action>(CauseBacklog, CauseBacklog, CauseBacklog, WriteWithoutPause)();
-        else if (Dice.Chance(ServiceOdds.BrokenTransfer))
+        else if (Dice.Chance(ServiceOdds.BrokenTransferPercent))
             BreakTransfer();
-        else if (Dice.Chance(isSynchronous ? ServiceOdds.Copies : ServiceOdds.AsynchronousCopies))
+        else if (Dice.Chance(isSynchronous ? ServiceOdds.ReplicationRoundPercent : ServiceOdds.AsynchronousReplicationRoundPercent))
             Dice.OneOf<Action>(DisturbTransfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
         else
             Dice.OneOf(
@@ -77,7 +77,7 @@ internal sealed partial class ServiceSearch
         DrawRecovery(ServiceOdds.Recovery);
         Time.Wait(Dice.Pick(isSynchronous ? ServiceOdds.RestMilliseconds : ServiceOdds.AsynchronousRestMilliseconds).Milliseconds());
         // DrawReads lets a client get each key that has been used, until a get goes unanswered.
-        if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReads))
+        if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReadsPercent))
             DrawReads();
     }
 
@@ -116,7 +116,7 @@ internal sealed partial class ServiceSearch
             HinderServers,
             DrawClientFault,
             DrawClientFault,
-            () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServer) ? PickServer() : _service.ViewService),
+            () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServerPercent) ? PickServer() : _service.ViewService),
             () => DrawOldMessages(PickServer()),
             () => DrawSlowLink(_service.ViewService, PickServer()))];
         for (var left = Dice.Between(ServiceOdds.MovesMin, ServiceOdds.MovesMax); left > 0; left--)
@@ -131,19 +131,19 @@ internal sealed partial class ServiceSearch
             DrawOperation(client);
         var idleClient = Reserved = AnyReady();
         // The first primary may stay cut off from the view service during all changes, and never learn of them.
-        ChangeView(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViewService
-            : Dice.Chance(ServiceOdds.ViewDuringOperation) ? ChangeViewDuringOperation
+        ChangeView(Dice.Chance(ServiceOdds.PrimaryMissesViewsPercent) ? CutPrimaryFromViewService
+            : Dice.Chance(ServiceOdds.ViewDuringOperationPercent) ? ChangeViewDuringOperation
             : ReplaceServer);
-        for (var left = Dice.Pick(ServiceOdds.FurtherChanges); left > 0; left--)
+        for (var left = Dice.Pick(ServiceOdds.FurtherChangeCounts); left > 0; left--)
         {
             Time.Wait(Dice.Between(ServiceOdds.BetweenChangesMin, Pace.Death));
             ChangeView();
         }
 
-        if (Dice.Chance(ServiceOdds.WaitAtChange))
+        if (Dice.Chance(ServiceOdds.WaitAtChangePercent))
             DrawWait();
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
-            DrawOperation(idleClient, within: ServiceOdds.Reaction);
+            DrawOperation(idleClient, within: ServiceOdds.ViewReactionTime);
         DrawReads(RestartClient());
         Reserved = null;
     }
@@ -157,10 +157,10 @@ internal sealed partial class ServiceSearch
             HinderServers();
         for (var left = Dice.Pick(ServiceOdds.OperationsBeforeChange); left > 0; left--)
             DrawOperation();
-        if (Dice.Chance(ServiceOdds.WaitAtChange))
+        if (Dice.Chance(ServiceOdds.WaitAtChangePercent))
             DrawWait();
         replace();
-        if (Dice.Chance(ServiceOdds.OperationDuringChange))
+        if (Dice.Chance(ServiceOdds.OperationDuringChangePercent))
             DrawOperation();
         // Sometimes delay the replies to a server's pings, so that the server learns of the new view late.
         var before = _views.Newest;
@@ -168,23 +168,24 @@ internal sealed partial class ServiceSearch
             DrawSlowLink(_service.ViewService, PickServer());
         AwaitView();
         // Sometimes delay the old backup's replies to the old primary, so that a confirmation arrives after its view has ended.
-        if (Dice.Chance(ServiceOdds.LateConsent) && (NodeOf(before.Primary), NodeOf(before.Backup)) is ({ } primary, { } backup))
+        if (Dice.Chance(ServiceOdds.LateConfirmationPercent) && (NodeOf(before.Primary), NodeOf(before.Backup)) is ({ } primary,
+            { } backup))
         {
             DrawSlowLink(backup, primary);
             DrawOperation();
         }
 
-        if (Dice.Chance(ServiceOdds.OldMessagesAtChange))
+        if (Dice.Chance(ServiceOdds.OldMessagesAtChangePercent))
             DrawOldMessages(PickServer());
-        if (Dice.Chance(ServiceOdds.NewClientWrites))
+        if (Dice.Chance(ServiceOdds.NewClientWritesPercent))
         {
             var client = RestartClient();
-            if (Dice.Chance(ServiceOdds.NewClientReadsFirst))
+            if (Dice.Chance(ServiceOdds.NewClientReadsFirstPercent))
                 DrawOperation(client, isWrite: false, Pace.Death);
             DrawOperation(client, isWrite: true, Pace.Death);
         }
 
-        if (Dice.Chance(ServiceOdds.OldMessagesAtChange))
+        if (Dice.Chance(ServiceOdds.OldMessagesAtChangePercent))
             DrawOldMessages(PickServer());
     }
 
@@ -192,7 +193,7 @@ internal sealed partial class ServiceSearch
     private void CutPrimaryFromViewService()
     {
         var primary = Primary ?? PickServer();
-        var isAlone = Dice.Chance(_asynchronous is null ? ServiceOdds.PrimaryIsAlone : ServiceOdds.AsynchronousPrimaryIsAlone);
+        var isAlone = Dice.Chance(_asynchronous is null ? ServiceOdds.PrimaryAlonePercent : ServiceOdds.AsynchronousPrimaryAlonePercent);
         Faults.Separate([primary], [_service.ViewService, .. isAlone ? _service.Except(primary) : []], SearchFaults.Forever);
     }
 
@@ -203,11 +204,12 @@ internal sealed partial class ServiceSearch
         // Shortly before the primary counts as dead, begin to hold the view service's replies to one server. Ambush delivers them right
         // after that server's next request from another node.
         Time.Wait(Pace.Death - (2 * Pace.Ping));
-        RandomFaults.Ambush(_service.ViewService, Dice.Chance(ServiceOdds.ViewSurprisesBackup) ? Backup ?? PickServer() : PickServer());
+        RandomFaults.Ambush(_service.ViewService,
+            Dice.Chance(ServiceOdds.ViewSurprisesBackupPercent) ? Backup ?? PickServer() : PickServer());
         AwaitView();
         Time.Wait(Pace.Ping);
         DrawOperation(AnyReady(), isWrite: true, Pace.Ping);
-        if (_asynchronous is null && Dice.Chance(ServiceOdds.FailoverAfterSurprise))
+        if (_asynchronous is null && Dice.Chance(ServiceOdds.FailoverAfterSurprisePercent))
             FailOver();
     }
 
@@ -215,14 +217,14 @@ internal sealed partial class ServiceSearch
     private void ReplaceServer()
     {
         var server = PickServer();
-        if (Dice.Chance(ServiceOdds.ReplacedByCrash) && Faults.Allows(Harm.Crash, server))
+        if (Dice.Chance(ServiceOdds.ReplacedByCrashPercent) && Faults.Allows(Harm.Crash, server))
         {
             CrashIfAllowed(server, Dice.Pick(ServiceOdds.DownTimes));
             return;
         }
 
-        var others = _service.Except(server).Where(_ => Dice.Chance(ServiceOdds.AlsoCutFromServer));
-        Faults.Separate([server], [_service.ViewService, .. others], Dice.Pick(ServiceOdds.SilentTimes));
+        var others = _service.Except(server).Where(_ => Dice.Chance(ServiceOdds.AlsoCutFromServerPercent));
+        Faults.Separate([server], [_service.ViewService, .. others], Dice.Pick(ServiceOdds.ViewServiceCutTimes));
     }
 
     // Messages between the primary and other servers are late or lost, in one direction or both.
@@ -231,8 +233,8 @@ internal sealed partial class ServiceSearch
         var primary = Primary ?? PickServer();
         if (_service.Except(primary) is not { Count: > 0 } others)
             return;
-        var other = Dice.Chance(ServiceOdds.BackupIsHindered) ? Backup ?? others[0] : Dice.Pick(others);
-        var time = Dice.Pick(ServiceOdds.HinderTimes);
+        var other = Dice.Chance(ServiceOdds.FaultHitsBackupLinkPercent) ? Backup ?? others[0] : Dice.Pick(others);
+        var time = Dice.Pick(ServiceOdds.LinkCutTimes);
         Dice.OneOf(
             () => DrawSlowLink(primary, other),
             () => DrawSlowLink(other, primary),
@@ -256,9 +258,9 @@ internal sealed partial class ServiceSearch
         DrawRecovery(100);
         _allowsAnyCrash = false;
         AwaitSuccessor();
-        if (Dice.Chance(ServiceOdds.ReadsBeforeFailover))
+        if (Dice.Chance(ServiceOdds.ReadsBeforeFailoverPercent))
             DrawReads();
-        if (Dice.Chance(ServiceOdds.OldMessagesBeforeFailover))
+        if (Dice.Chance(ServiceOdds.OldMessagesBeforeFailoverPercent))
             DrawOldMessages(Backup ?? PickServer());
         CrashIfAllowed(Primary ?? PickServer(), TimeSpan.Zero);
         AwaitView();
@@ -278,14 +280,14 @@ internal sealed partial class ServiceSearch
 
     private void AwaitSuccessor()
     {
-        for (var left = ServiceOdds.WaitsForSuccessor; left > 0 && !HasSuccessor(); left--)
-            Time.Wait(ServiceOdds.Reaction);
+        for (var left = ServiceOdds.SuccessorWaitsMax; left > 0 && !HasSuccessor(); left--)
+            Time.Wait(ServiceOdds.ViewReactionTime);
     }
 
     // Guesses whether the backup can take over: it is up, CrashIfAllowed has hit no server of this view, and the view is old enough for the
     // backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
     private bool HasSuccessor() =>
-        Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.Reaction;
+        Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.ViewReactionTime;
 
     // Returns a server, usually one of the current view.
     private SimulatedNode PickServer() =>

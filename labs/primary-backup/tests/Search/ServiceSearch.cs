@@ -52,10 +52,10 @@ internal sealed partial class ServiceSearch : KvSearch
             // Called whenever a fault begins or ends. The checks need to know when faults excuse a slow answer or a lagging backup.
             Faults.Changed = (harm, node, _) =>
             {
-                _asynchronous.Answers.NoteFault(harm, node);
+                _asynchronous.Answers.RecordFaultChange(harm, node);
                 // Faults of clients, and servers that stay down, don't excuse a primary from updating its backup.
                 if (!IsClient(node))
-                    _asynchronous.NoteFaults(Faults.InForce.Any(fault => fault.Harm != Harm.Crash && !IsClient(fault.Node)));
+                    _asynchronous.RecordFaultChange(Faults.InForce.Any(fault => fault.Harm != Harm.Crash && !IsClient(fault.Node)));
             };
         }
 
@@ -89,9 +89,10 @@ internal sealed partial class ServiceSearch : KvSearch
         _endings = new ServiceEndings(service, _views, _asynchronous, () => Operations, ReadAllAsync);
         _endings.Define(Endings);
         if (_asynchronous is null)
-            _checkFaultsAtEndStep = Steps.Passive.Define("at the end, the limits under single faults must hold", _endings.CheckFaultsAtEnd);
+            _checkFaultsAtEndStep =
+                Steps.Passive.Define("at the end, the limits under single faults must hold", _endings.EnableFaultLimitChecks);
         // Lets some trials grow into stress tests. This call must come last, because it defines steps from the nodes and settings so far.
-        Scale.Allow(Dimensions.All, ServiceOdds.Large);
+        Scale.Allow(Dimensions.All, ServiceOdds.LargeTrialPercent);
     }
 
     // The servers of the last view that the observer has seen, which may be out of date; null if that view has no such server.

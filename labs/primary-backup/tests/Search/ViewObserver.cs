@@ -26,13 +26,13 @@ internal sealed class ViewObserver(Service service, AsynchronousWatch? asynchron
             var view = await service.ViewAsync();
             if (view != Newest)
             {
-                world.Tell(ViewWatch.Say(view));
+                world.Tell(ViewWatch.Describe(view));
                 (Newest, Since) = (view, world.Now);
             }
 
-            // Report even an unchanged view: it proves that the primary still had its role at the time "asked". NoteView also fails the
-            // trial if an operation is overdue.
-            asynchronous?.NoteView(view, asked);
+            // Report even an unchanged view: it proves that the primary still had its role at the time "asked". RecordAndCheckView also
+            // fails the trial if an operation is overdue.
+            asynchronous?.RecordAndCheckView(view, asked);
             await service.Cluster.PassAsync(Pace.Ping);
         }
     }

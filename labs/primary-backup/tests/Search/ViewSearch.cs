@@ -35,13 +35,13 @@ internal sealed class ViewSearch : PlanSearch
         RandomFaults.Timeout = Pace.Death;
         Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages, _servers.Select(server => server.Node));
         Faults.Allow(Harm.Pause | Harm.Cut | Harm.Drift | Harm.Jump, cluster.ViewService);
-        // A late ping makes a dead server look alive. LateUntil tells the checks until when such pings can arrive: indefinitely during a
-        // fault that delays messages, and otherwise until the last such fault ended. Changed runs whenever a fault begins or ends.
-        cluster.Watch.Lives.LateUntil = TimeSpan.Zero;
+        // A late ping makes a dead server look alive. LatePingsUntil tells the checks until when such pings can arrive: indefinitely during
+        // a fault that delays messages, and otherwise until the last such fault ended. Changed runs whenever a fault begins or ends.
+        cluster.Watch.LifeWatch.LatePingsUntil = TimeSpan.Zero;
         Faults.Changed = (harm, _, _) =>
         {
             if (CanDelayPings(harm))
-                cluster.Watch.Lives.LateUntil =
+                cluster.Watch.LifeWatch.LatePingsUntil =
                     Faults.InForce.Any(fault => CanDelayPings(fault.Harm)) ? TimeSpan.MaxValue : World.Now;
         };
 
@@ -67,9 +67,9 @@ internal sealed class ViewSearch : PlanSearch
 
         // The framework also offers final checks without new operations, and without some servers. FinishAsync already covers both: there
         // are no operations, and a server that has stopped pinging normally stays silent.
-        Endings.HealthyAgain(ViewOdds.HealthyEnding, HealthyAsync);
+        Endings.HealthyAgain(ViewOdds.HealthyEndingPercent, HealthyAsync);
         // Lets some trials grow into stress tests. This call must come last.
-        Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.Large);
+        Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.LargeTrialPercent);
 
         static bool CanDelayPings(Harm harm) => harm is Harm.Hold or Harm.Duplicate or Harm.Pause;
     }
@@ -109,11 +109,11 @@ internal sealed class ViewSearch : PlanSearch
                 _oldPings.AddRange(Messages.All.TakeLast(ViewOdds.RecentMessages)
                     .Where(message => message is { Type: nameof(Ping), IsReply: false }).DistinctBy(ping => ping.From));
                 Dice.Pick(moves)();
-                if (Dice.Chance(ViewOdds.WaitForView))
+                if (Dice.Chance(ViewOdds.WaitForViewPercent))
                     _awaitViewStep(Rules.NextView.Limit);
-                else if (Dice.Chance(ViewOdds.ShortWait))
+                else if (Dice.Chance(ViewOdds.ShortWaitPercent))
                     Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(ViewOdds.ShortWaitMillisecondsMax).Milliseconds()));
-                else if (Dice.Chance(ViewOdds.LongWait))
+                else if (Dice.Chance(ViewOdds.LongWaitPercent))
                     Time.Wait(ViewOdds.LongWaitTime);
             }
         }
@@ -137,7 +137,7 @@ internal sealed class ViewSearch : PlanSearch
             "a view that needs no change",
             _cluster.ViewAsync,
             view => WhyChangeIsDue(view) is null,
-            view => $"{ViewWatch.Say(view)}, but {WhyChangeIsDue(view)}");
+            view => $"{ViewWatch.Describe(view)}, but {WhyChangeIsDue(view)}");
     }
 
     // Runs after FinishAsync in some trials. FinishAsync allows time for three changes, which could hide a view service that the faults
@@ -155,7 +155,7 @@ internal sealed class ViewSearch : PlanSearch
             "a view without the dead backup",
             _cluster.ViewAsync,
             now => now.Backup != view.Backup,
-            ViewWatch.Say);
+            ViewWatch.Describe);
     }
 
     // Returns why the rules demand a change of this view, as a phrase for the failure message; null if the view may stay. It assumes that
@@ -172,13 +172,15 @@ internal sealed class ViewSearch : PlanSearch
         {
             // A view service may delay the promotion until the backup, too, has pinged with the view's number. Frozen is the highest number
             // that a frozen server sends.
-            bool isBackupReady = backup is not null && (backup.IsAcknowledging || backup.Frozen >= view.Number);
-            return isBackupReady && _cluster.Watch.Lives.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
+            bool isBackupReady = backup is not null && (backup.IsAcknowledging || backup.FrozenViewNumber >= view.Number);
+            return isBackupReady && _cluster.Watch.LifeWatch.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
         }
 
         if (view.Backup is not null)
             return backup is null ? "the backup is dead" : null;
-        return alive.Count > 1 && (primary.IsAcknowledging || _cluster.Watch.Lives.IsAcknowledged(view)) ? "an idle server is alive" : null;
+        return alive.Count > 1 && (primary.IsAcknowledging || _cluster.Watch.LifeWatch.IsAcknowledged(view))
+            ? "an idle server is alive"
+            : null;
     }
 
     // Returns a server, usually one of the current view.
@@ -189,7 +191,7 @@ internal sealed class ViewSearch : PlanSearch
     // Delivers duplicates of some earlier pings, which may carry an outdated view number or come from a server that is now dead.
     private void DeliverOldPings()
     {
-        foreach (var old in Dice.Shuffled(_oldPings).Take(Dice.Pick(ViewOdds.OldPings)))
+        foreach (var old in Dice.Shuffled(_oldPings).Take(Dice.Pick(ViewOdds.OldPingCounts)))
             Messages.Deliver(old);
     }
 }
@@ -207,18 +209,18 @@ internal static class ViewOdds
     public const int RecentMessages = 12;
 
     // Trials that end with HealthyAsync, which finds a view service that takes longer and longer to notice a death.
-    public const int HealthyEnding = 12;
+    public const int HealthyEndingPercent = 12;
 
     // Stress trials. They find acknowledgements and waits that expire, and tables that can hold only a limited number of restarts.
-    public const int Large = 10;
+    public const int LargeTrialPercent = 10;
 
     // The waits after a move. Each chance applies only if no earlier wait was chosen. The next move then comes:
-    // - WaitForView: right after a new view.
-    // - ShortWait: around the time at which a silent server counts as dead (Pace.Death, 500 ms).
-    // - LongWait: after all deaths must have been noticed. So LongWaitTime must exceed Pace.Death + Rules.NextView.Limit (3 s).
-    public const int WaitForView = 30;
-    public const int ShortWait = 60;
-    public const int LongWait = 40;
+    // - WaitForViewPercent: right after a new view.
+    // - ShortWaitPercent: around the time at which a silent server counts as dead (Pace.Death, 500 ms).
+    // - LongWaitPercent: after all deaths must have been noticed. So LongWaitTime must exceed Pace.Death + Rules.NextView.Limit (3 s).
+    public const int WaitForViewPercent = 30;
+    public const int ShortWaitPercent = 60;
+    public const int LongWaitPercent = 40;
     public static readonly int[] ShortWaitMillisecondsMax = [150, 400, 900];
     public static readonly TimeSpan LongWaitTime = 3300.Milliseconds();
 
@@ -232,7 +234,7 @@ internal static class ViewOdds
     public static readonly int[] JumpSeconds = [-3600, -1, 1, 3600];
 
     // The number of old pings that are delivered again at once. They find a death that an old ping undoes.
-    public static readonly int[] OldPings = [1, 3, 6];
+    public static readonly int[] OldPingCounts = [1, 3, 6];
 
     // The rate and the maximum number of random faults in the middle of steps, such as lost pings. Each round picks one value of each.
     public static readonly int[] FaultsPerMille = [0, 15, 80];

@@ -20,15 +20,15 @@ internal static class Commands
     /// <summary>Turns arbitrary text, such as a command in the saved steps of a randomized test, into a valid command.</summary>
     /// <remarks>A character that doesn't fit into one byte is escaped, as in <c>\u20ac</c>. So is the first character of a text that would
     /// be mistaken for a membership change.</remarks>
-    public static string OfText(string text) => text.AsSpan().ContainsAnyExceptInRange('\0', '\u00ff') || IsChange(text)
+    public static string Escape(string text) => text.AsSpan().ContainsAnyExceptInRange('\0', '\u00ff') || IsChange(text)
         ? string.Concat(text.Select((c, i) => c > '\u00ff' || (i == 0 && IsChange(text)) ? $"\\u{(int)c:x4}" : $"{c}"))
         : text;
 
     /// <summary>Returns the string that represents a membership change to these servers.</summary>
-    public static string OfChange(IEnumerable<int> members) => $"{ChangePrefix}{string.Join(',', members.Order())}";
+    public static string EncodeChange(IEnumerable<int> members) => $"{ChangePrefix}{string.Join(',', members.Order())}";
 
-    /// <summary>Parses a string from <see cref="OfChange"/>. Returns <see langword="null"/> for an ordinary command.</summary>
-    public static IReadOnlyList<int>? MembersIn(string command) => IsChange(command)
+    /// <summary>Parses a string from <see cref="EncodeChange"/>. Returns <see langword="null"/> for an ordinary command.</summary>
+    public static IReadOnlyList<int>? DecodeChange(string command) => IsChange(command)
         ? [.. command[ChangePrefix.Length..].Split(',').Select(id => int.Parse(id, CultureInfo.InvariantCulture))]
         : null;
 
@@ -40,7 +40,7 @@ internal static class Commands
 
     /// <summary>Formats a command for a message that also shows <paramref name="other"/>.</summary>
     /// <remarks>If <see cref="Show"/> would hide the difference between the two, this quotes the part where they begin to differ.</remarks>
-    public static string Contrast(string command, string other)
+    public static string ShowDifference(string command, string other)
     {
         var looksAlike = Show(command) == Show(other) || command.AsSpan().CommonPrefixLength(other) >= ShownMax;
         return looksAlike && command != other ? TraceText.Contrast(command, other) : Show(command);

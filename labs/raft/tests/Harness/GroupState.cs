@@ -26,7 +26,7 @@ internal sealed class GroupState(CommittedLog committedLog)
         var state = ShownState.Of(role ?? InferRole(node, raft.Status), raft.Status.Term);
         // The probe is missing or incomplete. The marker makes the report suggest writing it, unless the probe has Role and no command has
         // been proposed yet (Offers counts the proposals): until then, the logs are empty, and the role is enough.
-        if (role is null || committedLog.Offers > 0)
+        if (role is null || committedLog.ProposalCount > 0)
             state.Add(StateValue.MissingProbe(nameof(IRaftProbe)));
         return state;
     }

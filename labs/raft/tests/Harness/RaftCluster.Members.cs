@@ -37,7 +37,7 @@ public sealed partial class RaftCluster
         World.AddInvariant(node => watch.Check(Servers[node.Id]));
         World.AtAnyEnd(watch.CheckAtEnd);
         // Turn off the check that a majority has each applied command: only the leader knows which members it counted.
-        _committedLog.Copies = null;
+        _committedLog.CopyWatch = null;
     }
 
     /// <summary>Waits until all members among these servers have applied a new command.</summary>
@@ -61,7 +61,7 @@ public sealed partial class RaftCluster
     {
         var ids = Ids(members);
         return await leader.ChangeAsync(ids)
-            ?? throw Unexpected(
+            ?? throw CreateFailure(
                 Rules.Change,
                 $"{leader} refused a change to {MemberWatch.Show(ids)}, although all earlier changes and a command of its term were committed");
     }

@@ -10,7 +10,7 @@ namespace Labs.RaftLab.Tests;
 /// leadership to a chosen server.</para>
 /// <para><c>UntilAsync</c> and <c>WithinAsync</c> fail the trial after their rule's time limit, and their strings describe the wait for the
 /// report. <c>PassUntilAsync</c> just gives up. Labs <i>shrinks</i> a failed trial by rerunning it with fewer faults, requests or servers.
-/// <c>Unexpected</c> creates a failure that doesn't count if such a run lacks one of the scenario's faults.</para>
+/// <c>CreateFailure</c> creates a failure that doesn't count if such a run lacks one of the scenario's faults.</para>
 /// </content>
 public sealed partial class RaftCluster
 {
@@ -78,7 +78,7 @@ public sealed partial class RaftCluster
     public async Task ReadsAsync(RaftServer leader)
     {
         if (await ReadSoonAsync(leader) is null)
-            throw Unexpected(Rules.Read, $"{leader} has committed a command of its term and could reach a majority, but returned no read index");
+            throw CreateFailure(Rules.Read, $"{leader} has committed a command of its term and could reach a majority, but returned no read index");
     }
 
     /// <summary>Ends all faults, and waits until all reads have returned, and a leader has a read index again.</summary>
@@ -87,7 +87,7 @@ public sealed partial class RaftCluster
         // Names this phase in a failure report. With line 0, the report doesn't point to this file.
         using var story = World.Announce("all faults have ended, and a leader must return a read index", line: 0);
         EndFaults();
-        await ReadsReturnAsync();
+        await WaitForPendingReadsAsync();
         // Repeats CommitAndReadAsync until it returns an index. The last argument describes a wrong result for the report.
         await UntilAsync(
             Rules.ReadAfterFaults,
@@ -101,13 +101,13 @@ public sealed partial class RaftCluster
         {
             await AgreeAsync();
             var read = Leaders is [.., var leader] ? ReadAsync(leader) : Task.FromResult<int?>(null);
-            await ReadsReturnAsync();
+            await WaitForPendingReadsAsync();
             return await read;
         }
     }
 
     /// <summary>Waits until all reads have returned. Call it after the end of all faults.</summary>
-    public async Task ReadsReturnAsync()
+    public async Task WaitForPendingReadsAsync()
     {
         // BeginRead starts its read in a later event. Let such reads start, so that they count as pending.
         await PassAsync(1.Milliseconds());
@@ -144,7 +144,7 @@ public sealed partial class RaftCluster
     {
         var term = leader.Term;
         if (!await leader.TransferAsync(target.Id))
-            throw Unexpected(Rules.Transfer, $"{leader} was the leader, but began no transfer");
+            throw CreateFailure(Rules.Transfer, $"{leader} was the leader, but began no transfer");
         await TakesOverAsync(target, term);
     }
 
@@ -156,7 +156,7 @@ public sealed partial class RaftCluster
         if (target.Leads)
             return;
         string outcome = _elections.LastTermOf(target) > term ? "which was elected, but no longer leads" : "but another server leads next";
-        throw Unexpected(Rules.Transfer, $"the leader of term {term} began a transfer to {target}, {outcome}");
+        throw CreateFailure(Rules.Transfer, $"the leader of term {term} began a transfer to {target}, {outcome}");
     }
 
     /// <summary>Ends the trial as inconclusive if there are too few servers, which happens only while a failure is shrunk.</summary>

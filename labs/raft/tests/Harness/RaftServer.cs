@@ -29,7 +29,7 @@ public sealed partial class RaftServer : NodeHandle
     public int Term => Status?.Term ?? 0;
 
     /// <summary>The last index that the server's service has applied since its last start; 0 while the server is down.</summary>
-    public int LastApplied => IsUp ? Applied?.Last ?? 0 : 0;
+    public int LastApplied => IsUp ? AppliedLog?.Last ?? 0 : 0;
 
     /// <summary>The highest index that the server's service has ever applied, across restarts.</summary>
     internal int HighestApplied { get; set; }
@@ -40,14 +40,14 @@ public sealed partial class RaftServer : NodeHandle
 
     /// <summary>Tracks what the server's service has applied since its last start. Each start replaces it; it is null before the
     /// first.</summary>
-    internal AppliedLog? Applied { get; set; }
+    internal AppliedLog? AppliedLog { get; set; }
 
     /// <summary>A hook that the service calls at the end of each Apply, with the student's object and the command, so that a test can call
     /// Raft reentrantly.</summary>
-    internal Action<IRaft, string>? Executed { get; set; }
+    internal Action<IRaft, string>? AfterApplyHook { get; set; }
 
     /// <summary>Lists the ids of these servers for a message.</summary>
-    internal static string Numbers(IReadOnlyList<RaftServer> servers) =>
+    internal static string FormatIds(IReadOnlyList<RaftServer> servers) =>
         servers.Count == 0 ? "none" : string.Join(", ", servers.Select(server => server.Id));
 
     /// <summary>Whether the server is up and believes that it leads in this term.</summary>

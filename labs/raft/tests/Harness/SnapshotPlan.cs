@@ -17,7 +17,7 @@ internal sealed class SnapshotPlan
 
     /// <summary>Whether a service passes a finished snapshot to its server even if the server already has a newer one. Otherwise the
     /// service drops the outdated snapshot.</summary>
-    public bool HandsOverOld { get; set; }
+    public bool PassesOutdated { get; set; }
 
     /// <summary>Whether a restarted server must pass its saved snapshot to the service, and only after its constructor has
     /// returned.</summary>
@@ -26,5 +26,5 @@ internal sealed class SnapshotPlan
     public bool DemandsRestore { get; set; }
 
     /// <summary>Returns the time that creating the snapshot at an index takes. <see cref="Every"/> must not be 0.</summary>
-    public TimeSpan TimeAt(int index) => Time ?? (index / Every % 2 == 1 ? TimeSpan.Zero : 20.Milliseconds());
+    public TimeSpan CreationTimeAt(int index) => Time ?? (index / Every % 2 == 1 ? TimeSpan.Zero : 20.Milliseconds());
 }

@@ -11,7 +11,7 @@ namespace Labs.RaftLab.Tests;
 /// accepted.</para>
 /// <para>A rule's <c>Check</c> fails the trial unless its condition holds. It formats its message only on failure, so a message may use an
 /// index that is otherwise out of range. <c>Cite</c>, called just before a failure, adds an event to the report as evidence.
-/// <c>Commands.Show</c> and <c>Contrast</c> only format a command, the latter so that its difference from another is visible.</para>
+/// <c>Commands.Show</c> and <c>ShowDifference</c> only format a command, the latter so that its difference from another is visible.</para>
 /// </remarks>
 internal sealed class CommittedLog
 {
@@ -21,22 +21,22 @@ internal sealed class CommittedLog
     private readonly Dictionary<(int Index, int Term), string> _promised = [];
     // The last index that each leader has promised in a term, recorded separately for each incarnation (start of its node).
     private readonly Dictionary<(RaftServer Server, int Incarnation, int Term), int> _lastPromised = [];
-    // The check that AnswerLater has postponed; null if there is none.
+    // The check that DeferAnswerCheck has postponed; null if there is none.
     private (RaftServer Server, int Incarnation, Action Check)? _deferredAnswer;
 
     /// <summary>The last index that any server has applied.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The number of entries, from the start of the log, that <see cref="Date"/> has stamped with a term
-    /// (<see cref="Entry.CommittedBy"/>).</summary>
-    public int Dated { get; private set; }
+    /// <summary>The number of entries, from the start of the log, that <see cref="StampCommitTerm"/> has stamped with a term
+    /// (<see cref="Entry.CommitTermMax"/>).</summary>
+    public int StampedCount { get; private set; }
 
     /// <summary>The number of proposals so far. No log can be longer.</summary>
-    public int Offers { get; private set; }
+    public int ProposalCount { get; private set; }
 
     /// <summary>Fails the trial if a command is applied before a majority can have a copy of it; null if the scenario changes the members,
     /// because the majority is then unknown.</summary>
-    public CopyWatch? Copies { get; set; }
+    public CopyWatch? CopyWatch { get; set; }
 
     /// <summary>The entry at a log index, counted from 1.</summary>
     public Entry this[int index] => _entries[index - 1];
@@ -46,14 +46,14 @@ internal sealed class CommittedLog
     /// <summary>Records a command that is about to be proposed, for the first time or again.</summary>
     public void Offer(string command)
     {
-        Offers++;
-        Copies?.Offer(command);
+        ProposalCount++;
+        CopyWatch?.Offer(command);
         _histories.TryAdd(command, new CommandHistory());
         _histories[command].Proposals++;
     }
 
     /// <summary>Records that a server has refused one proposal of a command. Other proposals of an equal command still count.</summary>
-    public void Refuse(string command)
+    public void RecordRefusal(string command)
     {
         _histories[command].Refusals++;
         CheckAppliedPositions(command);
@@ -71,7 +71,7 @@ internal sealed class CommittedLog
         if (answer is not { } promise)
         {
             Rules.Proposals.Check(!status.IsLeader || mayRefuse, $"{server} leads in term {status.Term}, but its Propose returned null");
-            Refuse(command);
+            RecordRefusal(command);
             return;
         }
 
@@ -82,7 +82,7 @@ internal sealed class CommittedLog
             $"Propose of {server} returned index {index} of term {term}, but its status was {status}");
         Rules.Proposals.Check(
             _promised.TryAdd((index, term), command),
-            $"index {index} of term {term} was promised to {Commands.Contrast(_promised[(index, term)], command)}, but {server} also promised it to {Commands.Contrast(command, _promised[(index, term)])}");
+            $"index {index} of term {term} was promised to {Commands.ShowDifference(_promised[(index, term)], command)}, but {server} also promised it to {Commands.ShowDifference(command, _promised[(index, term)])}");
         _histories[command].Promises.Add(promise);
         CheckConsecutive(server, promise);
         CheckLeaderCompleteness(server, promise);
@@ -91,9 +91,9 @@ internal sealed class CommittedLog
 
     /// <summary>Like <see cref="Answer"/>, but for a proposal that the server's state machine makes from inside its Apply method.</summary>
     /// <remarks>Apply may itself run inside an outer <c>Propose</c>, which gets the lower index but returns later. The outer result must be
-    /// checked first, or the indexes would seem to be out of order. So this inner result waits for <see cref="CheckInnerAnswer"/>. Only one
-    /// result can wait at a time.</remarks>
-    public void AnswerLater(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse) =>
+    /// checked first, or the indexes would seem to be out of order. So this inner result waits for <see cref="CheckDeferredAnswer"/>. Only
+    /// one result can wait at a time.</remarks>
+    public void DeferAnswerCheck(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse) =>
         _deferredAnswer = (server, server.Node.Incarnation, () => Answer(server, command, answer, status, mayRefuse));
 
     /// <summary>Whether the leader of a term has accepted a proposal.</summary>
@@ -102,9 +102,9 @@ internal sealed class CommittedLog
     /// <summary>Returns the last index that a server has promised in a term since its last start; 0 if there is none.</summary>
     public int LastPromised(RaftServer server, int term) => _lastPromised.GetValueOrDefault((server, server.Node.Incarnation, term));
 
-    /// <summary>Runs the check that <see cref="AnswerLater"/> has postponed, unless its server has crashed since. Call it after each
+    /// <summary>Runs the check that <see cref="DeferAnswerCheck"/> has postponed, unless its server has crashed since. Call it after each
     /// event.</summary>
-    public void CheckInnerAnswer()
+    public void CheckDeferredAnswer()
     {
         if (_deferredAnswer is not var (server, incarnation, check))
             return;
@@ -128,7 +128,7 @@ internal sealed class CommittedLog
     {
         // Skip the entries at the end that may have been committed only in this term or a later one.
         var lastRequired = Count;
-        while (lastRequired > 0 && this[lastRequired].CommittedBy >= promise.Term)
+        while (lastRequired > 0 && this[lastRequired].CommitTermMax >= promise.Term)
             lastRequired--;
         var isComplete = promise.Index > lastRequired;
         if (!isComplete)
@@ -160,14 +160,14 @@ internal sealed class CommittedLog
 
             Rules.SameCommands.Check(
                 isSame,
-                $"index {index}: {first.By} applied {Commands.Contrast(first.Command, command)} (term {first.Term}), {server} applied {Commands.Contrast(command, first.Command)} (term {term})");
+                $"index {index}: {first.By} applied {Commands.ShowDifference(first.Command, command)} (term {first.Term}), {server} applied {Commands.ShowDifference(command, first.Command)} (term {term})");
             return;
         }
 
         // Tell only adds a milestone to the account of the run.
         server.Node.World.Tell($"{server} is the first to apply index {index}: {Commands.Show(command)} (term {term})");
         CheckWasProposed(server, command, index, term);
-        Copies?.Check(server, command, index);
+        CopyWatch?.Check(server, command, index);
         var stateBefore = Count == 0 ? 0 : this[Count].State;
         _entries.Add(new Entry(term, command, server, ServiceState.After(stateBefore, term, command)));
     }
@@ -184,14 +184,14 @@ internal sealed class CommittedLog
             $"{server} applied a snapshot up to index {index} with term {term}, but {entry.By} applied that index with term {entry.Term}");
     }
 
-    /// <summary>Sets <see cref="Entry.CommittedBy"/> of the entries that were first applied in the event that has just ended.</summary>
+    /// <summary>Sets <see cref="Entry.CommitTermMax"/> of the entries that were first applied in the event that has just ended.</summary>
     /// <remarks>The tests can't see the term in which an entry was committed. But it is no later than the current term of the server that
     /// applies the entry.</remarks>
     /// <param name="term">That server's term; <see langword="null"/> if it has crashed since.</param>
-    public void Date(int? term)
+    public void StampCommitTerm(int? term)
     {
-        for (; Dated < Count; Dated++)
-            this[Dated + 1].CommittedBy = term ?? int.MaxValue;
+        for (; StampedCount < Count; StampedCount++)
+            this[StampedCount + 1].CommitTermMax = term ?? int.MaxValue;
     }
 
     private void CheckWasProposed(RaftServer server, string command, int index, int term)
@@ -206,7 +206,7 @@ internal sealed class CommittedLog
         history.AppliedAt.Add(index);
         Rules.OnlyProposed.Check(
             !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
-            $"index {index} of term {term} was promised to {Commands.Contrast(promised!, command)}, but {server} applied {Commands.Contrast(command, promised!)} there");
+            $"index {index} of term {term} was promised to {Commands.ShowDifference(promised!, command)}, but {server} applied {Commands.ShowDifference(command, promised!)} there");
         CheckPosition(server, command, index, term);
     }
 
@@ -237,7 +237,7 @@ internal sealed class CommittedLog
     {
         /// <summary>An upper bound on the term in which the entry was committed, so the leaders of all later terms must have the entry;
         /// <see cref="int.MaxValue"/> if unknown.</summary>
-        public int CommittedBy { get; set; } = int.MaxValue;
+        public int CommitTermMax { get; set; } = int.MaxValue;
 
         // The number of the trace event in which the entry was first applied.
         private int Event { get; } = By.Node.CurrentEvent;

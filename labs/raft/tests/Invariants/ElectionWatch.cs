@@ -25,7 +25,7 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 
     /// <summary>The last term in which the <see cref="Barred"/> servers could still reach a majority. They may still win terms up to this
     /// one.</summary>
-    public int BarredAfter { get; set; }
+    public int BarredAfterTerm { get; set; }
 
     /// <summary>The highest term in which any server has led; 0 before the first election.</summary>
     public int LastLedTerm { get; private set; }
@@ -104,12 +104,12 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
             $"{server} leads in term {term}, but sent only {calls} requests before, too few for a majority of votes");
         // Shrinking reruns a failed trial with some faults suppressed. A barred server may then have reached a majority after all.
         Rules.Elected.Check(
-            term <= BarredAfter || !Barred.Contains(server) || server.Node.World.IsFaultSuppressed,
+            term <= BarredAfterTerm || !Barred.Contains(server) || server.Node.World.IsFaultSuppressed,
             $"{server} became leader in term {term} while it could not reach a majority");
         var behind = voters.Where(voter => !MayHaveReached(voter, term)).ToList();
         Rules.Elected.Check(
             voters.Count - behind.Count > voters.Count / 2,
-            $"{server} leads in term {term} without the votes of a majority: {behind.Count} of {voters.Count} servers ({RaftServer.Numbers(behind)}) have not reached that term");
+            $"{server} leads in term {term} without the votes of a majority: {behind.Count} of {voters.Count} servers ({RaftServer.FormatIds(behind)}) have not reached that term");
     }
 
     // A server enters a term before it votes in it. But a server that has ever crashed may have voted and crashed in a single event, before

@@ -5,9 +5,9 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>A change takes effect on a server as soon as it is in that server's log, committed or not, but this class can't see the logs. So
 /// it records every change that may be in some log, and accepts any member set that could result.</para>
-/// <para>A change is encoded as a command text (<c>Commands.OfChange</c>), so that <see cref="CommittedLog"/> checks it like any other
-/// proposal: <c>Offer</c> registers it, and then <c>Answer</c> or <c>Refuse</c> checks the server's result. A rule's <c>Check</c> fails the
-/// trial unless its condition holds.</para>
+/// <para>A change is encoded as a command text (<c>Commands.EncodeChange</c>), so that <see cref="CommittedLog"/> checks it like any other
+/// proposal: <c>Offer</c> registers it, and then <c>Answer</c> or <c>RecordRefusal</c> checks the server's result. A rule's <c>Check</c>
+/// fails the trial unless its condition holds.</para>
 /// </remarks>
 /// <param name="firstMembers">The ids of the initial members, in ascending order like all member lists that this class stores.</param>
 /// <param name="machines">The number of servers, members or not.</param>
@@ -38,7 +38,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     /// <returns>The change's position in the log; null if the server has refused it or has crashed.</returns>
     public Proposal? Change(RaftServer server, IRaftMembership raft, IReadOnlyList<int> members, Func<bool> isAlive)
     {
-        var (oldMembers, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.OfChange(members));
+        var (oldMembers, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.EncodeChange(members));
         // A leader may accept a change only after committing an entry of its own term. Commits are invisible here, so only the certain
         // violation is detected: the term has no earlier entry at all. An earlier entry is either a proposal that the leader has accepted,
         // or an applied entry whose index it never returned, because it crashed first and then resumed its term.
@@ -54,7 +54,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         if (answer is null)
         {
             _changes.RemoveAt(_changes.Count - 1);
-            committedLog.Refuse(command);
+            committedLog.RecordRefusal(command);
             return null;
         }
 
@@ -99,11 +99,11 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
             throw Rules.SafeChange.Broken(EarlyChange);
     }
 
-    // Returns the members in effect at an applied index. MembersIn returns null for an ordinary command, which changes nothing.
+    // Returns the members in effect at an applied index. DecodeChange returns null for an ordinary command, which changes nothing.
     private IReadOnlyList<int> At(int index)
     {
         while (_membersAtIndex.Count <= index)
-            _membersAtIndex.Add(Commands.MembersIn(committedLog[_membersAtIndex.Count].Command) ?? _membersAtIndex[^1]);
+            _membersAtIndex.Add(Commands.DecodeChange(committedLog[_membersAtIndex.Count].Command) ?? _membersAtIndex[^1]);
         return _membersAtIndex[index];
     }
 }

@@ -39,7 +39,7 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
         && ServiceState.Snapshot(index, committedLog[index].State, snapshot.Length).Span.SequenceEqual(snapshot.Span);
 
     /// <summary>Passes a service's snapshot to its server, and notes whether that compacts the log. Call it on the server's node.</summary>
-    public void HandOver(RaftServer server, IRaft raft, int index, ReadOnlyMemory<byte> snapshot)
+    public void PassToRaft(RaftServer server, IRaft raft, int index, ReadOnlyMemory<byte> snapshot)
     {
         var sizeBefore = server.Node.PersistedSize;
         raft.Snapshot(index, snapshot);

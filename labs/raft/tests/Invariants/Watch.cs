@@ -30,12 +30,12 @@ internal sealed class Watch
         server.Events++;
         // A service may call Propose from inside Apply, which may itself run inside an outer Propose. The outer result must be checked
         // first, so the check of the inner result has waited until now.
-        _committedLog.CheckInnerAnswer();
+        _committedLog.CheckDeferredAnswer();
         var status = server.Status;
         // The entries from Dated to Count were first applied in this event. They were committed no later than in the server's current term,
         // so Date records that all leaders of later terms must have them. The status is null if the server has crashed during the event.
-        if (_committedLog.Dated < _committedLog.Count)
-            _committedLog.Date(status?.Term);
+        if (_committedLog.StampedCount < _committedLog.Count)
+            _committedLog.StampCommitTerm(status?.Term);
         if (status is not null)
             Elections.Check(server, status);
     }

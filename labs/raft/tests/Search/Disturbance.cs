@@ -41,21 +41,21 @@ internal sealed record DisturbanceMix(int SnapshotPercent, params Disturbance[] 
 {
     /// <summary>For a server that must remember its vote.</summary>
     public static DisturbanceMix ForVotes { get; } = new(
-        Odds.Disturbing.SnapshotAtVotes, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Heartbeat, Disturbance.Candidate,
+        Odds.Disturbing.VoteSnapshotPercent, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Heartbeat, Disturbance.Candidate,
         Disturbance.Candidate, Disturbance.Timeout);
 
     /// <summary>For a server that must remember its log entries.</summary>
     public static DisturbanceMix ForEntries { get; } = new(
-        Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog,
+        Odds.Disturbing.EntrySnapshotPercent, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog,
         Disturbance.Heartbeat, Disturbance.Candidate, Disturbance.Timeout, Disturbance.Command);
 
     /// <summary>Like <see cref="ForEntries"/>, but without the disturbances that aim at a new election.</summary>
     public static DisturbanceMix ForOneTerm { get; } = new(
-        Odds.Disturbing.SnapshotAtEntries, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat,
+        Odds.Disturbing.EntrySnapshotPercent, Disturbance.OldMessage, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat,
         Disturbance.Command);
 
     /// <summary>For a server that is held at an <c>await</c> in the middle of its work.</summary>
-    public static DisturbanceMix ForWaits { get; } = new(
-        Odds.Disturbing.SnapshotAtWaits, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat, Disturbance.Candidate,
+    public static DisturbanceMix ForStalledServer { get; } = new(
+        Odds.Disturbing.StallSnapshotPercent, Disturbance.OldMessage, Disturbance.Backlog, Disturbance.Heartbeat, Disturbance.Candidate,
         Disturbance.Candidate, Disturbance.Command, Disturbance.Command);
 }

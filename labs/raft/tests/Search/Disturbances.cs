@@ -5,7 +5,8 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>The search splits the servers into two <see cref="Sides"/>, which take <i>turns</i> at electing a leader and committing. Both need
 /// one shared server, the <i>witness</i>, for a majority. So safety depends on what that server remembers, and most disturbances are aimed
-/// at it. <c>Sides.Waiting</c> is the side whose turn is next, and <c>Sides.Quorum(a)</c> is the rest of a's side plus the witness.</para>
+/// at it. <c>Sides.Waiting</c> is the side whose turn is next, and <c>Sides.QuorumPeersOf(a)</c> is the rest of a's side plus the
+/// witness.</para>
 /// <para>All clocks are stopped, and messages are <i>held</i> until a step delivers them. A step lists the servers that it reaches:
 /// <c>Steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only b gets the requests. To
 /// <i>draw</i> a step is to choose it at random and run it at once. A replay runs only the recorded steps, so this class may change servers
@@ -36,7 +37,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
             if (point.Node == _plannedCrash.Node && (!_plannedCrash.AtSave || point.What == "save") && --_plannedCrash.EffectsLeft == 0)
                 Restart(All[point.Node.Id]);
         }
-        else if (Dice.Chance(Style.CutShort))
+        else if (Dice.Chance(Style.HoldRestPercent))
         {
             Messages.HoldAll();
         }
@@ -48,7 +49,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         {
             Messages.Duplicate(TimeSpan.Zero);
         }
-        else if (Dice.Chance(Style.Race))
+        else if (Dice.Chance(Style.RacePercent))
         {
             // Let a disturbance at the message's receiver or sender overtake the message.
             Disturb(All[(Dice.Chance(Odds.Disturbing.RaceAtTheReceiver) ? message.To : message.From).Id], Draw(DisturbanceMix.ForEntries));
@@ -58,10 +59,10 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     /// <summary>May disturb one server, usually the witness, a few times, and may then restart it to expose what it hasn't saved.</summary>
     /// <param name="mix">The disturbances to choose from.</param>
     /// <param name="other">The preferred second server for disturbances that need one, such as the rival candidate.</param>
-    public void BetweenTurns(DisturbanceMix mix, RaftServer other)
+    public void DisturbBetweenTurns(DisturbanceMix mix, RaftServer other)
     {
-        var server = Dice.Chance(Odds.Disturbing.Witness) ? Witness : Dice.Pick(All);
-        for (int left = Dice.Chance(Style.Disturb) ? Dice.Pick(Odds.Disturbing.Times) : 0; left > 0; left--)
+        var server = Dice.Chance(Odds.Disturbing.AtWitnessPercent) ? Witness : Dice.Pick(All);
+        for (int left = Dice.Chance(Style.DisturbPercent) ? Dice.Pick(Odds.Disturbing.Times) : 0; left > 0; left--)
         {
             var disturbance = Draw(mix);
             MaybeCrashDuring(server, () => Disturb(server, disturbance, other));
@@ -70,7 +71,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 Restart(server);
         }
 
-        if (Dice.Chance(Drawing.Rare.LongTime))
+        if (Dice.Chance(Drawing.RarePercents.LongTime))
             LetTimePass(server);
         if (Dice.Chance(Style.Restart))
             Restart(server);
@@ -83,10 +84,10 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     {
         // Calm is the style of a round without faults. HasShortWaits says whether the solution has been seen to wait in this way.
         bool isStalled = Style != RoundStyle.Calm
-            && Dice.Chance(Time.HasShortWaits ? Odds.Disturbing.StallIfItWaits : Odds.Disturbing.Stall);
+            && Dice.Chance(Time.HasShortWaits ? Odds.Disturbing.StallIfItWaitsPercent : Odds.Disturbing.StallPercent);
         if (isStalled)
             Time.Stall(server.Node);
-        else if (Dice.Chance(Style.CrashInStep))
+        else if (Dice.Chance(Style.CrashInStepPercent))
             _plannedCrash = (server.Node, Dice.Chance(Odds.Disturbing.CrashAtSave), Dice.Pick(Odds.Disturbing.EffectsBeforeCrash));
         step();
         _plannedCrash = default;
@@ -96,7 +97,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
         // HasCrashes, like HasCommands and HasSnapshots, says what the tested part of the lab allows.
         if (!Steps.HasCrashes || Dice.Chance(Odds.Disturbing.DisturbWhileStalled))
-            Disturb(server, Draw(DisturbanceMix.ForWaits));
+            Disturb(server, Draw(DisturbanceMix.ForStalledServer));
         if (Steps.HasCrashes && (Time.IsWorking(server.Node) || Dice.Chance(Odds.Disturbing.RestartAfterStall)))
             Restart(server);
         // The step is over, so any replies that the server has sent since are held. Deliver them, so that their callers act on them.
@@ -126,17 +127,18 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 // A leader's timeout only sends heartbeats, so a leader must restart to become a candidate.
                 if (other.Leads && Steps.HasCrashes && Dice.Chance(Odds.Disturbing.CandidateRestartsFirst))
                     Restart(other);
-                Steps.TimeOut(other, Dice.Chance(Odds.Disturbing.CandidateReachesOne) ? [server] : Sides.Quorum(other));
+                Steps.TimeOut(other, Dice.Chance(Odds.Disturbing.CandidateReachesOne) ? [server] : Sides.QuorumPeersOf(other));
                 break;
             case Disturbance.Timeout:
                 // The other server may first begin a few elections, so that the disturbed server's request meets a higher term. Stand
                 // raises a server's term like TimeOut, but holds its vote requests.
                 for (int left = other.Leads ? 0 : Dice.Between(0, Odds.Disturbing.EarlierElectionsMax); left > 0; left--)
-                    Steps.Stand(other, Sides.Quorum(other));
+                    Steps.BecomeCandidate(other, Sides.QuorumPeersOf(other));
                 Steps.TimeOut(server, Dice.Chance(Odds.Disturbing.TimeoutReachesNobody) ? [] : [other]);
                 break;
             case Disturbance.Command when leader is not null && Steps.HasCommands:
-                Propose(leader, Dice.Chance(Odds.Disturbing.CommandReaches) ? [.. Sides.Quorum(leader).Prepend(server).Distinct()] : []);
+                Propose(leader,
+                    Dice.Chance(Odds.Disturbing.CommandReaches) ? [.. Sides.QuorumPeersOf(leader).Prepend(server).Distinct()] : []);
                 break;
             case Disturbance.Snapshot:
                 Snapshot(server);
@@ -191,13 +193,14 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     /// <summary>Makes a leader's new entry and a rival's vote request race at the witness.</summary>
     /// <remarks>The witness is stalled, so a solution that waits inside its handlers gets the second request while it still handles the
     /// first.</remarks>
-    public void CommandDuringVote()
+    public void RaceCommandWithVote()
     {
         if (Drawing.Leader is not { } leader || Sides.Waiting[0] is not { Leads: false } rival)
             return;
         // First, the leader's heartbeat reaches all servers.
         Steps.TimeOut(leader, Cluster.Except(leader));
-        var steps = Dice.Shuffled<Action>([() => Propose(leader, Sides.Quorum(leader)), () => Steps.TimeOut(rival, Sides.Quorum(rival))]);
+        var steps = Dice.Shuffled<Action>(
+            [() => Propose(leader, Sides.QuorumPeersOf(leader)), () => Steps.TimeOut(rival, Sides.QuorumPeersOf(rival))]);
         Time.Stall(Witness.Node);
         Array.ForEach(steps, step => step());
         Messages.DeliverReplies(leader.Node);
@@ -215,14 +218,14 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     //   at most once in a trial.
     private void LetTimePass(RaftServer server)
     {
-        if (_hasRunClocks || Drawing.Leader is not { } leader || !Dice.Chance(Odds.Disturbing.LeaderGoesOn))
+        if (_hasRunClocks || Drawing.Leader is not { } leader || !Dice.Chance(Odds.Disturbing.RunClocksPercent))
         {
             Drawing.Scale.DrawSleep([server.Node], Odds.Disturbing.SleepSecondsMax.Seconds());
             return;
         }
 
         _hasRunClocks = true;
-        Drawing.Scale.DrawRun(RaftSteps.Nodes(leader, Sides.Quorum(leader)), Odds.Disturbing.RunSecondsMax.Seconds());
+        Drawing.Scale.DrawRun(RaftSteps.Nodes(leader, Sides.QuorumPeersOf(leader)), Odds.Disturbing.RunSecondsMax.Seconds());
     }
 
     // Returns the newest held requests to the server that are of one randomly chosen type; empty if no request is held.

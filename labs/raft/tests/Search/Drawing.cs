@@ -39,7 +39,7 @@ internal sealed record Drawing(
     /// <summary>The chances, in percent, of three rare events: a long time passes, a leader gets long commands, or a command has an unusual
     /// text.</summary>
     /// <remarks>They are set once for the whole trial, and are 0 in most trials.</remarks>
-    public (int LongTime, int LongCommands, int UnusualCommand) Rare { get; set; }
+    public (int LongTime, int LongCommands, int UnusualCommand) RarePercents { get; set; }
 
     /// <summary>Whether a step may propose long commands, or many at once.</summary>
     /// <remarks>It may not in a stress test that repeats steps many times, because the time limits of such a trial grow by only enough for
@@ -51,7 +51,7 @@ internal sealed record Drawing(
 
     /// <summary>Picks the text of the next command, which is usually a unique name such as <c>c7</c>.</summary>
     public string NextCommand() =>
-        Dice.Chance(Style.EqualCommands) ? Dice.Pick(EqualCommands)
-        : Dice.Chance(Rare.UnusualCommand) ? Dice.Pick(UnusualCommands)
+        Dice.Chance(Style.EqualCommandPercent) ? Dice.Pick(EqualCommands)
+        : Dice.Chance(RarePercents.UnusualCommand) ? Dice.Pick(UnusualCommands)
         : $"c{++_commandCount}";
 }

@@ -27,28 +27,28 @@ internal static class EndChecks
 
     /// <summary>Requires that a leader emerges, that the others catch up with it without a new command, and that all reads
     /// return.</summary>
-    public static async Task QuietAsync(RaftCluster cluster)
+    public static async Task CheckCatchUpAsync(RaftCluster cluster)
     {
         await CatchUpAsync(cluster, await cluster.LeaderAsync(Rules.LongElection));
-        await cluster.ReadsReturnAsync();
+        await cluster.WaitForPendingReadsAsync();
     }
 
-    /// <summary>Like <see cref="QuietAsync"/>, for a group whose members change.</summary>
+    /// <summary>Like <see cref="CheckCatchUpAsync"/>, for a group whose members change.</summary>
     /// <remarks>Removed servers may stay in any term, so the servers need not agree on a leader. The leader with the highest term is used,
     /// if there is any.</remarks>
-    public static async Task MembersQuietAsync(RaftCluster cluster)
+    public static async Task CheckMembersCatchUpAsync(RaftCluster cluster)
     {
         await cluster.PassAsync(SettleTime);
         if (cluster.Leaders is [.., var leader])
             await CatchUpAsync(cluster, leader);
-        await cluster.ReadsReturnAsync();
+        await cluster.WaitForPendingReadsAsync();
     }
 
     /// <summary>Requires that all servers apply a new command while the links of one server stay slow or lossy, as the caller has set
     /// them.</summary>
     /// <remarks>With <paramref name="hasSnapshots"/>, that server must then also receive a snapshot over these links. The rule is only
     /// advice, so a timeout here gives a warning and costs no points.</remarks>
-    public static async Task BadLinksAsync(RaftCluster cluster, RaftServer server, bool hasSnapshots)
+    public static async Task CheckBadLinksAsync(RaftCluster cluster, RaftServer server, bool hasSnapshots)
     {
         await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
         var others = cluster.Except(server);
@@ -69,7 +69,7 @@ internal static class EndChecks
     /// <remarks>After committing a command, it runs one randomly chosen check: either the idle check followed by an election, or a
     /// hand-written scenario from <paramref name="checks"/> that is meant for this number of servers. <paramref name="hasCommands"/> is
     /// false in part A, which has only elections.</remarks>
-    public static async Task HealthyAsync(RaftCluster cluster, bool hasCommands, IReadOnlyList<HealthyCheck> checks)
+    public static async Task CheckHealthyAsync(RaftCluster cluster, bool hasCommands, IReadOnlyList<HealthyCheck> checks)
     {
         cluster.SnapshotEvery(0);
         var leader = await SettleAsync(cluster);
@@ -97,7 +97,7 @@ internal static class EndChecks
 
     /// <summary>Requires of a group whose members change that a bare majority of them can commit, and that a healthy leader can remove
     /// itself in time.</summary>
-    public static async Task MembersHealthyAsync(RaftCluster cluster)
+    public static async Task CheckMembersHealthyAsync(RaftCluster cluster)
     {
         if (cluster.Members.Take((cluster.Members.Count - 1) / 2).ToList() is [_, ..] minority)
         {
@@ -123,7 +123,7 @@ internal static class EndChecks
     // Waits until the followers have applied everything that the leader has applied, or has accepted in its term. Offers is the number of
     // commands proposed so far, and so bounds the length of the log.
     private static Task CatchUpAsync(RaftCluster cluster, RaftServer leader) =>
-        cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.Offers / 50) + 1) * TimeFor50Entries.Ticks)));
+        cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.ProposalCount / 50) + 1) * TimeFor50Entries.Ticks)));
 
     private static async Task<RaftServer> SettleAsync(RaftCluster cluster)
     {

@@ -5,7 +5,7 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>These features tend to break when an old leader doesn't know that it has been replaced, or when some servers lag. So a trial
 /// elects one leader after another, each by the smallest possible majority and mostly behind the previous leader's back. A subclass decides
-/// in <see cref="Lead"/> what each new leader does.</para>
+/// in <see cref="DrawLeadership"/> what each new leader does.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages <i>reach</i>. The other messages are held, and can be
 /// delivered late. For example, <c>_steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only
 /// b gets the requests. The base class provides these Raft steps, the <c>_cluster</c>, and the list of its servers, <c>_all</c>.</para>
@@ -36,8 +36,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
         // Define returns a delegate that records a step as this sentence, and then runs the method. The arguments in between print and
         // parse the values for each {}. Saved trials contain the sentences, so don't reword them.
         var server = StepWord.OneOf(_all);
-        _readStep = Steps.Define("{} is asked for a read index, and reaches {}", server, _steps.Group, DoRead);
-        _transferStep = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, _steps.Group, DoTransfer);
+        _readStep = Steps.Define("{} is asked for a read index, and reaches {}", server, _steps.ReachedServersWord, DoRead);
+        _transferStep = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, _steps.ReachedServersWord, DoTransfer);
         // A coverage goal, which doesn't affect a trial's result.
         Sometimes("two servers believe that they lead", _ => _cluster.Leaders.Count > 1);
     }
@@ -58,7 +58,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
             for (int left = Dice.Between(2, HandoverOdds.LeadersMax); left > 0; left--)
             {
                 if (ElectNextLeader() is { } leader)
-                    Lead(leader);
+                    DrawLeadership(leader);
                 Disturb();
             }
         }
@@ -89,7 +89,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
     {
         Repair();
         await _cluster.AgreeAsync();
-        await _cluster.ReadsReturnAsync();
+        await _cluster.WaitForPendingReadsAsync();
     }
 
     /// <summary>Lets a subclass pick its own probabilities at the start of each round.</summary>
@@ -100,7 +100,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// <summary>Draws what a leader does during its time in office.</summary>
     /// <remarks>Usually the leader has just been elected, no other server has heard that it won, and it has committed nothing
     /// yet.</remarks>
-    protected abstract void Lead(RaftServer leader);
+    protected abstract void DrawLeadership(RaftServer leader);
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
@@ -150,7 +150,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
 
     /// <summary>Lets a server run for election with the given voters, unless it already leads, and returns whether it leads
     /// afterwards.</summary>
-    protected bool Win(RaftServer candidate, IReadOnlyList<RaftServer> voters)
+    protected bool TryElect(RaftServer candidate, IReadOnlyList<RaftServer> voters)
     {
         // An outdated leader can't run for election. Let its heartbeat reach servers in a later term, so that it steps down.
         if (candidate.Leads && _all.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } newer)
@@ -163,7 +163,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// <summary>Lets the servers that missed a commit try to elect a leader among themselves, which must fail.</summary>
     /// <remarks>If a server does win, it gets a command, so that it overwrites the committed entry and the invariants report the
     /// loss.</remarks>
-    protected void ElectWithoutCommit(IReadOnlyList<RaftServer> missed)
+    protected void TryElectStaleServers(IReadOnlyList<RaftServer> missed)
     {
         // Try at most three candidates, and only those that count these servers as a majority of their members. To catch a solution that
         // miscounts, sometimes accept a candidate that is one vote short.
@@ -172,7 +172,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
         foreach (var candidate in Dice.Shuffled(candidates).Take(3))
         {
             List<RaftServer> voters = [.. missed.Except([candidate])];
-            if (!Win(candidate, voters))
+            if (!TryElect(candidate, voters))
                 continue;
             Command(candidate, voters);
             return;
@@ -183,7 +183,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// <remarks>To catch a solution that miscounts, the result is sometimes one member short, and then includes all non-members instead.
     /// Now and then, a complete majority includes non-members too.</remarks>
     /// <param name="avoided">The members to pick only if the majority can't do without them.</param>
-    protected List<RaftServer> Quorum(RaftServer server, params IReadOnlyList<RaftServer> avoided)
+    protected List<RaftServer> PickQuorumPeers(RaftServer server, params IReadOnlyList<RaftServer> avoided)
     {
         var members = server.Voters(_all);
         bool isOneShort = Dice.Chance(_percent.OneServerShort);
@@ -205,13 +205,13 @@ internal abstract class HandoverSearch : StoppedClockSearch
             Dice.Shuffled(_all).Where(server => server != previousLeader && server.Voters(_all).Contains(server)).Take(4))
         {
             // Sometimes a rival runs in the same term first and takes some votes. The candidate then asks other voters instead.
-            var voters = new Contests(_steps, Dice).MaybeContest(candidate, Quorum(candidate, avoided), candidate.Voters(_all));
-            if (Win(candidate, voters))
+            var voters = new Contests(_steps, Dice).MaybeContest(candidate, PickQuorumPeers(candidate, avoided), candidate.Voters(_all));
+            if (TryElect(candidate, voters))
                 return candidate;
         }
 
         // It may be that only the previous leader has a log that is new enough to win.
-        return Leader ?? Dice.Shuffled(_all).FirstOrDefault(server => Win(server, _cluster.Except(server)));
+        return Leader ?? Dice.Shuffled(_all).FirstOrDefault(server => TryElect(server, _cluster.Except(server)));
     }
 
     // Hits one server or all servers with snapshots, old messages and restarts, none of which may make a server forget anything. It may

@@ -140,14 +140,14 @@ internal sealed class LeaseSearch : PlanSearch
     {
         Repair();
         await _cluster.ConvergeAsync();
-        await _cluster.ReadsReturnAsync();
+        await _cluster.WaitForPendingReadsAsync();
     }
 
     // Some trials run this before FinishAsync: the servers must catch up, and reads must return, without any new command.
     private Task QuietAsync()
     {
         _cluster.EndFaults();
-        return EndChecks.QuietAsync(_cluster);
+        return EndChecks.CheckCatchUpAsync(_cluster);
     }
 
     // Some trials run this after FinishAsync: the limits on time and messages for a group without faults must hold again.
@@ -155,7 +155,7 @@ internal sealed class LeaseSearch : PlanSearch
     {
         // An order may still be in flight, and would depose the leader in the middle of the check.
         await _cluster.PassAsync(LatencyMax);
-        await EndChecks.HealthyAsync(_cluster, hasCommands: true, _cluster.HasReads ? HealthyChecks.Leases(_hasTransfers) : []);
+        await EndChecks.CheckHealthyAsync(_cluster, hasCommands: true, _cluster.HasReads ? HealthyChecks.Leases(_hasTransfers) : []);
     }
 
     // Whether any requests that this server has sent are being held.

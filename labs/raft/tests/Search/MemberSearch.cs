@@ -5,12 +5,12 @@ namespace Labs.RaftLab.Tests;
 /// <para>A leader may only add or remove one server at a time, and only after it has committed the previous change and an entry of its own
 /// term. The cluster's invariants fail the trial if a leader accepts any other change, or if a committed entry is lost.</para>
 /// <para>A trial has a few rounds. In each, the base class calls <see cref="DrawStyle"/>, and then elects one leader after another and
-/// passes it to <see cref="Lead"/>. That method asks for changes, safe or not. A change either stays on a minority, or is committed by the
-/// smallest majority. After the last round, <see cref="FinishAsync"/> ends the faults and demands progress.</para>
+/// passes it to <see cref="DrawLeadership"/>. That method asks for changes, safe or not. A change either stays on a minority, or is
+/// committed by the smallest majority. After the last round, <see cref="FinishAsync"/> ends the faults and demands progress.</para>
 /// <para>All clocks are stopped. Servers act only in <i>steps</i>, which are recorded for replay, and whose last argument lists the servers
 /// that their messages reach. Other messages are held back. So <c>Command(leader, [])</c> appends an entry that only the leader has, and
-/// <c>_steps.TimeOut(leader, [a])</c> sends a heartbeat that only a gets. <c>Quorum(leader, avoided)</c> picks just enough followers for a
-/// majority (now and then one too few), if possible without the avoided servers.</para>
+/// <c>_steps.TimeOut(leader, [a])</c> sends a heartbeat that only a gets. <c>PickQuorumPeers(leader, avoided)</c> picks just enough
+/// followers for a majority (now and then one too few), if possible without the avoided servers.</para>
 /// </remarks>
 internal sealed class MemberSearch : HandoverSearch
 {
@@ -28,7 +28,7 @@ internal sealed class MemberSearch : HandoverSearch
         var server = StepWord.OneOf(_all);
         // Calling _changeStep records this sentence, and runs Change. Saved trials are replayed from their sentences, so don't reword it.
         _changeStep = Steps.Define(
-            "{} is asked to change the members to {}, and reaches {}", server, StepWord.ListOf(server), _steps.Group, Change);
+            "{} is asked to change the members to {}, and reaches {}", server, StepWord.ListOf(server), _steps.ReachedServersWord, Change);
         // Coverage goals, which don't affect a trial's result. Leaders lists all servers that believe they lead, by ascending term.
         Sometimes("a leader is not a member", _ => _cluster.Leaders.Any(leader => !leader.Members.Contains(leader.Id)));
         Sometimes("two servers lead with different members", _ =>
@@ -36,22 +36,22 @@ internal sealed class MemberSearch : HandoverSearch
         // An ending is an extra check that the given percentage of the trials runs after the faults. Quiet demands progress without a new
         // command. HealthyAgain comes last, and demands progress while a minority is cut off. That check must wait until the members have
         // settled, because an uncommitted change could decide which servers are a majority.
-        Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.MembersQuietAsync(cluster));
-        Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.MembersHealthyAsync(cluster));
+        Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.CheckMembersCatchUpAsync(cluster));
+        Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.CheckMembersHealthyAsync(cluster));
         // Turns a few trials into stress tests. This call must come last in the constructor.
-        Scale.Allow(Dimensions.All, Odds.Trial.Large('G'));
+        Scale.Allow(Dimensions.All, Odds.Trial.LargePercent('G'));
     }
 
     protected override void DrawStyle() => _percent = (
         Dice.Pick(MemberOdds.CommandFirst), Dice.Pick(MemberOdds.Add), Dice.Pick(MemberOdds.RemoveSelf), Dice.Pick(MemberOdds.Minority));
 
-    protected override void Lead(RaftServer leader)
+    protected override void DrawLeadership(RaftServer leader)
     {
         var leaders = _cluster.Leaders;
         // Ask for changes both after and before the leader has committed an entry of its own term. If nothing at all is committed yet
         // (LastCommitted is the highest index that any server has applied), always try to commit first.
         if (Dice.Chance(_percent.CommandFirst) || _cluster.LastCommitted == 0)
-            Command(leader, Dice.Chance(MemberOdds.CommandReachesAll) ? _cluster.Except(leaders) : Quorum(leader, leaders));
+            Command(leader, Dice.Chance(MemberOdds.CommandReachesAll) ? _cluster.Except(leaders) : PickQuorumPeers(leader, leaders));
         else if (Dice.Chance(MemberOdds.UncommittedCommandFirst))
             Command(leader, []);
         for (int left = Dice.Pick(MemberOdds.Changes); left > 0 && leader.Leads; left--)
@@ -73,7 +73,7 @@ internal sealed class MemberSearch : HandoverSearch
     {
         Repair();
         await _cluster.MembersConvergeAsync();
-        await _cluster.ReadsReturnAsync();
+        await _cluster.WaitForPendingReadsAsync();
         // One more change must succeed, which shows that no earlier change still counts as under way.
         await _cluster.AddOrRemoveAsync();
     }
@@ -93,10 +93,10 @@ internal sealed class MemberSearch : HandoverSearch
     }
 
     // Tries to commit with the smallest majority, and then challenges the commit. AskOldLeaders asks replaced leaders for a read index,
-    // which would now be stale. ElectWithoutCommit lets the servers that missed the commit try to elect a leader, which must fail.
+    // which would now be stale. TryElectStaleServers lets the servers that missed the commit try to elect a leader, which must fail.
     private void Commit(RaftServer leader)
     {
-        var (committedBefore, quorum) = (_cluster.LastCommitted, Quorum(leader, _cluster.Leaders));
+        var (committedBefore, quorum) = (_cluster.LastCommitted, PickQuorumPeers(leader, _cluster.Leaders));
         if (Dice.Chance(MemberOdds.CommitByHeartbeat))
             _steps.TimeOut(leader, quorum);
         if (_cluster.LastCommitted == committedBefore && Dice.Chance(MemberOdds.CommitByCommand))
@@ -105,7 +105,7 @@ internal sealed class MemberSearch : HandoverSearch
             return;
         if (Dice.Chance(MemberOdds.OldLeadersAreAsked))
             AskOldLeaders();
-        ElectWithoutCommit(_cluster.Except([leader, .. quorum]));
+        TryElectStaleServers(_cluster.Except([leader, .. quorum]));
     }
 
     // Implements _changeStep. Replicate runs the simulation, and lets the leader exchange messages with the reached servers. It stops as

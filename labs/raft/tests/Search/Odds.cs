@@ -31,9 +31,9 @@ internal static class Odds
         // Commands that a solution may split, trim or decode wrongly when it saves them.
         public const int WithUnusualCommands = 10, UnusualInSuchATrial = 40;
 
-        // A long log has entries for several batches, which are then sent, replaced or committed under the usual faults. LongLogNow is the
-        // chance to create it at each opportunity.
-        public const int LongLogNow = 35, LongLogMax = 200;
+        // A long log has entries for several batches, which are then sent, replaced or committed under the usual faults. LongLogNowPercent
+        // is the chance to create it at each opportunity.
+        public const int LongLogNowPercent = 35, LongLogMax = 200;
 
         public static readonly int[] Rounds = [1, 3, 4, 5];
 
@@ -42,7 +42,7 @@ internal static class Odds
 
         // The share of the trials that become stress tests. Each costs as much as twenty other trials. Part A has little that can grow, and
         // part D has many trials.
-        public static int Large(char part) => part switch { 'A' => 2, 'D' => 2, _ => 5 };
+        public static int LargePercent(char part) => part switch { 'A' => 2, 'D' => 2, _ => 5 };
     }
 
     /// <summary>The shares of the trials that have an extra check of progress after their faults.</summary>
@@ -50,14 +50,14 @@ internal static class Odds
     {
         // Progress without any new command, while a minority stays unavailable, and over slow or lossy links. A trial has at most one of
         // these three checks, so their sum must not exceed 100.
-        public const int Quiet = 25, WithoutMinority = 18, BadLinks = 4;
+        public const int Quiet = 25, WithoutMinority = 18, BadLinksPercent = 4;
 
         // Finds a server that keeps its log for a lagging follower, and so never sends a snapshot.
-        public const int NeededSnapshot = 1;
+        public const int ForceSnapshotPercent = 1;
 
         // Checks that the recovered servers meet the same limits for time and messages as fresh servers. This costs as much as a scripted
         // scenario. The searches with few trials need a larger share.
-        public static int Healthy(char part) => part switch { 'A' => 3, 'B' => 6, 'C' => 1, 'D' => 2, _ => 12 };
+        public static int HealthyPercent(char part) => part switch { 'A' => 3, 'B' => 6, 'C' => 1, 'D' => 2, _ => 12 };
     }
 
     /// <summary>The chance of each kind of round. Each kind has a group of its own below, which describes it.</summary>
@@ -67,7 +67,7 @@ internal static class Odds
     {
         // The chance that a trial with a long log or many repetitions ends with a lagging witness, because both matter most while a
         // follower misses them.
-        public const int LargeLag = 85;
+        public const int FinalLagPercent = 85;
 
         public const int Ballots = 10, BallotsWithSnapshots = 15;
         public const int LaggingWitness = 25, LaggingWitnessWithSnapshots = 60;
@@ -94,16 +94,16 @@ internal static class Odds
 
         // The chance, in thousandths, of one of the framework's generic faults at each message or effect (such as a save).
         public static readonly int[] RandomFaultsPerMille = [0, 0, 0, 0, 0, 0, 20];
-        public static readonly int[] CutShort = [0, 0, 0, 0, 0, 4];
+        public static readonly int[] HoldRestPercents = [0, 0, 0, 0, 0, 4];
         public static readonly int[] LateReplies = [0, 0, 0, 0, 0, 15, 40];
         public static readonly int[] Twice = [0, 0, 40, 80];
-        public static readonly int[] Race = [0, 0, 0, 5];
-        public static readonly int[] Minority = [15, 40, 60, 75];
-        public static readonly int[] Disturb = [0, 50, 100, 100, 100];
-        public static readonly int[] CrashInStep = [0, 20, 60, 60];
+        public static readonly int[] RacePercents = [0, 0, 0, 5];
+        public static readonly int[] MinorityPercents = [15, 40, 60, 75];
+        public static readonly int[] DisturbPercents = [0, 50, 100, 100, 100];
+        public static readonly int[] CrashInStepPercents = [0, 20, 60, 60];
         public static readonly int[] Restart = [0, 60, 60, 100, 100];
-        public static readonly int[] OldReplies = [0, 30, 30, 90, 90];
-        public static readonly int[] EqualCommands = [0, 0, 50];
+        public static readonly int[] OldRepliesPercents = [0, 30, 30, 90, 90];
+        public static readonly int[] EqualCommandPercents = [0, 0, 50];
 
         // A count. With 0, services take snapshots only when a step tells them to.
         public static readonly int[] CommandsBetweenSnapshots = [0, 0, 0, 0, 1, 2];
@@ -162,8 +162,8 @@ internal static class Odds
 
         // Moves: the commands or heartbeats in a turn. Retries: how often a server resends its requests to a minority.
         // EarlierCommands: the commands that reach nobody, just before the actual one.
-        public static readonly int[] Moves = [1, 1, 1, 2, 3];
-        public static readonly int[] Retries = [1, 2];
+        public static readonly int[] MovesPerTurn = [1, 1, 1, 2, 3];
+        public static readonly int[] RetryCounts = [1, 2];
         public static readonly int[] EarlierCommands = [0, 0, 0, 0, 0, 0, 1, 2];
         public static readonly int[] LongCommandBytes = [1000, 5000, 5000, 20_000];
     }
@@ -176,22 +176,22 @@ internal static class Odds
         // Witness: the victim is the witness, and not a random server. RestartBetweenTwo: it may restart between two disturbances.
         // UsualOtherServer: the rival is the server that the round suggests, and not a random one.
         // RaceAtTheReceiver: a disturbance just before a message arrives hits the receiver, and not the sender.
-        public const int Witness = 85, RestartBetweenTwo = 50, UsualOtherServer = 80, RaceAtTheReceiver = 60;
+        public const int AtWitnessPercent = 85, RestartBetweenTwo = 50, UsualOtherServer = 80, RaceAtTheReceiver = 60;
 
         // To stall a server is to keep it stuck in any short wait inside its handlers. "IfItWaits" applies to solutions with such waits.
         // CrashAtSave: a crash within a step comes right after a save, and not after just any effect, such as a send.
-        public const int Stall = 8, StallIfItWaits = 40, CrashAtSave = 50, DisturbWhileStalled = 70, RestartAfterStall = 30;
+        public const int StallPercent = 8, StallIfItWaitsPercent = 40, CrashAtSave = 50, DisturbWhileStalled = 70, RestartAfterStall = 30;
 
         // The details of single disturbances. A backlog consists of held requests of one type to the victim.
         public const int CandidateRestartsFirst = 70, CandidateReachesOne = 50, TimeoutReachesNobody = 50, CommandReaches = 70;
         public const int HeartbeatReaches = 80, BacklogInOrder = 60, BacklogIsAnswered = 75, EarlierElectionsMax = 2;
 
         // The share of snapshots among the disturbances, if the victim must remember a vote, must remember entries, or is stalled.
-        public const int SnapshotAtVotes = 60, SnapshotAtEntries = 20, SnapshotAtWaits = 30;
+        public const int VoteSnapshotPercent = 60, EntrySnapshotPercent = 20, StallSnapshotPercent = 30;
 
-        // When a long time passes, the leader's side keeps running (LeaderGoesOn, for up to RunSecondsMax). Otherwise, only the victim's
-        // clock jumps ahead, by up to SleepSecondsMax.
-        public const int LeaderGoesOn = 60, RunSecondsMax = 130, SleepSecondsMax = 7200;
+        // When a long time passes, the leader's side keeps running (RunClocksPercent, for up to RunSecondsMax). Otherwise, only the
+        // victim's clock jumps ahead, by up to SleepSecondsMax.
+        public const int RunClocksPercent = 60, RunSecondsMax = 130, SleepSecondsMax = 7200;
 
         // Times: the disturbances between two turns. EffectsBeforeCrash: the sends, saves and other effects before a crash within a step.
         // RecentMessages: how far back to look for an old message. ShuffledRequests: how many requests of a shuffled backlog arrive.
@@ -228,12 +228,13 @@ internal static class Odds
     /// next and match indexes, and snapshots that don't fit the log.</summary>
     public static class Lagging
     {
-        // Minority replaces the round's RoundStyle.Minority. AllTypesAtOnce: the witness is stalled, and gets a request of each type.
-        public const int Minority = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
+        // Minority replaces the round's RoundStyle.MinorityPercent. AllTypesAtOnce: the witness is stalled, and gets a request of each
+        // type.
+        public const int MinorityPercent = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
 
         // After the missed requests, the leader sends a command instead of a heartbeat (Command), or an extra heartbeat to the witness
         // (Heartbeat). The witness restarts (Restart), or restarts with nothing but a snapshot (Compact).
-        public const int Command = 85, Heartbeat = 35, Restart = 25, Compact = 15;
+        public const int Command = 85, HeartbeatPercent = 35, Restart = 25, CompactPercent = 15;
 
         // ChallengeAfterLongLog: the other side gets a turn after the witness has begun to catch up on the long log.
         public const int LongLogIsCommitted = 40, ChallengeAfterLongLog = 30, WitnessMissesCommand = 85;
@@ -247,7 +248,7 @@ internal static class Odds
         public const int LongSilence = 15, SilenceSecondsMax = 60;
 
         // Moves: the leader's commands or heartbeats after the witness has got the missed requests of one type.
-        public static readonly int[] Moves = [0, 1, 1, 2];
+        public static readonly int[] MovesAfterBacklog = [0, 1, 1, 2];
         public static readonly int[] HeartbeatsAfterLongLog = [1, 2, 4];
         public static readonly int[] MissedCommands = [1, 1, 2, 3];
         public static readonly int[] MissedSnapshots = [0, 1, 1, 1, 2];
@@ -264,7 +265,7 @@ internal static class Odds
         // FirstRequestsArriveLate: held requests reach the former leader before the successor's heartbeat.
         // StaysFollower: the former leader doesn't lead again. Compact: it then restarts with nothing but a snapshot.
         public const int SuccessorProposes = 85, AsManyAsWereLost = 30, SuccessorReachesAll = 50, FirstRequestsArriveLate = 25;
-        public const int StaysFollower = 70, StaysFollowerInALargeGroup = 30, Compact = 60;
+        public const int StaysFollower = 70, StaysFollowerInALargeGroup = 30, CompactPercent = 60;
 
         public static readonly int[] LostCommands = [1, 2, 2, 3, 4, 7, 12, 12];
     }

@@ -20,9 +20,9 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     {
         for (int left = Dice.Pick(Odds.OpenElection.Elections); left > 0; left--)
         {
-            // Usually make the logs differ first, so that the voters have to compare them. AnyLeader lets servers run for election until
-            // one leads. It begins with the newest leader or, if there is none, with the Witness, which is just a random server here.
-            var leader = Steps.HasCommands ? turns.AnyLeader(Drawing.Leader ?? Witness) : null;
+            // Usually make the logs differ first, so that the voters have to compare them. ElectAnyLeader lets servers run for election
+            // until one leads. It begins with the newest leader or, if there is none, with the Witness, which is just a random server here.
+            var leader = Steps.HasCommands ? turns.ElectAnyLeader(Drawing.Leader ?? Witness) : null;
             if (leader is not null && Dice.Chance(Odds.OpenElection.LogsConflict))
                 LetLogsConflict(leader);
             else if (leader is not null && Dice.Chance(Odds.OpenElection.CommandFirst))
@@ -40,7 +40,7 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
         Steps.TimeOut(leader, followers);
         Propose(leader, followers[..allyCount]);
         var successor = followers[^1];
-        turns.Win(successor, followers[allyCount..^1]);
+        turns.TryElect(successor, followers[allyCount..^1]);
         if (successor.Leads)
             Propose(successor, []);
     }
@@ -91,7 +91,7 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
 
         int messagesBefore = Messages.All.Count;
         foreach (var candidate in candidates.Where(server => !server.Leads))
-            Steps.Stand(candidate, Cluster.Except(candidate));
+            Steps.BecomeCandidate(candidate, Cluster.Except(candidate));
         return HeldRequestsSince(messagesBefore);
     }
 

@@ -33,7 +33,8 @@ internal sealed class RaftSearch : StoppedClockSearch
         cluster.DemandCopies(onDisk: _steps.HasCrashes);
         var server = StepWord.OneOf(_all);
         // Only old saved plans have this step. New plans get the same check from DefineEndings.
-        Steps.Passive.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
+        Steps.Passive.Define("after the repair, the others must first work without {}", _steps.ReachedServersWord,
+            absent => _absent = absent);
         _demandSnapshotStep = Steps.Passive.Define(
             "at the end, a follower must have needed a snapshot", () => cluster.DemandsSnapshots = CanNeedSnapshot);
         _drawing = new Drawing(cluster, _steps, Dice, Messages, Time, Faults, RandomFaults, Scale)
@@ -42,7 +43,7 @@ internal sealed class RaftSearch : StoppedClockSearch
                 "a command of {} bytes is proposed to {}, which reaches {}",
                 StepWord.Number(1, 100_000),
                 server,
-                _steps.Group,
+                _steps.ReachedServersWord,
                 ProposeLong),
             ProposeMany = Steps.Define(
                 "{} commands are proposed to {}, which reaches no other server", StepWord.Number(1, 200), server, ProposeMany),
@@ -51,9 +52,9 @@ internal sealed class RaftSearch : StoppedClockSearch
         DefineStarts();
         DefineCoverageGoals();
         // Gives some trials extra final checks, such as progress without a minority, or a rerun of one of the part's scripted scenarios.
-        DefineEndings(HealthyChecks.Of(part), Odds.Ending.Healthy(part));
+        DefineEndings(HealthyChecks.Of(part), Odds.Ending.HealthyPercent(part));
         // A few trials become stress tests. Part A has no commands, and so nothing whose length could grow. This call must come last.
-        Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large(part));
+        Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.LargePercent(part));
     }
 
     // A follower can be made to need a snapshot only if the others can commit without it.
@@ -64,7 +65,7 @@ internal sealed class RaftSearch : StoppedClockSearch
         new Rounds(_drawing, _disturbances).Draw();
         // A generator of its own, so that this choice doesn't depend on how many random numbers the rounds have used.
         var dice = new Dice(World.RandomFor("needed snapshot"));
-        if (CanNeedSnapshot && dice.Chance(Odds.Ending.NeededSnapshot))
+        if (CanNeedSnapshot && dice.Chance(Odds.Ending.ForceSnapshotPercent))
             _demandSnapshotStep();
     }
 
@@ -79,15 +80,15 @@ internal sealed class RaftSearch : StoppedClockSearch
     protected override async Task FinishAsync()
     {
         Repair();
-        // WorksAsync demands that the given servers apply a new command or, in part A, agree on a leader.
+        // DemandProgressAsync demands that the given servers apply a new command or, in part A, agree on a leader.
         if (_absent.Count > 0 && _cluster.Except(_absent) is var rest && rest.Count >= _cluster.Majority)
         {
             _cluster.Isolate(_absent);
-            await WorksAsync(rest);
+            await DemandProgressAsync(rest);
             _cluster.EndFaults();
         }
 
-        await WorksAsync(_all);
+        await DemandProgressAsync(_all);
         // Forces a follower to catch up from a snapshot, but only if the plan contains _demandSnapshotStep.
         await Demand.InstallAsync(_cluster);
     }

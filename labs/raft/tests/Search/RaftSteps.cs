@@ -33,11 +33,11 @@ internal sealed class RaftSteps
         cluster.DemandRestore();
         // A StepWord prints and parses the value of one {} in a step's sentence.
         var (server, size) = (StepWord.OneOf(cluster.Servers), StepWord.Number(0, 100_000));
-        Group = StepWord.ListOf(server, "no other server");
-        Elect = steps.Define("{} runs for election, and reaches {}", server, Group, DoElect);
-        TimeOut = steps.Define("{} times out, and reaches {}", server, Group, DoTimeOut);
-        Stand = steps.Define("{} times out, and until its term rises, it reaches {}", server, Group, DoStand);
-        Propose = steps.Define("{} is proposed to {}, which reaches {}", StepWord.Text, server, Group, DoPropose);
+        ReachedServersWord = StepWord.ListOf(server, "no other server");
+        Elect = steps.Define("{} runs for election, and reaches {}", server, ReachedServersWord, DoElect);
+        TimeOut = steps.Define("{} times out, and reaches {}", server, ReachedServersWord, DoTimeOut);
+        BecomeCandidate = steps.Define("{} times out, and until its term rises, it reaches {}", server, ReachedServersWord, DoStand);
+        Propose = steps.Define("{} is proposed to {}, which reaches {}", StepWord.Text, server, ReachedServersWord, DoPropose);
         ProposeInApply = steps.Define("{} will be proposed inside the next Apply of {}", StepWord.Text, server, DoProposeInApply);
         Snapshot = steps.Define("{} takes a snapshot without the last {} commands", server, StepWord.Number(0, 100), DoSnapshot);
         _snapshotEvery = steps.Define(
@@ -52,7 +52,7 @@ internal sealed class RaftSteps
     public bool HasSnapshots { get; }
 
     /// <summary>Prints and parses the list of servers that a step reaches, for use in the definitions of further steps.</summary>
-    public StepWord<IReadOnlyList<RaftServer>> Group { get; }
+    public StepWord<IReadOnlyList<RaftServer>> ReachedServersWord { get; }
 
     /// <summary>The step in which a server runs for election among the given voters, several times if necessary.</summary>
     /// <remarks>Messages stop arriving as soon as the candidate has won, so no other server has heard of the new leader yet.</remarks>
@@ -64,7 +64,7 @@ internal sealed class RaftSteps
 
     /// <summary>The step in which a server becomes a candidate in a new term, but its vote requests are held.</summary>
     /// <remarks>The listed servers get only its pre-vote requests, if it sends any.</remarks>
-    public Action<RaftServer, IReadOnlyList<RaftServer>> Stand { get; }
+    public Action<RaftServer, IReadOnlyList<RaftServer>> BecomeCandidate { get; }
 
     /// <summary>The step that proposes a command to a server, which replicates it to the given followers.</summary>
     /// <remarks>Messages stop arriving as soon as any command is committed, so no other server knows of the commit yet.</remarks>
@@ -134,14 +134,14 @@ internal sealed class RaftSteps
             return;
         int committed = _cluster.LastCommitted;
         // This only queues the call, which runs when Replicate lets the simulation go on.
-        _cluster.World.Tester.Start(() => server.ProposeAsync(Commands.OfText(command)));
+        _cluster.World.Tester.Start(() => server.ProposeAsync(Commands.Escape(command)));
         Replicate(server, followers, () => _cluster.LastCommitted > committed);
     }
 
     private void DoProposeInApply(string command, RaftServer server)
     {
         if (HasCommands)
-            _cluster.ProposeInNextApply(server, Commands.OfText(command));
+            _cluster.ProposeInNextApply(server, Commands.Escape(command));
     }
 
     /// <summary>Fires a leader's timers until it has sent something to each of the followers, and lets those messages and their replies

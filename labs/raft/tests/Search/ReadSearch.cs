@@ -5,10 +5,10 @@ namespace Labs.RaftLab.Tests;
 /// <para>A <i>read index</i> must cover everything that was committed before the read began. So a leader may return one only after it has
 /// committed an entry of its own term, and a majority has confirmed that it still leads. The cluster checks every index that is
 /// returned.</para>
-/// <para>The base class elects one leader after another, passes each to <see cref="Lead"/>, and mostly leaves the old leaders believing
-/// that they still lead. <see cref="Lead"/> asks for reads when a mistake is most likely: at a new leader that has committed nothing yet,
-/// at a leader with uncommitted entries, and at an old leader that gets late replies. At the end, <see cref="FinishAsync"/> ends all
-/// faults, and demands that reads return again.</para>
+/// <para>The base class elects one leader after another, passes each to <see cref="DrawLeadership"/>, and mostly leaves the old leaders
+/// believing that they still lead. <see cref="DrawLeadership"/> asks for reads when a mistake is most likely: at a new leader that has
+/// committed nothing yet, at a leader with uncommitted entries, and at an old leader that gets late replies. At the end,
+/// <see cref="FinishAsync"/> ends all faults, and demands that reads return again.</para>
 /// <para>All clocks are stopped. Servers act only in <i>steps</i>, whose last argument lists the servers that their messages reach. Other
 /// messages are held back. So <c>Read(leader, [])</c> begins a read that no follower confirms yet, and <c>_steps.TimeOut(leader, [a])</c>
 /// sends a heartbeat that only a gets.</para>
@@ -26,8 +26,8 @@ internal sealed class ReadSearch : HandoverSearch
         // An applied command must be on the disks of a majority. Some trials get extra final checks (endings), and a few become stress
         // tests (Scale.Allow, which must come last).
         cluster.DemandCopies(onDisk: true);
-        DefineEndings(HealthyChecks.Of('E'), Odds.Ending.Healthy('E'));
-        Scale.Allow(Dimensions.All, Odds.Trial.Large('E'));
+        DefineEndings(HealthyChecks.Of('E'), Odds.Ending.HealthyPercent('E'));
+        Scale.Allow(Dimensions.All, Odds.Trial.LargePercent('E'));
     }
 
     protected override Task FinishAsync()
@@ -38,19 +38,19 @@ internal sealed class ReadSearch : HandoverSearch
 
     // Some trials call this after their steps, while the servers outside "among" stay unavailable. The base method demands a commit, and
     // this adds a read. Its time limit is extended, because a confirmation that began during the faults may first have to time out.
-    protected override async Task WorksAsync(IReadOnlyList<RaftServer> among)
+    protected override async Task DemandProgressAsync(IReadOnlyList<RaftServer> among)
     {
-        await base.WorksAsync(among);
+        await base.DemandProgressAsync(among);
         if (_cluster.Leaders.LastOrDefault(among.Contains) is not { } leader)
             return;
         var rule = Rules.Read.Plus(Rules.ReadAfterFaults.Limit);
         await _cluster.WithinAsync(rule, "the answer to a read while a minority stays away", $"{leader}", _cluster.ReadAsync(leader));
     }
 
-    protected override void Lead(RaftServer leader)
+    protected override void DrawLeadership(RaftServer leader)
     {
         // The smallest majority, if possible without the old leaders, so that they don't learn of the new term.
-        var quorum = Quorum(leader, _cluster.Leaders);
+        var quorum = PickQuorumPeers(leader, _cluster.Leaders);
         // Until the new leader has committed an entry of its own term, it must not return an index, even after a successful heartbeat.
         if (Dice.Chance(ReadOdds.HeartbeatFirst))
             _steps.TimeOut(leader, quorum);
@@ -64,7 +64,7 @@ internal sealed class ReadSearch : HandoverSearch
         for (int left = Dice.Between(0, ReadOdds.MovesMax); left > 0 && leader.Leads; left--)
         {
             Dice.OneOf<Action>(
-                () => Read(leader, Quorum(leader, _cluster.Leaders)),
+                () => Read(leader, PickQuorumPeers(leader, _cluster.Leaders)),
                 () => WithLateReplies(() => Read(leader, quorum)),
                 () => WithLateReplies(() => Read(leader, _cluster.Except(leader))),
                 () => WithLateReplies(() => _steps.TimeOut(leader, quorum)),

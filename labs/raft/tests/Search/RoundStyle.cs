@@ -8,28 +8,29 @@ namespace Labs.RaftLab.Tests;
 /// take <i>turns</i> at leading, and both depend on one shared server, the <i>witness</i>. A <i>disturbance</i>, such as an old message or
 /// a rival's vote request, tries to make a server forget a vote or an entry.</para>
 /// </remarks>
-/// <param name="CutShort">The chance, at each message, that it and all remaining messages of the current step are held back.</param>
+/// <param name="HoldRestPercent">The chance, at each message, that it and all remaining messages of the current step are held back.</param>
 /// <param name="LateReplies">The chance, at each reply, that it and all remaining replies of the current step are held back.</param>
 /// <param name="Twice">The chance that a request arrives twice in a row.</param>
-/// <param name="Race">The chance, just before a message arrives, that a <see cref="Disturbance"/> hits its receiver or sender.</param>
-/// <param name="Minority">The chance that a leader's command reaches only a minority.</param>
-/// <param name="Disturb">The chance that a server, usually the witness, gets one or more disturbances between two turns.</param>
-/// <param name="CrashInStep">The chance that a server crashes in the middle of a step, for example right after a save.</param>
+/// <param name="RacePercent">The chance, just before a message arrives, that a <see cref="Disturbance"/> hits its receiver or
+/// sender.</param>
+/// <param name="MinorityPercent">The chance that a leader's command reaches only a minority.</param>
+/// <param name="DisturbPercent">The chance that a server, usually the witness, gets one or more disturbances between two turns.</param>
+/// <param name="CrashInStepPercent">The chance that a server crashes in the middle of a step, for example right after a save.</param>
 /// <param name="Restart">The chance that a server, usually the witness, restarts between two turns.</param>
-/// <param name="OldReplies">The chance that a leader or candidate gets the held replies to its earlier requests.</param>
-/// <param name="EqualCommands">The chance that a command comes from a small fixed set, so that it may be empty or equal to an earlier
+/// <param name="OldRepliesPercent">The chance that a leader or candidate gets the held replies to its earlier requests.</param>
+/// <param name="EqualCommandPercent">The chance that a command comes from a small fixed set, so that it may be empty or equal to an earlier
 /// command.</param>
 internal sealed record RoundStyle(
-    int CutShort,
+    int HoldRestPercent,
     int LateReplies,
     int Twice,
-    int Race,
-    int Minority,
-    int Disturb,
-    int CrashInStep,
+    int RacePercent,
+    int MinorityPercent,
+    int DisturbPercent,
+    int CrashInStepPercent,
     int Restart,
-    int OldReplies,
-    int EqualCommands)
+    int OldRepliesPercent,
+    int EqualCommandPercent)
 {
     /// <summary>The style without any faults.</summary>
     /// <remarks>A style that equals this value also turns off faults that have no probability here, such as contested elections.</remarks>
@@ -37,14 +38,14 @@ internal sealed record RoundStyle(
 
     /// <summary>Picks a random style. Adding or reordering picks changes which plan a seed generates.</summary>
     public static RoundStyle Draw(Dice dice, bool hasCrashes) => new(
-        dice.Pick(Odds.Style.CutShort),
+        dice.Pick(Odds.Style.HoldRestPercents),
         dice.Pick(Odds.Style.LateReplies),
         dice.Pick(Odds.Style.Twice),
-        dice.Pick(Odds.Style.Race),
-        dice.Pick(Odds.Style.Minority),
-        dice.Pick(Odds.Style.Disturb),
-        hasCrashes ? dice.Pick(Odds.Style.CrashInStep) : 0,
+        dice.Pick(Odds.Style.RacePercents),
+        dice.Pick(Odds.Style.MinorityPercents),
+        dice.Pick(Odds.Style.DisturbPercents),
+        hasCrashes ? dice.Pick(Odds.Style.CrashInStepPercents) : 0,
         hasCrashes ? dice.Pick(Odds.Style.Restart) : 0,
-        dice.Pick(Odds.Style.OldReplies),
-        dice.Pick(Odds.Style.EqualCommands));
+        dice.Pick(Odds.Style.OldRepliesPercents),
+        dice.Pick(Odds.Style.EqualCommandPercents));
 }

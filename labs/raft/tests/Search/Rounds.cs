@@ -7,8 +7,8 @@ namespace Labs.RaftLab.Tests;
 /// depend on a single server, the <i>witness</i>, then disturb that server with crashes or old messages, and then challenge the decision.
 /// This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
 /// <para><c>Sides.Assign([0, 1, 2, 3, 4])</c> makes server 0 the witness, 1 and 2 the active side, and 3 and 4 the waiting side. Only a
-/// server's first place in that list counts. Neither side has a majority without the witness, and <c>Sides.Quorum(a)</c> is the rest of a's
-/// side plus the witness. In a <i>turn</i>, the active side tries to win an election and to commit.</para>
+/// server's first place in that list counts. Neither side has a majority without the witness, and <c>Sides.QuorumPeersOf(a)</c> is the rest
+/// of a's side plus the witness. In a <i>turn</i>, the active side tries to win an election and to commit.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
 /// late. So <c>Steps.TimeOut(leader, [])</c> sends heartbeats that nobody gets yet. To <i>draw</i> a step is to choose it at random and run
 /// it at once.</para>
@@ -19,9 +19,10 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 {
     // Generates elections and commands, with the round's faults mixed in:
     // - Win(candidate, voters) runs an election unless the candidate already leads, and returns whether it leads afterwards. The voters
-    //   default to Sides.Quorum. Turn() runs a whole turn, and returns whether the active side won.
-    // - AnyLeader(first) lets one server after another run until one leads, and returns that server, or null.
-    // - Lead sends one command or heartbeat within the leader's Sides.Quorum. ProposeSome proposes one command, sometimes several.
+    //   default to Sides.QuorumPeersOf. Turn() runs a whole turn, and returns whether the active side won.
+    // - ElectAnyLeader(first) lets one server after another run until one leads, and returns that server, or null.
+    // - Lead sends one command or heartbeat within the leader's Sides.QuorumPeersOf. ProposeWithExtras proposes one command, sometimes
+    // several.
     private readonly Turns _turns = new(drawing, disturbances);
 
     // Whether this trial was chosen to get one long log, and has not got it yet.
@@ -34,7 +35,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         // Decide once per trial which rare ingredients it has. Drawing.Scale.Drawn is None, except in a stress test. In a stress test with
         // Repetitions, some steps are repeated many times, so no step may propose long commands or many at once (AllowsBulk is false).
         int longTimesPercent = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
-        Drawing.Rare = (
+        Drawing.RarePercents = (
             Dice.Chance(longTimesPercent) ? Odds.Trial.LongTimeInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
@@ -46,18 +47,18 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             // A long log or many repeated steps matter most while a follower misses them, so a trial with either usually ends with a
             // lagging witness.
             bool wantsLag = _wantsLongLog || Drawing.Scale.Drawn == Dimensions.Repetitions;
-            if (left == 1 && Steps.HasCommands && wantsLag && Dice.Chance(Odds.Round.LargeLag))
-                LaggingWitness(isLastRound: true);
+            if (left == 1 && Steps.HasCommands && wantsLag && Dice.Chance(Odds.Round.FinalLagPercent))
+                DrawLaggingWitness(isLastRound: true);
             else if (All.Count > 2 && Dice.Chance(Odds.Round.OpenElections(Steps, All.Count)))
                 new OpenElections(Drawing, disturbances, _turns).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
                 CompeteForVote();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
-                LaggingWitness(isLastRound: left == 1);
+                DrawLaggingWitness(isLastRound: left == 1);
             else if (All.Count > 2 && Dice.Chance(All.Count > 3 ? Odds.Round.RivalsInALargeGroup : Odds.Round.Rivals))
-                Rivals();
+                DrawRivals();
             else if (All.Count > 2 && Dice.Chance(Odds.Round.Comeback))
-                Comeback();
+                DrawComeback();
             else
                 CompeteWithEntries();
         }
@@ -80,16 +81,16 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     }
 
     // The "Ballots" round. Both sides have the same log, so only the witness's memory of its vote keeps them from leading in the same term.
-    // RunInTheLeadersTerm asks for votes in a term that already has a leader. BetweenTurns may disturb and restart a server, usually the
-    // witness; its second argument is the preferred rival for a disturbance such as a vote request.
+    // RunInTheLeadersTerm asks for votes in a term that already has a leader. DisturbBetweenTurns may disturb and restart a server, usually
+    // the witness; its second argument is the preferred rival for a disturbance such as a vote request.
     private void CompeteForVote()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
             SyncLogs(without: Steps.HasSnapshots && Dice.Chance(Odds.Ballots.WitnessLags) ? Witness : null, hasCommand: true);
         for (int left = Dice.Pick(Odds.Ballots.Turns); left > 0; left--)
         {
-            _ = Dice.Chance(Odds.Ballots.InTheLeadersTerm) ? _turns.RunInTheLeadersTerm(Sides.Active[0]) : _turns.Win(Dice.Pick(All));
-            disturbances.BetweenTurns(DisturbanceMix.ForVotes, Sides.Active[0]);
+            _ = Dice.Chance(Odds.Ballots.InTheLeadersTerm) ? _turns.RunInTheLeadersTerm(Sides.Active[0]) : _turns.TryElect(Dice.Pick(All));
+            disturbances.DisturbBetweenTurns(DisturbanceMix.ForVotes, Sides.Active[0]);
             Sides.Swap();
         }
 
@@ -116,9 +117,9 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
             // If the solution waits in the middle of its handlers, sometimes let a command and a vote request race at the witness.
             if (Time.HasShortWaits && Dice.Chance(Odds.Duel.CommandDuringVote))
-                disturbances.CommandDuringVote();
+                disturbances.RaceCommandWithVote();
             else
-                disturbances.BetweenTurns(DisturbanceMix.ForEntries, Sides.Waiting[0]);
+                disturbances.DisturbBetweenTurns(DisturbanceMix.ForEntries, Sides.Waiting[0]);
             Sides.Swap();
         }
 
@@ -127,14 +128,14 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
     // One leader stays in office while the witness falls behind. The witness then gets the requests that it has missed, one type of request
     // after another.
-    private void LaggingWitness(bool isLastRound)
+    private void DrawLaggingWitness(bool isLastRound)
     {
-        var leader = _turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]);
+        var leader = _turns.ElectAnyLeader(Drawing.Leader ?? Sides.Active[0]);
         if (leader is null)
             return;
         // A random follower becomes the witness, and the leader heads the active side.
         Sides.Assign([All.Count > 1 ? Dice.Pick(Cluster.Except(leader)) : leader, leader, .. Dice.Shuffled(All)]);
-        Drawing.Style = Style with { Minority = Odds.Lagging.Minority };
+        Drawing.Style = Style with { MinorityPercent = Odds.Lagging.MinorityPercent };
         if (isLastRound && _wantsLongLog)
         {
             CatchUpOnLongLog(leader);
@@ -154,9 +155,9 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         foreach (var requests in missed)
         {
             disturbances.DeliverBacklog(Witness, requests);
-            for (int left = Dice.Pick(Odds.Lagging.Moves); left > 0 && leader.Leads; left--)
-                _turns.Lead(leader, hasCommand: Dice.Chance(Odds.Lagging.Command));
-            if (Dice.Chance(Odds.Lagging.Heartbeat))
+            for (int left = Dice.Pick(Odds.Lagging.MovesAfterBacklog); left > 0 && leader.Leads; left--)
+                _turns.ProposeOrHeartbeat(leader, hasCommand: Dice.Chance(Odds.Lagging.Command));
+            if (Dice.Chance(Odds.Lagging.HeartbeatPercent))
                 Steps.TimeOut(leader, [Witness]);
             if (Steps.HasCrashes && Dice.Chance(Odds.Lagging.Restart))
                 Restart(Witness);
@@ -165,7 +166,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         // A leader that is confused about a follower shows that only if it is still in office at the final check of progress. So don't
         // challenge the leader of the last round.
         if (!isLastRound)
-            LetOtherSideTry(leader, Odds.Lagging.Compact);
+            LetOtherSideTry(leader, Odds.Lagging.CompactPercent);
     }
 
     // Makes the witness lack so many entries that it needs several batches, which the round's faults can hit. While the witness catches up,
@@ -174,9 +175,9 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         LengthenLog(leader, Dice.Chance(Odds.Lagging.LongLogIsCommitted) ? Cluster.Except(leader, Witness) : []);
         for (int left = Dice.Pick(Odds.Lagging.HeartbeatsAfterLongLog); left > 0 && leader.Leads; left--)
-            Steps.TimeOut(leader, Sides.Quorum(leader));
+            Steps.TimeOut(leader, Sides.QuorumPeersOf(leader));
         if (Dice.Chance(Odds.Lagging.ChallengeAfterLongLog))
-            LetOtherSideTry(leader, Odds.Lagging.Compact);
+            LetOtherSideTry(leader, Odds.Lagging.CompactPercent);
     }
 
     // Lets the leader go on, mostly without the witness, and returns the held requests that the witness has missed: first entries, and then
@@ -197,7 +198,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
         for (int left = Dice.Pick(Odds.Lagging.MissedCommands); left > 0; left--)
         {
-            _turns.ProposeSome(leader, Dice.Chance(Odds.Lagging.WitnessMissesCommand) ? others : Sides.Quorum(leader));
+            _turns.ProposeWithExtras(leader, Dice.Chance(Odds.Lagging.WitnessMissesCommand) ? others : Sides.QuorumPeersOf(leader));
             if (Dice.Chance(left == 1 ? Odds.Lagging.HeartbeatAfterLastCommand : Odds.Lagging.HeartbeatAfterCommand))
                 Steps.TimeOut(leader, []);
         }
@@ -208,7 +209,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         for (int left = Steps.HasSnapshots ? Dice.Pick(Odds.Lagging.MissedSnapshots) : 0; left > 0; left--)
         {
             if (Dice.Chance(Odds.Lagging.CommandBeforeSnapshot))
-                _turns.ProposeSome(leader, others);
+                _turns.ProposeWithExtras(leader, others);
             Snapshot(leader);
             Steps.TimeOut(leader, []);
         }
@@ -218,7 +219,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
     // The witness is a former leader, whose uncommitted entries a successor replaces. Then either a commit depends on the witness, or the
     // witness leads again.
-    private void Comeback()
+    private void DrawComeback()
     {
         if (SyncLogs(without: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } formerLeader)
             return;
@@ -238,7 +239,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
         // A successor wins without the former leader and its ally, and replaces the entries. Before its heartbeat, the former leader may
         // get the requests that were held for it (Backlog).
-        if (!_turns.Win(leader, Cluster.Except([leader, formerLeader, .. allies])))
+        if (!_turns.TryElect(leader, Cluster.Except([leader, formerLeader, .. allies])))
             return;
         if (Dice.Chance(Odds.Comeback.SuccessorProposes))
             ProposeToNobody(leader, Dice.Chance(Odds.Comeback.AsManyAsWereLost) ? lostCommands : 1);
@@ -254,12 +255,12 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         {
             // The successor is on the waiting side, but LetOtherSideTry expects the leader on the active side.
             Sides.Swap();
-            LetOtherSideTry(leader, Odds.Comeback.Compact);
+            LetOtherSideTry(leader, Odds.Comeback.CompactPercent);
         }
-        else if (_turns.Win(formerLeader, Cluster.Except(formerLeader)))
+        else if (_turns.TryElect(formerLeader, Cluster.Except(formerLeader)))
         {
             IReadOnlyList<RaftServer> others = Cluster.Majority > 2 ? [leader] : [];
-            _turns.ProposeSome(formerLeader, others);
+            _turns.ProposeWithExtras(formerLeader, others);
             Messages.DeliverReplies(formerLeader.Node);
             _turns.RetryWithMinority(formerLeader, others);
         }
@@ -267,17 +268,17 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
 
     // Modeled on figure 8 of the Raft paper. Two servers each get entries that no other server has. They are then elected alternately, and
     // each spreads its entries to some of the other servers.
-    private void Rivals()
+    private void DrawRivals()
     {
         if (SyncLogs(without: null, hasCommand: true) is not { } leader)
             return;
         var rival = Dice.Pick(Cluster.Except(leader));
         var voters = Cluster.Except(leader, rival);
         ProposeToNobody(leader, Dice.Pick(Odds.Rivals.OlderCommands));
-        if (!_turns.Win(rival, voters))
+        if (!_turns.TryElect(rival, voters))
             return;
         ProposeToNobody(rival, Dice.Pick(Odds.Rivals.NewerCommands));
-        for (int left = Dice.Pick(Odds.Rivals.Turns); left > 0 && _turns.Win(leader, voters); left--)
+        for (int left = Dice.Pick(Odds.Rivals.Turns); left > 0 && _turns.TryElect(leader, voters); left--)
         {
             // Send either only entries of earlier terms to a majority, or also entries of this term to a single follower. Neither commits
             // anything, unless that follower makes a majority with the leader.
@@ -288,24 +289,24 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             (leader, rival) = (rival, leader);
         }
 
-        _turns.Win(leader, voters);
+        _turns.TryElect(leader, voters);
     }
 
     // Challenges the leader's decisions: the leader may commit once more, the witness is disturbed, and then the other side has its turn.
     // compactPercent is the chance that the witness also replaces its log with a snapshot.
     private void LetOtherSideTry(RaftServer leader, int compactPercent)
     {
-        if (Dice.Chance(Odds.Leading.LastCommand) && _turns.Win(leader))
-            _turns.Lead(leader, hasCommand: true);
+        if (Dice.Chance(Odds.Leading.LastCommand) && _turns.TryElect(leader))
+            _turns.ProposeOrHeartbeat(leader, hasCommand: true);
         if (Steps.HasSnapshots && leader.Leads && Dice.Chance(compactPercent))
         {
             // The witness learns what is committed, takes a snapshot that leaves out no command, and restarts.
-            Steps.TimeOut(leader, Sides.Quorum(leader));
+            Steps.TimeOut(leader, Sides.QuorumPeersOf(leader));
             Steps.Snapshot(Witness, 0);
             Restart(Witness);
         }
 
-        disturbances.BetweenTurns(DisturbanceMix.ForOneTerm, leader);
+        disturbances.DisturbBetweenTurns(DisturbanceMix.ForOneTerm, leader);
         Sides.Swap();
         _turns.Turn();
     }
@@ -316,7 +317,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         var (style, perMille) = (Style, Drawing.RandomFaults.PerMille);
         (Drawing.Style, Drawing.RandomFaults.PerMille) = (RoundStyle.Calm, 0);
-        var leader = _turns.AnyLeader(Sides.Waiting[0]);
+        var leader = _turns.ElectAnyLeader(Sides.Waiting[0]);
         if (leader is not null)
         {
             var others = Cluster.Except(leader, without ?? leader);
@@ -341,7 +342,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     // Gives the leader commands whose requests stay held. The trial's long log may come first.
     private void ProposeToNobody(RaftServer leader, int commands)
     {
-        if (_wantsLongLog && Dice.Chance(Odds.Trial.LongLogNow))
+        if (_wantsLongLog && Dice.Chance(Odds.Trial.LongLogNowPercent))
             LengthenLog(leader, []);
         // Use one step for all commands if the trial allows that, and otherwise one step for each.
         if (Drawing.AllowsBulk)

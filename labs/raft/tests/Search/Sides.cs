@@ -34,7 +34,7 @@ internal sealed class Sides(RaftCluster cluster)
 
     /// <summary>Returns the other servers that a server needs for a majority: the rest of its side, and the witness. The witness itself, or
     /// a server on both sides, counts as part of the active side.</summary>
-    public List<RaftServer> Quorum(RaftServer server)
+    public List<RaftServer> QuorumPeersOf(RaftServer server)
     {
         var side = Waiting.Contains(server) && !Active.Contains(server) ? Waiting : Active;
         return [.. side.Append(Witness).Distinct().Where(other => other != server)];

@@ -47,16 +47,16 @@ internal abstract class StoppedClockSearch : PlanSearch
             Odds.Ending.WithoutMinority,
             nodes,
             away => _all.Count - away.Count >= _cluster.Majority,
-            away => WorksAsync([.. _all.Where(server => !away.Contains(server.Node))]));
-        Endings.HealthyAgain(healthyPercent, () => EndChecks.HealthyAsync(_cluster, _steps.HasCommands, checks));
+            away => DemandProgressAsync([.. _all.Where(server => !away.Contains(server.Node))]));
+        Endings.HealthyAgain(healthyPercent, () => EndChecks.CheckHealthyAsync(_cluster, _steps.HasCommands, checks));
         if (!_steps.HasCommands)
             return;
-        Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.QuietAsync(_cluster));
-        Endings.OverBadLinks(Odds.Ending.BadLinks, nodes, EndChecks.SlowLink, node =>
-            EndChecks.BadLinksAsync(_cluster, _all.First(server => server.Node == node), _steps.HasSnapshots));
+        Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.CheckCatchUpAsync(_cluster));
+        Endings.OverBadLinks(Odds.Ending.BadLinksPercent, nodes, EndChecks.SlowLink, node =>
+            EndChecks.CheckBadLinksAsync(_cluster, _all.First(server => server.Node == node), _steps.HasSnapshots));
     }
 
     /// <summary>Demands progress of the given servers: they must apply a new command or, in part A, agree on a leader.</summary>
-    protected virtual Task WorksAsync(IReadOnlyList<RaftServer> among) =>
+    protected virtual Task DemandProgressAsync(IReadOnlyList<RaftServer> among) =>
         _steps.HasCommands ? _cluster.AgreeAsync(among) : _cluster.LeaderAsync(Rules.LongElection, among);
 }

@@ -6,10 +6,10 @@ namespace Labs.RaftLab.Tests;
 /// <para>To hand over, a leader refuses commands, brings its target up to date, and sends the target an <i>order</i> to begin an election
 /// (<c>TimeoutNow</c> in Ongaro's dissertation). If it still leads after about an election timeout, it gives up and accepts commands again.
 /// This class lets orders arrive at once, after further commits, or in a later term. The cluster's invariants notice any damage.</para>
-/// <para>The base class elects one leader after another, and passes each to <see cref="Lead"/>. All clocks are stopped. Servers act only in
-/// <i>steps</i>, which are recorded for replay. The last argument of <c>Command</c>, <c>Transfer</c> and <c>Win</c> (an election) lists the
-/// servers that the step's messages reach. Other messages are held, and can be delivered late. <c>Quorum(a, b)</c> picks just enough other
-/// servers for a majority with a (now and then one too few), if possible without b.</para>
+/// <para>The base class elects one leader after another, and passes each to <see cref="DrawLeadership"/>. All clocks are stopped. Servers
+/// act only in <i>steps</i>, which are recorded for replay. The last argument of <c>Command</c>, <c>Transfer</c> and <c>TryElect</c> (an
+/// election) lists the servers that the step's messages reach. Other messages are held, and can be delivered late. <c>PickQuorumPeers(a,
+/// b)</c> picks just enough other servers for a majority with a (now and then one too few), if possible without b.</para>
 /// </remarks>
 internal sealed class TransferSearch : HandoverSearch
 {
@@ -34,18 +34,19 @@ internal sealed class TransferSearch : HandoverSearch
         // An applied command must be on the disks of a majority. Some trials get extra final checks (endings), and a few become stress
         // tests (Scale.Allow, which must come last).
         cluster.DemandCopies(onDisk: true);
-        DefineEndings(HealthyChecks.Of('F'), Odds.Ending.Healthy('F'));
-        Scale.Allow(Dimensions.All, Odds.Trial.Large('F'));
+        DefineEndings(HealthyChecks.Of('F'), Odds.Ending.HealthyPercent('F'));
+        Scale.Allow(Dimensions.All, Odds.Trial.LargePercent('F'));
     }
 
-    protected override void Lead(RaftServer leader)
+    protected override void DrawLeadership(RaftServer leader)
     {
         for (int left = Dice.Between(1, TransferOdds.TransfersMax); left > 0 && _all.Count > 1 && leader.Leads; left--)
         {
             var target = Dice.Pick(_cluster.Except(leader));
             // The command reaches a majority and the target, only the target, or a majority that avoids the target, which then lags.
             if (Dice.Chance(TransferOdds.CommandFirst))
-                Command(leader, Dice.OneOf<List<RaftServer>>([.. Quorum(leader).Union([target])], [target], Quorum(leader, target)));
+                Command(leader,
+                    Dice.OneOf<List<RaftServer>>([.. PickQuorumPeers(leader).Union([target])], [target], PickQuorumPeers(leader, target)));
             // Rarely, ask for a transfer that may have to be refused: at a follower, or to the server itself.
             if (Dice.Chance(TransferOdds.AnyServerIsAsked))
                 Transfer(Dice.Pick(_all), Dice.Pick(_all), []);
@@ -57,7 +58,7 @@ internal sealed class TransferSearch : HandoverSearch
             // Go on with the leader of the highest term. Its commit makes any read index of a replaced leader stale, and AskOldLeaders asks
             // for such an index if the solution implements reads.
             leader = Leader ?? leader;
-            Command(leader, Quorum(leader, _cluster.Leaders));
+            Command(leader, PickQuorumPeers(leader, _cluster.Leaders));
             AskOldLeaders();
         }
     }
@@ -66,7 +67,8 @@ internal sealed class TransferSearch : HandoverSearch
     private void BeginTransfer(RaftServer leader, RaftServer target)
     {
         int messagesBefore = Messages.All.Count;
-        Transfer(leader, target, Dice.OneOf<List<RaftServer>>([], [], [target], [target, .. Quorum(target, leader).Except([leader])]));
+        Transfer(leader, target,
+            Dice.OneOf<List<RaftServer>>([], [], [target], [target, .. PickQuorumPeers(target, leader).Except([leader])]));
         var sent = Messages.All.Skip(messagesBefore)
             .Where(message => message.From == leader.Node && message.To == target.Node && !message.IsReply);
         if (sent.Any())
@@ -81,7 +83,7 @@ internal sealed class TransferSearch : HandoverSearch
         for (int left = 3; left > 0 && leader.Leads && _cluster.LastCommitted == committedBefore; left--)
         {
             _beatStep(leader, TransferOdds.HeartbeatsUntilGivingUp);
-            Command(leader, Quorum(leader, target));
+            Command(leader, PickQuorumPeers(leader, target));
         }
     }
 
@@ -97,11 +99,11 @@ internal sealed class TransferSearch : HandoverSearch
         if (Dice.Chance(TransferOdds.RivalRuns) && _cluster.Except([target, .. _cluster.Leaders]) is { Count: > 0 } rivals)
         {
             var rival = Dice.Pick(rivals);
-            Win(rival, Quorum(rival, target));
+            TryElect(rival, PickQuorumPeers(rival, target));
         }
 
         // Delivers the held messages between the target and these voters, and all messages that follow from them.
-        Messages.DeliverAmong(RaftSteps.Nodes(target, Quorum(target, _cluster.Leaders)));
+        Messages.DeliverAmong(RaftSteps.Nodes(target, PickQuorumPeers(target, _cluster.Leaders)));
     }
 
     // Implements _beatStep: moves the leader's clock ahead by some heartbeats, which are all held.

@@ -4,8 +4,8 @@ namespace Labs.RaftLab.Tests;
 /// copies.</summary>
 /// <remarks>
 /// <para>The servers are split into two sides, which both need one shared server, the <i>witness</i>, for a majority.
-/// <c>Sides.Quorum(a)</c> is the rest of a's side plus the witness. In a <i>turn</i>, the active side tries to elect a leader and to commit
-/// without the waiting side.</para>
+/// <c>Sides.QuorumPeersOf(a)</c> is the rest of a's side plus the witness. In a <i>turn</i>, the active side tries to elect a leader and to
+/// commit without the waiting side.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
 /// late. So <c>Steps.TimeOut(server, [])</c> makes a server send heartbeats or vote requests that nobody gets yet.
 /// <c>Messages.DeliverAmong</c> delivers the held messages within a group, and the messages that follow from them.</para>
@@ -21,12 +21,12 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     public bool Turn()
     {
         var candidate = Dice.Chance(Odds.Election.FirstOfTheSideRuns) ? Sides.Active[0] : Dice.Pick(Sides.Active);
-        if (!Win(candidate))
+        if (!TryElect(candidate))
             return false;
         int committedBefore = Cluster.LastCommitted;
-        for (int left = Dice.Pick(Odds.Leading.Moves); left > 0 && candidate.Leads; left--)
+        for (int left = Dice.Pick(Odds.Leading.MovesPerTurn); left > 0 && candidate.Leads; left--)
         {
-            Lead(candidate, hasCommand: Dice.Chance(Odds.Leading.Command));
+            ProposeOrHeartbeat(candidate, hasCommand: Dice.Chance(Odds.Leading.Command));
             // Usually stop after a commit: more heartbeats would spread the entry, and hide a bug that loses it.
             if (Cluster.LastCommitted > committedBefore && Dice.Chance(Odds.Leading.StopAfterCommit))
                 break;
@@ -47,22 +47,22 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         // its vote requests that are still held.
         _contests.CatchUp(candidate, term - 1);
         if (!candidate.Leads && candidate.Term == term && term > 0)
-            Messages.DeliverAmong(RaftSteps.Nodes(candidate, Sides.Quorum(candidate)));
-        return Win(candidate);
+            Messages.DeliverAmong(RaftSteps.Nodes(candidate, Sides.QuorumPeersOf(candidate)));
+        return TryElect(candidate);
     }
 
     /// <summary>Lets one server after another run for election with all others as voters, beginning with <paramref name="first"/>. Returns
     /// the first winner, or null if no server wins.</summary>
-    public RaftServer? AnyLeader(RaftServer first) =>
-        Dice.Shuffled(All).Prepend(first).Distinct().FirstOrDefault(server => Win(server, Cluster.Except(server)));
+    public RaftServer? ElectAnyLeader(RaftServer first) =>
+        Dice.Shuffled(All).Prepend(first).Distinct().FirstOrDefault(server => TryElect(server, Cluster.Except(server)));
 
     /// <summary>Lets a server run for election with its own side and the witness as voters, and returns whether it leads
     /// afterwards.</summary>
-    public bool Win(RaftServer candidate) => Win(candidate, Sides.Quorum(candidate));
+    public bool TryElect(RaftServer candidate) => TryElect(candidate, Sides.QuorumPeersOf(candidate));
 
     /// <summary>Lets a server run for election with the given voters, unless it already leads, and returns whether it leads
     /// afterwards.</summary>
-    public bool Win(RaftServer candidate, IReadOnlyList<RaftServer> voters)
+    public bool TryElect(RaftServer candidate, IReadOnlyList<RaftServer> voters)
     {
         // An outdated leader can't run for election. Usually, let its heartbeat reach a server in a later term, so that it steps down.
         if (candidate.Leads && All.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } inLaterTerm
@@ -76,7 +76,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         if (!candidate.Leads && HasOldReplies(candidate)
             && Dice.Chance(Steps.HasCommands ? Odds.Election.OldRepliesFirst : Odds.Election.OldRepliesFirstInPartA))
         {
-            Steps.Stand(candidate, voters);
+            Steps.BecomeCandidate(candidate, voters);
             MaybeDeliverOldReplies(candidate);
         }
 
@@ -96,10 +96,10 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     }
 
     /// <summary>Makes a leader send either a new command, which may reach only a minority, or a heartbeat.</summary>
-    public void Lead(RaftServer leader, bool hasCommand)
+    public void ProposeOrHeartbeat(RaftServer leader, bool hasCommand)
     {
-        var quorum = Sides.Quorum(leader);
-        bool reachesOnlyMinority = hasCommand && Dice.Chance(Style.Minority);
+        var quorum = Sides.QuorumPeersOf(leader);
+        bool reachesOnlyMinority = hasCommand && Dice.Chance(Style.MinorityPercent);
         IReadOnlyList<RaftServer> reached = quorum;
         if (reachesOnlyMinority)
             reached = quorum.Count > 1 && Dice.Chance(Odds.Leading.MinorityOfTwo) ? [Dice.Pick(quorum)] : [];
@@ -119,14 +119,14 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     {
         if (minority.Count > 0 && Steps.HasCrashes && Dice.Chance(Odds.Leading.MinorityRestarts))
             Restart(minority[0]);
-        for (int left = Dice.Pick(Odds.Leading.Retries); left > 0; left--)
+        for (int left = Dice.Pick(Odds.Leading.RetryCounts); left > 0; left--)
             Steps.TimeOut(server, []);
         if (minority.Count > 0)
             Messages.DeliverAmong(RaftSteps.Nodes(server, minority));
     }
 
     /// <summary>Proposes a command that reaches the given followers, sometimes right after a few extra commands.</summary>
-    public void ProposeSome(RaftServer leader, IReadOnlyList<RaftServer> followers)
+    public void ProposeWithExtras(RaftServer leader, IReadOnlyList<RaftServer> followers)
     {
         MaybeProposeExtraCommands(leader, followers);
         Propose(leader, followers);
@@ -138,7 +138,9 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     {
         if (Dice.Chance(Odds.Leading.CommandInsideApply))
             Steps.ProposeInApply(Drawing.NextCommand(), leader);
-        for (int left = Dice.Chance(Drawing.Rare.LongCommands) ? Dice.Between(1, Odds.Leading.LongCommandsMax) : 0; left > 0; left--)
+        for (int left = Dice.Chance(Drawing.RarePercents.LongCommands)
+            ? Dice.Between(1, Odds.Leading.LongCommandsMax)
+            : 0; left > 0; left--)
         {
             int bytes = Dice.Pick(Odds.Leading.LongCommandBytes);
             Drawing.ProposeLong(bytes, leader, Dice.Chance(Odds.Leading.LongCommandReaches) ? followers : []);
@@ -150,7 +152,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
 
     private void MaybeDeliverOldReplies(RaftServer server)
     {
-        if (HasOldReplies(server) && Dice.Chance(Style.OldReplies))
+        if (HasOldReplies(server) && Dice.Chance(Style.OldRepliesPercent))
             Messages.DeliverReplies(server.Node);
     }
 

@@ -95,7 +95,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task<GetReply> LookAsync(string key) => BeginAsync("gets", key, () =>
     {
         var get = Node.InvokeAsync((IShardClerk clerk) => clerk.GetAsync(key));
-        _cluster.NoteGet(this, key, get); // The history won't see this reply, so have it checked for null when the trial ends.
+        _cluster.RecordGet(this, key, get); // The history won't see this reply, so have it checked for null when the trial ends.
         return get;
     });
 

@@ -63,7 +63,7 @@ public sealed class Controller : NodeHandle
     private Task<Configuration> BeginQueryAsync()
     {
         var query = Node.InvokeAsync((IShardController controller) => controller.QueryAsync());
-        Cluster?.NoteQuery(this, query); // The end of the trial checks the result for nulls and missing owners.
+        Cluster?.RecordQuery(this, query); // The end of the trial checks the result for nulls and missing owners.
         return query;
     }
 

@@ -59,7 +59,7 @@ internal sealed class ControllerStops
         var sweeper = await CreateAsync(cluster);
         await sweeper.SweepAsync(
             () => Task.CompletedTask,
-            () => sweeper._changes.MakeAsync(sweeper._victim, sweeper.MoveOf(shard: 0)),
+            () => sweeper._changes.MakeAsync(sweeper._victim, sweeper.NextMoveOf(shard: 0)),
             sweeper.OvertakeAsync);
     }
 
@@ -78,7 +78,7 @@ internal sealed class ControllerStops
         await SweepAsync(() => AbandonMoveAsync(shard: 0), () => _changes.RecoverAsync(_victim), injectFault);
 
         // Second sweep: the victim makes changes of its own. Their kind is chosen once, and a move is listed twice to double its odds.
-        var nextChange = _dice.OneOf(() => MoveOf(shard: 0), () => MoveOf(shard: 0), JoinOrLeave);
+        var nextChange = _dice.OneOf(() => NextMoveOf(shard: 0), () => NextMoveOf(shard: 0), NextJoinOrLeave);
         await SweepAsync(() => Task.CompletedTask, () => _changes.MakeAsync(_victim, nextChange()), injectFault);
     }
 
@@ -141,7 +141,7 @@ internal sealed class ControllerStops
         _breakpoint.Clear();
         await RecoverBySuccessorAsync();
         for (int movesLeft = _dice.OneOf(0, 1, 1, 2); movesLeft > 0; movesLeft--)
-            await ChangeBySuccessorAsync(MoveOf(shard: 1));
+            await ChangeBySuccessorAsync(NextMoveOf(shard: 1));
         if (_dice.Chance(30))
             await AbandonMoveAsync(shard: 1);
         _victim.Node.Resume();
@@ -182,7 +182,7 @@ internal sealed class ControllerStops
     // Leaves a move half done: the successor begins it while cut off from the new owner, and then crashes and restarts.
     private async Task AbandonMoveAsync(int shard, Func<Task> waitBeforeCrash)
     {
-        var move = MoveOf(shard);
+        var move = NextMoveOf(shard);
         foreach (var server in move.Group.Servers)
             _cluster.Network.Cut(_successor.Node, server.Node);
         var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(_changes.MakeAsync(_successor, move)));
@@ -199,9 +199,10 @@ internal sealed class ControllerStops
     private Task RecoverBySuccessorAsync() => _cluster.ChangedAsync($"{_successor}", _changes.RecoverAsync(_successor));
 
     // Chooses the first group that doesn't own the shard, so repeated moves send it back and forth between the first two groups.
-    private Change.Move MoveOf(int shard) => new(shard, _cluster.Groups.First(group => group.Id != _changes.Known.Owners[shard]));
+    private Change.Move NextMoveOf(int shard) =>
+        new(shard, _cluster.Groups.First(group => group.Id != _changes.LatestConfiguration.Owners[shard]));
 
-    private Change JoinOrLeave()
+    private Change NextJoinOrLeave()
     {
         var group = _cluster.Groups[^1];
         return _changes.IsMember(group) ? new Change.Leave(group) : new Change.Join(group);

@@ -68,7 +68,7 @@ internal static class LongRecovery
         // Let the client find the old owner's leader now, so that a slow get below can only mean a frozen shard.
         await cluster.GetByLastClientAsync([key]);
         target.CrashAll();
-        var work = ControllerScenarios.UnlessItCrashesAsync(change.MakeAsync(controller));
+        var work = ControllerScenarios.UnlessItCrashesAsync(change.RunOnAsync(controller));
         await cluster.PassAsync(Limits.NoAnswer);
         controller.Crash();
         await work;

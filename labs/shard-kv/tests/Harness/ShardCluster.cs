@@ -197,10 +197,10 @@ public sealed class ShardCluster : Cluster
         + $"and the groups [{string.Join(' ', configuration.Groups.Select(group => group.Id))}]";
 
     /// <summary>Registers a query, so that the end of the trial checks its result for nulls and missing owners.</summary>
-    internal void NoteQuery(Controller controller, Task<Configuration> query) => _results.NoteQuery(controller, query);
+    internal void RecordQuery(Controller controller, Task<Configuration> query) => _results.RecordQuery(controller, query);
 
     /// <summary>Registers a get that bypasses the <see cref="History"/>, so that the end of the trial checks its result for null.</summary>
-    internal void NoteGet(Client client, string key, Task<GetReply> get) => _results.NoteGet(client, key, get);
+    internal void RecordGet(Client client, string key, Task<GetReply> get) => _results.RecordGet(client, key, get);
 
     // ---- Progress and final checks -------------------------------------------------------------------------------------------
 
@@ -230,10 +230,10 @@ public sealed class ShardCluster : Cluster
     internal bool IsLate(TimeRule rule, TimeSpan start) => IsPastLimit(rule, start);
 
     /// <summary>Creates the failure to throw when <see cref="IsLate"/> returns true.</summary>
-    internal Exception TimedOutSince(TimeRule rule, TimeSpan start, string what) => TimedOut(ExtendedSince(rule, start), what);
+    internal Exception CreateTimeoutFailure(TimeRule rule, TimeSpan start, string what) => TimedOut(ExtendedSince(rule, start), what);
 
     /// <summary>Records how close an operation that has just returned came to a rule's time limit.</summary>
-    internal void NoteReturn(TimeRule rule, TimeSpan start, string what) => NoteEndOfWait(rule, start, what);
+    internal void RecordTimeMargin(TimeRule rule, TimeSpan start, string what) => NoteEndOfWait(rule, start, what);
 
     /// <summary>Checks that no server keeps the data of shards that have moved away, by limiting the size of its disk.</summary>
     /// <remarks>The limit assumes that each group serves twelve values of 1,000 bytes, and has taken a snapshot since the move.</remarks>

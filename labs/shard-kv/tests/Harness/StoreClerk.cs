@@ -39,7 +39,7 @@ internal sealed class StoreClerk(INode node, string address, bool isReadOnly, St
     // Sends a request until the store replies. A null value makes the request a get.
     private async Task<(StoreReply Reply, bool IsFirstAttempt)> AskAsync(string key, string? value, long version)
     {
-        bool hasStopPoints = breakpoint?.NoteCall(key, isPut: value is not null) ?? false;
+        bool hasStopPoints = breakpoint?.RecordCall(key, isPut: value is not null) ?? false;
         await PassBreakpointAsync(hasStopPoints);
         for (var isFirstAttempt = true; ; isFirstAttempt = false)
         {

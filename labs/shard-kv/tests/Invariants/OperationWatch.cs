@@ -62,7 +62,7 @@ internal sealed class OperationWatch : IDisposable
             return;
         // Tell the report which operation to show, and fail the trial.
         _cluster.World.NoteLate(_oldestCall.Result);
-        throw _cluster.TimedOutSince(_rule, StartOf(_oldestCall), $"{What} ({_oldestCall})");
+        throw _cluster.CreateTimeoutFailure(_rule, StartOf(_oldestCall), $"{What} ({_oldestCall})");
     }
 
     private void UpdateEndOfChange()
@@ -79,7 +79,7 @@ internal sealed class OperationWatch : IDisposable
         if (_oldestCall is not { Result.IsCompleted: true })
             return;
         // Only statistics: records how close the call came to the limit.
-        _cluster.NoteReturn(_rule, StartOf(_oldestCall), $"{What}, after any change");
+        _cluster.RecordTimeMargin(_rule, StartOf(_oldestCall), $"{What}, after any change");
         _oldestCall = null;
     }
 

@@ -18,10 +18,10 @@ internal sealed class ResultWatch
     private readonly Dictionary<Client, (string Key, Task<GetReply> Get)> _lastGets = [];
 
     /// <summary>Records that a controller is asked for the configuration.</summary>
-    public void NoteQuery(Controller controller, Task<Configuration> query) => _queries.Add((controller, query));
+    public void RecordQuery(Controller controller, Task<Configuration> query) => _queries.Add((controller, query));
 
     /// <summary>Records that a client has begun a get.</summary>
-    public void NoteGet(Client client, string key, Task<GetReply> get) => _lastGets[client] = (key, get);
+    public void RecordGet(Client client, string key, Task<GetReply> get) => _lastGets[client] = (key, get);
 
     /// <summary>Checks the results of the calls that have returned.</summary>
     public void Check()

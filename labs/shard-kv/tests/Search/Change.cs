@@ -11,7 +11,7 @@ internal abstract record Change(Group Group)
     public abstract Configuration After(Configuration before);
 
     /// <summary>Asks the student's controller to carry out this change.</summary>
-    public abstract Task MakeAsync(Controller controller);
+    public abstract Task RunOnAsync(Controller controller);
 
     /// <summary>Whether no configuration can satisfy both changes, so that their controllers could undo each other's work
     /// forever.</summary>
@@ -27,7 +27,7 @@ internal abstract record Change(Group Group)
     {
         public override Configuration After(Configuration before) => before.With(Group.Contract);
 
-        public override Task MakeAsync(Controller controller) => controller.JoinAsync(Group);
+        public override Task RunOnAsync(Controller controller) => controller.JoinAsync(Group);
 
         public override string ToString() => $"the join of {Group}";
     }
@@ -37,7 +37,7 @@ internal abstract record Change(Group Group)
         // The last group can't leave, and Without would throw.
         public override Configuration After(Configuration before) => before.Groups.Count > 1 ? before.Without(Group.Id) : before;
 
-        public override Task MakeAsync(Controller controller) => controller.LeaveAsync(Group);
+        public override Task RunOnAsync(Controller controller) => controller.LeaveAsync(Group);
 
         public override string ToString() => $"the leave of {Group}";
     }
@@ -46,7 +46,7 @@ internal abstract record Change(Group Group)
     {
         public override Configuration After(Configuration before) => before.WithOwner(Shard, Group.Id);
 
-        public override Task MakeAsync(Controller controller) => controller.MoveAsync(Shard, Group);
+        public override Task RunOnAsync(Controller controller) => controller.MoveAsync(Shard, Group);
 
         public override string ToString() => $"the move of shard {Shard} to {Group}";
     }

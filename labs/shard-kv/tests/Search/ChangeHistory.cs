@@ -33,10 +33,10 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     private int _clock;
 
     /// <summary>The newest configuration that a controller has returned.</summary>
-    public Configuration Known => _known.Configuration;
+    public Configuration LatestConfiguration => _known.Configuration;
 
     /// <summary>The number of changes that have neither returned nor been recovered.</summary>
-    public int UnderWay => _attempts.Count(attempt => attempt.EndedAt == Never);
+    public int PendingCount => _attempts.Count(attempt => attempt.EndedAt == Never);
 
     /// <summary>Whether a controller has crashed during a change, and no recovery has returned since.</summary>
     public bool NeedsRecovery => _attempts.Exists(attempt => attempt is { HasCrashed: true, EndedAt: Never });
@@ -47,17 +47,17 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     /// <summary>Whether a group is certainly in the configuration, whatever has become of the changes under way.</summary>
     public bool IsMember(Group group) =>
-        Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Leave(group));
+        IsInLatestConfiguration(group) && !AttemptsPendingSince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Leave(group));
 
     /// <summary>Whether a group is certainly not in the configuration. While its join or leave is under way, a group may be neither outside
     /// nor a member.</summary>
     public bool IsOutside(Group group) =>
-        !Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
+        !IsInLatestConfiguration(group) && !AttemptsPendingSince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
 
     /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
     /// <remarks>A query can show that a group is outside before its leave has returned. So being outside is enough only if no change is
     /// under way. Otherwise, the last change of this group that has ended, if any, must be a leave.</remarks>
-    public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (UnderWay == 0
+    public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (PendingCount == 0
         || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
 
     /// <summary>Makes a change, and then queries and checks the configuration. Skips the change if it is not allowed now.</summary>
@@ -82,7 +82,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         _attempts.Add(attempt);
         try
         {
-            await change.MakeAsync(controller);
+            await change.RunOnAsync(controller);
         }
         catch (NodeDownException)
         {
@@ -112,7 +112,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         await QueryAsync(controller);
     }
 
-    /// <summary>Asks a controller for the configuration, checks it, and updates <see cref="Known"/>.</summary>
+    /// <summary>Asks a controller for the configuration, checks it, and updates <see cref="LatestConfiguration"/>.</summary>
     public Task QueryAsync(Controller controller) => QueryAsync(controller, _known, null);
 
     // A node's Turns counts how often its code has run. While the sum stays the same, the group can't have handled a request.
@@ -168,7 +168,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         }
 
         // Of several attempts at the same change, keep the first. It began earliest, so it can explain whatever a later attempt can.
-        var attempts = UnderWaySince(before.AskedAt).DistinctBy(attempt => attempt.Change).ToList();
+        var attempts = AttemptsPendingSince(before.AskedAt).DistinctBy(attempt => attempt.Change).ToList();
         if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => FindUnaskedGroup(attempt, from, to) is null))
         {
             // The result is wrong; the rest only chooses the message. Search again, but now let shards move between groups that have run no
@@ -192,7 +192,7 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         }
 
         // Concurrent queries can return out of order. Keep the highest number, and for equal numbers the query that began last.
-        if ((found.Number, askedAt).CompareTo((Known.Number, _known.AskedAt)) > 0)
+        if ((found.Number, askedAt).CompareTo((LatestConfiguration.Number, _known.AskedAt)) > 0)
             _known = (found, askedAt);
     }
 
@@ -216,10 +216,10 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         _ => true,
     };
 
-    private bool Has(Group group) => Known.Groups.Any(member => member.Id == group.Id);
+    private bool IsInLatestConfiguration(Group group) => LatestConfiguration.Groups.Any(member => member.Id == group.Id);
 
     // The attempts that were under way at any time after this value of the clock, including those that have ended since.
-    private IEnumerable<Attempt> UnderWaySince(int clock) => _attempts.Where(attempt => attempt.EndedAt > clock);
+    private IEnumerable<Attempt> AttemptsPendingSince(int clock) => _attempts.Where(attempt => attempt.EndedAt > clock);
 
     /// <summary>One call of a controller for a change.</summary>
     /// <param name="Turns">The value of <see cref="TurnsOf"/> before the call, for each group. Group 1 has index 0.</param>

@@ -56,7 +56,7 @@ internal sealed class KeyHistory
     public async Task<PutResult> PutAsync(Client client, PlannedPut planned)
     {
         // A plan's text may give a null value, but only a transaction can check a version without writing.
-        var request = Resolve(planned) with { Value = planned.Value ?? "" };
+        var request = ResolveVersion(planned) with { Value = planned.Value ?? "" };
         var (key, value, version) = request;
         var put = Begin(client, [request], $"puts {Write(request)}", Claim.Either);
         var result = await (_hasTransactions
@@ -76,7 +76,7 @@ internal sealed class KeyHistory
     /// group.</param>
     public async Task<bool> PutAllAsync(Client client, IEnumerable<PlannedPut> planned, Func<bool> wasHindered)
     {
-        List<Put> puts = [.. planned.Select(Resolve)];
+        List<Put> puts = [.. planned.Select(ResolveVersion)];
         string text = $"puts at one instant {string.Join(", ", puts.Select(Write))}";
         var transaction = Begin(client, puts, text, Claim.Either, isTransaction: true);
         bool isDone = await client.PutAllAsync(puts);
@@ -84,7 +84,7 @@ internal sealed class KeyHistory
         // - It overlaps with the transaction in time. (Returned is TimeSpan.MaxValue while an operation is pending.)
         // - It is a transaction too, however old, because a late copy of its request can lock a key again.
         bool hadNoExcuse = !wasHindered() && !_operations.Exists(other => other != transaction
-            && (other.IsTransaction || other.Returned > transaction.Called) && puts.Exists(put => other.Uses(put.Key)));
+            && (other.IsTransaction || other.ReturnedAt > transaction.CalledAt) && puts.Exists(put => other.UsesKey(put.Key)));
         End(transaction, isDone ? Claim.Executed : hadNoExcuse ? Claim.Refused : null, isDone ? "true" : "false");
         return isDone;
     }
@@ -99,7 +99,7 @@ internal sealed class KeyHistory
         _isChecked = true;
         // If no order works, Longest is the one that got furthest, Keys is the state after it, and Blocked is the operation that must come
         // next but doesn't fit.
-        if (KeyOrder.Of(_operations) is not { Blocked: { } blocked } order)
+        if (KeyOrder.Of(_operations) is not { BlockedOperation: { } blocked } order)
             return;
         var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {DescribeStored(order.Keys.GetValueOrDefault(put.Key))}");
         bool gaveUpWithoutExcuse = blocked is { IsTransaction: true, Claims: Claim.Refused };
@@ -111,7 +111,8 @@ internal sealed class KeyHistory
             MarkConflict(order, blocked, reason);
         // This is what rule.Fail does, but with a topic for the report. World.Fail records the failure, and the throw ends the scenario.
         var violation = rule.Describe(reason) with { Topic = ViolationTopic.Order };
-        _world.Fail(FailureKind.Safety, violation, string.Join('\n', order.Longest.Select((operation, i) => $"{i + 1}. {operation}")));
+        _world.Fail(FailureKind.Safety, violation,
+            string.Join('\n', order.LongestPrefix.Select((operation, i) => $"{i + 1}. {operation}")));
         throw rule.Broken(reason);
     }
 
@@ -125,7 +126,7 @@ internal sealed class KeyHistory
         {
             // A put names the version that it replaces, which is one less than the version that it leaves.
             var write = stored with { Version = stored.Version - 1 };
-            if (order.Longest.LastOrDefault(other => other.IsTransaction && other.Puts.Contains(write)) is { } writer)
+            if (order.LongestPrefix.LastOrDefault(other => other.IsTransaction && other.Puts.Contains(write)) is { } writer)
                 Mark(writer, new OperationDetail { Value = write.Value });
         }
 
@@ -152,7 +153,8 @@ internal sealed class KeyHistory
         stored is null or { Value: "", Version: 0 } ? "no value" : $"{Quote(stored.Value!)}, version {stored.Version}";
 
     // Turns the relative version of a planned put into an absolute one.
-    private Put Resolve(PlannedPut put) => new(put.Key, put.Value, Math.Max(0, _knownVersions.GetValueOrDefault(put.Key) + put.Offset));
+    private Put ResolveVersion(PlannedPut put) =>
+        new(put.Key, put.Value, Math.Max(0, _knownVersions.GetValueOrDefault(put.Key) + put.Offset));
 
     private void LearnVersion(string key, long version) => _knownVersions[key] = Math.Max(version, _knownVersions.GetValueOrDefault(key));
 
@@ -175,7 +177,7 @@ internal sealed class KeyHistory
     private void End(KeyOperation operation, Claim? claims, string result)
     {
         _isChecked = false;
-        (operation.Returned, operation.Claims, operation.Text) = (_world.NextMoment(), claims, $"{operation.Text}, and is told {result}");
+        (operation.ReturnedAt, operation.Claims, operation.Text) = (_world.NextMoment(), claims, $"{operation.Text}, and is told {result}");
         foreach (var put in operation.Puts.Where(put => claims == Claim.Executed && put.Value is not null))
             LearnVersion(put.Key, put.Version + 1);
         int began = operation.Events.Began;

@@ -32,12 +32,12 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
     /// <remarks>A get has a single entry, which is replaced by the value and version that it returns.</remarks>
     public IReadOnlyList<Put> Puts { get; set; } = puts;
 
-    public TimeSpan Called => called;
+    public TimeSpan CalledAt => called;
 
     /// <summary>The time of the return; <see cref="TimeSpan.MaxValue"/> until then, and forever if the client crashes first.</summary>
-    public TimeSpan Returned { get; set; } = TimeSpan.MaxValue;
+    public TimeSpan ReturnedAt { get; set; } = TimeSpan.MaxValue;
 
-    public bool IsAnswered => Returned != TimeSpan.MaxValue;
+    public bool IsAnswered => ReturnedAt != TimeSpan.MaxValue;
 
     /// <summary>What the result says; <see langword="null"/> if the check should ignore the operation, such as a get that has not returned,
     /// or a transaction that gave up after a conflict or a fault.</summary>
@@ -51,7 +51,7 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
     /// <summary>The numbers of the trace events for the call and the return; 0 if there is no such event.</summary>
     public (int Began, int Ended) Events { get; set; }
 
-    public bool Uses(string key) => Puts.Any(put => put.Key == key);
+    public bool UsesKey(string key) => Puts.Any(put => put.Key == key);
 
     /// <summary>Runs the operation on a state, and returns the next state; <see langword="null"/> if its claim is false in this
     /// state.</summary>
@@ -71,7 +71,7 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
     }
 
     public override string ToString() =>
-        $"{Text} ({TraceText.Time(Called)}{(IsAnswered ? $" to {TraceText.Time(Returned)}" : ", without an answer")})";
+        $"{Text} ({TraceText.Time(CalledAt)}{(IsAnswered ? $" to {TraceText.Time(ReturnedAt)}" : ", without an answer")})";
 
     private IReadOnlyDictionary<string, Put> Execute(IReadOnlyDictionary<string, Put> keys)
     {

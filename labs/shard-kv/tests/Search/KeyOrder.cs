@@ -31,13 +31,13 @@ internal sealed class KeyOrder
     private KeyOrder(IReadOnlyList<KeyOperation> operations) => (_operations, _isPlaced) = (operations, new bool[operations.Count]);
 
     /// <summary>The incomplete order that got furthest: the one whose due operation returned latest, and among those the longest.</summary>
-    public IReadOnlyList<KeyOperation> Longest { get; private set; } = [];
+    public IReadOnlyList<KeyOperation> LongestPrefix { get; private set; } = [];
 
-    /// <summary>The operation that is due after <see cref="Longest"/>, but can't be placed; <see langword="null"/> if the check has
+    /// <summary>The operation that is due after <see cref="LongestPrefix"/>, but can't be placed; <see langword="null"/> if the check has
     /// passed.</summary>
-    public KeyOperation? Blocked { get; private set; }
+    public KeyOperation? BlockedOperation { get; private set; }
 
-    /// <summary>The values and versions of the keys after <see cref="Longest"/>.</summary>
+    /// <summary>The values and versions of the keys after <see cref="LongestPrefix"/>.</summary>
     public IReadOnlyDictionary<string, Put> Keys { get; private set; } = new Dictionary<string, Put>();
 
     /// <summary>Searches for an order of the operations, which must be sorted by the times of their calls.</summary>
@@ -47,7 +47,7 @@ internal sealed class KeyOrder
     {
         var order = new KeyOrder([.. operations.Where(operation => operation.Claims is not null)]);
         if (order.Extend(0, 0, order.Keys))
-            order.Blocked = null;
+            order.BlockedOperation = null;
         return order;
     }
 
@@ -67,9 +67,9 @@ internal sealed class KeyOrder
         // so they need no place.
         if (due is not { IsAnswered: true })
             return true;
-        if (Blocked is null || (due.Returned, _order.Count).CompareTo((Blocked.Returned, Longest.Count)) > 0)
-            (Blocked, Longest, Keys) = (due, [.. _order], keys);
-        foreach (int i in WorthTrying([.. candidates.TakeWhile(i => _operations[i].Called < due.Returned)]))
+        if (BlockedOperation is null || (due.ReturnedAt, _order.Count).CompareTo((BlockedOperation.ReturnedAt, LongestPrefix.Count)) > 0)
+            (BlockedOperation, LongestPrefix, Keys) = (due, [.. _order], keys);
+        foreach (int i in WorthTrying([.. candidates.TakeWhile(i => _operations[i].CalledAt < due.ReturnedAt)]))
         {
             var (operation, bit) = (_operations[i], BigInteger.One << i);
             // Skip an operation whose result doesn't fit here. Also skip an unanswered one that would write nothing, since it can't explain
@@ -108,12 +108,12 @@ internal sealed class KeyOrder
     private (List<int> Candidates, KeyOperation? Due) Candidates()
     {
         (List<int> candidates, KeyOperation? due) = ([], null);
-        for (int i = 0; i < _operations.Count && (due is null || _operations[i].Called < due.Returned); i++)
+        for (int i = 0; i < _operations.Count && (due is null || _operations[i].CalledAt < due.ReturnedAt); i++)
         {
             if (_isPlaced[i])
                 continue;
             candidates.Add(i);
-            due = due is null || _operations[i].Returned < due.Returned ? _operations[i] : due;
+            due = due is null || _operations[i].ReturnedAt < due.ReturnedAt ? _operations[i] : due;
         }
 
         return (candidates, due);

@@ -6,7 +6,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>Groups of one or three servers hold the shards. Clients read and write keys, and controllers change the configuration, which moves
 /// shards between groups. Both are <i>callers</i>. A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a
 /// write or a change. The search often <i>interrupts</i> an operation with a fault at one of its messages, and runs other actions
-/// <i>meanwhile</i>. In <c>MovesMin</c>, <c>UsualFirstMove</c> and the like, a "move" is an action, and not the move of a shard.</para>
+/// <i>meanwhile</i>. In <c>ActionsMin</c>, <c>UsualFirstActionPercent</c> and the like, a "move" is an action, and not the move of a
+/// shard.</para>
 /// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, the search picks
 /// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates, and how often the bugs
 /// named here are found.</para>
@@ -20,11 +21,11 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // Replace the controller after each change. This finds a controller that relies on its memory, or that is still working after its
     // change has returned.
-    public const int NewControllers = 30;
+    public const int ReplaceControllersPercent = 30;
 
     // An ending is an extra check of progress after the plan. The next three exclude each other, so their sum must not exceed 100. In this
     // one, the clients' pending operations must finish while all controllers are down.
-    public const int QuietEnding = 20;
+    public const int QuietEndingPercent = 20;
 
     // A minority of each group of three stays unavailable. This finds code that waits for one particular server.
     public const int MinorityStaysAway = 35;
@@ -39,7 +40,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int HealthyAgainInLargeGroups = 20;
 
     // A large trial is a stress test, which finds configurations and commit decisions that are forgotten.
-    public const int LargeTrial = 5;
+    public const int LargeTrialPercent = 5;
 
     // The most times that a large trial repeats a step. The cost of checking the order of all operations keeps it low.
     public const int RepetitionsMax = 200;
@@ -49,15 +50,15 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // The number of rounds in a plan, and of actions in a round.
     public const int Rounds = 2;
-    public const int MovesMin = 10;
-    public const int MovesMax = 20;
+    public const int ActionsMin = 10;
+    public const int ActionsMax = 20;
 
     // Actions during an interruption may exceed their round's number of actions by this many.
-    public const int ExtraMovesMax = 4;
+    public const int ExtraActionsMax = 4;
 
     // The chance that faults end after an action, and the most that end. Most actions should begin without faults, so that their operations
     // get past their first messages.
-    public const int FaultsEnd = 85;
+    public const int EndFaultsPercent = 85;
     public const int FaultsEndedMax = 4;
 
     // Restart the groups at the end of the plan, to find state that snapshots omit. A group rejects stale commands by their configuration
@@ -86,7 +87,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // A transaction can check a key's version without writing the key. Given that it does so at all, this is the chance that it writes no
     // key. That finds checks that take no lock.
-    public const int OnlyChecks = 15;
+    public const int ReadOnlyPercent = 15;
 
     // Ask for a change that changes nothing. This finds bugs in moving a shard to the group that already owns it.
     public const int NeedlessChange = 5;
@@ -97,14 +98,14 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // ---- During an interruption ----------------------------------------------------------------------------------------------
 
     // Each round picks a usual first action for its interruptions, such as a write. This is the chance that an interruption begins with it.
-    public const int UsualFirstMove = 80;
+    public const int UsualFirstActionPercent = 80;
 
     // Resume the interrupted operation right after the other actions. Otherwise, its faults stay in force for now.
     public const int ResumeInterrupted = 70;
 
     // Run a transaction that writes the keys which the interrupted one only checks, and checks those which it writes. If both commit, that
     // is write skew.
-    public const int MirroredRival = 60;
+    public const int WriteSkewPercent = 60;
 
     // Read all keys, to expose a transaction or a shard's move that is only half done.
     public const int ReadMeanwhile = 60;
@@ -117,7 +118,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // The chance that a server's fault targets the leader, and the chance that it is a crash. Otherwise, a server in a group of three is
     // cut off from its group, which finds a leader that answers without its group's agreement.
-    public const int HarmLeader = 70;
+    public const int HarmLeaderPercent = 70;
     public const int CrashInsteadOfCut = 20;
 
     // The chance that the second interruption after a cut (see RequestsAfterCutMax) hits a reply instead of a request.
@@ -137,7 +138,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // An outage takes a whole group down for a long time, to find callers that give up. These are the chances that a round's outage comes
     // as the next action, and that a change of the configuration begins during it.
-    public const int OutageNow = 15;
+    public const int OutageNowPercent = 15;
     public const int ChangeInOutage = 70;
 
     // The chance that a group leaves after it has given away all of its shards.
@@ -152,8 +153,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public static readonly int[] Groups = [2, 2, 3];
 
     // How many batches of old requests are delivered at the end of the plan, and the most requests in any batch.
-    public static readonly int[] OldRequestsAtEnd = [0, 2, 5];
-    public static readonly int[] OldRequests = [1, 2, 4, 20];
+    public static readonly int[] FinalBatchCounts = [0, 2, 5];
+    public static readonly int[] OldRequestBatchSizes = [1, 2, 4, 20];
 
     // A round's untargeted faults: their chance at each message, save and so on, in thousandths, and their largest number.
     public static readonly int[] FaultsPerMille = [0, 0, 0, 10, 40];
@@ -162,18 +163,18 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public static readonly int[] OutageSeconds = [12, 25];
 
     // The number of further actions during an interruption.
-    public static readonly int[] MovesMeanwhile = [0, 0, 0, 1, 1, 2, 3];
+    public static readonly int[] ActionCountsMeanwhile = [0, 0, 0, 1, 1, 2, 3];
 
     // The number of operations in an interleaving, and of requests in a turn.
-    public static readonly int[] Rivals = [2, 2, 3];
+    public static readonly int[] RivalCounts = [2, 2, 3];
     public static readonly int[] RequestsInTurn = [1, 2, 3, 4, 6];
 
     // Each round picks one percentage from each of these lists.
-    public static readonly int[] Interruptions = [40, 70, 90]; // An operation is interrupted.
-    public static readonly int[] Races = [0, 0, 0, 0, 2, 6]; // Another operation begins just before a message arrives.
-    public static readonly int[] EqualValues = [0, 0, 50]; // A put writes a value that is not unique.
-    public static readonly int[] CheckedKeys = [20, 70, 90, 100]; // A transaction checks some keys without writing them.
-    public static readonly int[] OldRequestsMeanwhile = [0, 40, 90]; // Old requests arrive during an interruption.
+    public static readonly int[] InterruptPercents = [40, 70, 90]; // An operation is interrupted.
+    public static readonly int[] RacePercents = [0, 0, 0, 0, 2, 6]; // Another operation begins just before a message arrives.
+    public static readonly int[] EqualValuePercents = [0, 0, 50]; // A put writes a value that is not unique.
+    public static readonly int[] CheckedKeysPercents = [20, 70, 90, 100]; // A transaction checks some keys without writing them.
+    public static readonly int[] OldRequestPercents = [0, 40, 90]; // Old requests arrive during an interruption.
 
     // The number of transactions that run while a client is interrupted, to find groups that forget commit decisions.
     public static readonly int[] TransactionsMeanwhile = [3, 3, 5, 5, 8, 20];
@@ -191,7 +192,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // How long the search waits for a caller. Instant is for a few messages without a resend. ShortWait must exceed Timeout, to allow a
     // resend. LongWait must exceed Limits.LockWaitMax, the time that a client may wait before it releases another client's old lock.
-    public static readonly TimeSpan Instant = 25.Milliseconds();
+    public static readonly TimeSpan InstantWait = 25.Milliseconds();
     public static readonly TimeSpan ShortWait = 450.Milliseconds();
     public static readonly TimeSpan LongWait = 5.Seconds();
 
@@ -202,31 +203,31 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // The chance that a plan begins by letting groups join, and how many. Without these joins, controllers can race to create the first
     // configuration.
-    public int FirstJoins => hasRivals ? 75 : 93;
+    public int FirstJoinsPercent => hasRivals ? 75 : 93;
 
-    public int[] JoinedGroups => [1, 2, 2, 2, 2, 3, hasRivals ? 3 : 2];
+    public int[] FirstJoinCounts => [1, 2, 2, 2, 2, 3, hasRivals ? 3 : 2];
 
     // The number of keys that a plan uses. Operations conflict only if there are few.
     public int[] Keys => hasTransactions ? [1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4] : [1, 1, 2, 2, 3];
 
     // The chance of filling a shard with many keys, to find solutions that move it in chunks and mishandle a lost, late or repeated chunk.
     // This is rarer in later parts, because moving shards is the subject of part A, and part D has many trials.
-    public int FullShard => (hasTransactions, hasRecovery) switch { (true, _) => 1, (_, true) => 3, _ => 9 };
+    public int FillShardPercent => (hasTransactions, hasRecovery) switch { (true, _) => 1, (_, true) => 3, _ => 9 };
 
     // The chance that a round has interleavings among its actions.
-    public int Interleaving => hasRivals ? 50 : 15;
+    public int InterleavingPercent => hasRivals ? 50 : 15;
 
     // Let a round's actions include emptying a group, to find a leave that is skipped because no shard has to move.
-    public int GroupWithoutShards => hasTransactions || hasRecovery ? 1 : 10;
+    public int EmptyGroupPercent => hasTransactions || hasRecovery ? 1 : 10;
 
     // The chance that a round may have an outage.
-    public int Outage => hasTransactions ? 1 : 4;
+    public int OutageRoundPercent => hasTransactions ? 1 : 4;
 
     // The chance that a round uses TransactionsMeanwhile.
-    public int ManyTransactions => hasTransactions ? 12 : 0;
+    public int ManyTransactionsPercent => hasTransactions ? 12 : 0;
 
     // The chance that a put names a version that is too old or too high, and so should be refused.
-    public int WrongVersion => hasTransactions ? 4 : 15;
+    public int WrongVersionPercent => hasTransactions ? 4 : 15;
 
     // The chance that a change of the configuration moves one shard, instead of letting a group join or leave.
     public int MoveInsteadOfJoin => hasTransactions ? 92 : 75;
@@ -240,8 +241,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // The chance that a write in part D is a plain put. A put finds locks that only transactions respect, so it is more likely during an
     // interruption.
-    public static int PlainPut(bool isMeanwhile) => isMeanwhile ? 35 : 12;
+    public static int PlainPutPercent(bool isMeanwhile) => isMeanwhile ? 35 : 12;
 
     // Lowers the chance of an interruption by the number of operations that are already interrupted, so that operations also finish.
-    public static int InterruptBeside(int percent, int interrupted) => percent / ((2 * interrupted) + 1);
+    public static int ReducedInterruptPercent(int percent, int interrupted) => percent / ((2 * interrupted) + 1);
 }

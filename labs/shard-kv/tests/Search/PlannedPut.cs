@@ -4,14 +4,14 @@ namespace Labs.ShardKvLab.Tests;
 /// <remarks>A put must name its key's current version. Shrinking a failed plan removes steps, which changes the versions, so a literal
 /// version would go stale. A planned put therefore gives its version relative to the highest one that any client has learned.</remarks>
 /// <param name="Value">The value to write; <see langword="null"/> if a transaction only checks the key's version.</param>
-/// <param name="Offset">What to add to the highest known version: 0, <see cref="Old"/> or <see cref="TooHigh"/>.</param>
+/// <param name="Offset">What to add to the highest known version: 0, <see cref="OldOffset"/> or <see cref="TooHighOffset"/>.</param>
 internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
 {
-    public const int Old = -1;
+    public const int OldOffset = -1;
 
     // So large that no key ever reaches the version. Otherwise a late copy of a refused put could be executed once the key has caught up.
     // The lab's README doesn't forbid that, so the tests must not provoke it.
-    public const int TooHigh = 1_000_000;
+    public const int TooHighOffset = 1_000_000;
 
     private const string Nothing = "nothing";
     private const string In = " in \"";
@@ -19,8 +19,8 @@ internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
     // Read takes the first suffix that matches, so the empty one must come last.
     private static readonly Dictionary<int, string> Suffixes = new()
     {
-        [Old] = " with an old version",
-        [TooHigh] = " with too high a version",
+        [OldOffset] = " with an old version",
+        [TooHighOffset] = " with too high a version",
         [0] = "",
     };
 
@@ -32,7 +32,7 @@ internal sealed record PlannedPut(string Key, string? Value, int Offset = 0)
         "\"VALUE\" in \"KEY\"",
         put => $"{(put.Value is null ? Nothing : Quote(put.Value))} in {Quote(put.Key)}{Suffixes[put.Offset]}",
         Read,
-        () => $"'\"x\" in \"k1\"' or '{Nothing} in \"k1\"', which may go on '{Suffixes[Old].Trim()}' or '{Suffixes[TooHigh].Trim()}'")
+        () => $"'\"x\" in \"k1\"' or '{Nothing} in \"k1\"', which may go on '{Suffixes[OldOffset].Trim()}' or '{Suffixes[TooHighOffset].Trim()}'")
     {
         Examples = ["\"x\" in \"k1\""],
         // Stress tests use this to make the strings long or unique. They take the first string for the data, so Value must come first.

@@ -84,7 +84,7 @@ internal sealed class ShardEndings(
         foreach (var other in cluster.Groups.Where(group => group != old))
             await ChangeAsync(new Change.Leave(other));
         // Known.With only predicts the configuration after the join, so that the keys can be chosen beforehand.
-        var (node, owners) = (old.Servers[0].Node, changes.Known.With(joining.Contract).Owners);
+        var (node, owners) = (old.Servers[0].Node, changes.LatestConfiguration.With(joining.Contract).Owners);
         long diskBefore = node.PersistedSize + node.SnapshotSize;
         await PutLongAsync(joining, "a", "b", "c", "d");
         var (calls, start) = (cluster.Network.Calls, cluster.World.Now);
@@ -206,5 +206,5 @@ internal sealed class ShardEndings(
     private Task ChangeAsync(Change change) => cluster.ChangedAsync($"{change}", makeChange(change));
 
     // Owners holds the number of each shard's group, which counts from 1.
-    private Group OwnerOf(string key) => cluster.Groups[changes.Known.Owners[Shards.Of(key)] - 1];
+    private Group OwnerOf(string key) => cluster.Groups[changes.LatestConfiguration.Owners[Shards.Of(key)] - 1];
 }

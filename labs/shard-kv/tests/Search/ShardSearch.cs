@@ -6,13 +6,12 @@ namespace Labs.ShardKvLab.Tests;
 /// keep the configuration in the store. An operation takes a chain of messages, and bugs hide between them. So this class often interrupts
 /// it at a message, lets others use and move the same few keys, replays old requests, and then resumes it.</para>
 /// <para><see cref="Begin"/> starts an operation, perhaps with a countdown of messages, and <see cref="DrawAt"/> injects a fault when that
-/// reaches 0. <see cref="Continue"/> then runs other <i>actions</i>, such as a write, which may be interrupted too. In the lists of actions
-/// and faults, a repeated entry is more likely, <c>a + b</c> does both, and <c>Dice.SomeOf</c> keeps a random, nonempty subset.</para>
+/// reaches 0. <see cref="DriveOperation"/> then runs other <i>actions</i>, such as a write, which may be interrupted too. In the lists of
+/// actions and faults, a repeated entry is more likely, <c>a + b</c> does both, and <c>Dice.SomeOf</c> keeps a nonempty subset.</para>
 /// <para>A replay runs only the recorded steps, and not this class. So change the world only through steps: those of
-/// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on. <see cref="Odds"/> explains the probabilities. <c>Has</c> lists the
-/// features of the lab's part, and <c>Changes</c> tracks the configuration. A caller <c>IsReady</c> if it can begin an operation, and
-/// <c>IsAtWork</c> if it is in one and neither down nor paused. <c>AwaitStep</c> waits for that operation, and never fails. A fault of
-/// length zero ends at once, and one that is <c>Forever</c> lasts until <c>Faults.Recover</c>.</para>
+/// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on.</para>
+/// <para><c>Has</c> lists the features of the lab's part, and <c>Changes</c> tracks the configuration. A fault of length zero ends at once,
+/// and one that is <c>Forever</c> lasts until <c>Faults.Recover</c>.</para>
 /// </remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
@@ -39,32 +38,32 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         DrawKeys();
         _used = [.. Dice.Shuffled(Groups).Take(Dice.Pick(Odds.Groups))];
-        if (Dice.Chance(Odds.NewControllers))
+        if (Dice.Chance(Odds.ReplaceControllersPercent))
             ReplaceControllersStep();
         AwaitLeaders();
-        foreach (var group in _used.Take(Dice.Chance(_odds.FirstJoins) ? Dice.Pick(_odds.JoinedGroups) : 0))
+        foreach (var group in _used.Take(Dice.Chance(_odds.FirstJoinsPercent) ? Dice.Pick(_odds.FirstJoinCounts) : 0))
         {
             JoinStep(Controllers[0], group);
             if (IsAtWork(Controllers[0]))
-                AwaitStep(Odds.LongWait, Controllers[0]);
+                AwaitCallerStep(Odds.LongWait, Controllers[0]);
         }
 
-        if (Changes.Known.Groups.Count > 1 && Dice.Chance(_odds.FullShard))
+        if (Changes.LatestConfiguration.Groups.Count > 1 && Dice.Chance(_odds.FillShardPercent))
             FillShard();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
-            for (_actionsLeft = Dice.Between(Odds.MovesMin, Odds.MovesMax); _actionsLeft-- > 0;)
+            for (_actionsLeft = Dice.Between(Odds.ActionsMin, Odds.ActionsMax); _actionsLeft-- > 0;)
             {
-                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNow) ? RunOutage : Dice.Pick(_actions))();
-                for (int left = Dice.Chance(Odds.FaultsEnd) ? Odds.FaultsEndedMax : 0; left > 0 && Faults.InForce.Any(); left--)
+                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNowPercent) ? RunOutage : Dice.Pick(_actions))();
+                for (int left = Dice.Chance(Odds.EndFaultsPercent) ? Odds.FaultsEndedMax : 0; left > 0 && Faults.InForce.Any(); left--)
                     EndAnyFault();
             }
         }
 
         if (Dice.Chance(Odds.RestartAtEnd))
             Restart(_used);
-        for (int left = Dice.Pick(Odds.OldRequestsAtEnd); left > 0; left--)
+        for (int left = Dice.Pick(Odds.FinalBatchCounts); left > 0; left--)
             DeliverOldRequests();
     }
 
@@ -123,23 +122,26 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         _roundOdds = (
-            Interrupt: Dice.Pick(Odds.Interruptions), Race: Dice.Pick(Odds.Races), EqualValue: Dice.Pick(Odds.EqualValues),
-            CheckedKeys: Dice.Pick(Odds.CheckedKeys), OldRequests: Dice.Pick(Odds.OldRequestsMeanwhile));
-        Action get = () => Continue(BeginGet()), change = () => Continue(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
+            Interrupt: Dice.Pick(Odds.InterruptPercents), Race: Dice.Pick(Odds.RacePercents),
+            EqualValue: Dice.Pick(Odds.EqualValuePercents),
+            CheckedKeys: Dice.Pick(Odds.CheckedKeysPercents), OldRequests: Dice.Pick(Odds.OldRequestPercents));
+        Action get = () => DriveOperation(BeginGet()), change = () => DriveOperation(BeginChange()),
+            restart = () => Restart([Dice.Pick(_used)]);
         List<Action> actions = [Write, .. Dice.SomeOf(get, Write, DeliverOldRequests, ReadAll)];
         List<Action> meanwhile = [get, Write, EndAnyFault, .. Dice.SomeOf(get, Write, Write, DeliverOldRequests, change, change, ReadAll)];
         actions.AddRange(
             Has.Transactions ? [Write, Write, .. Dice.SomeOf(change, Write)] : [change, change, .. Dice.SomeOf(change, change, Write)]);
         if (Has.Recovery)
-            meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Continue(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
-        if (Dice.Chance(_odds.Interleaving))
+            meanwhile.AddRange(
+                Dice.SomeOf(QueryStep, change, () => DriveOperation(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
+        if (Dice.Chance(_odds.InterleavingPercent))
             actions.AddRange([Interleave, Interleave]);
         if (Dice.Chance(Servers.Count > Groups.Count ? Odds.ServerFaultsInLargeGroups : Odds.ServerFaultsOfSingleServers))
             actions.Add(Dice.OneOf(() => RandomFaults.HarmNode(), HarmServer, HarmServer, restart, () => ShutDownStep(Dice.Pick(_used))));
-        if (Dice.Chance(_odds.GroupWithoutShards))
+        if (Dice.Chance(_odds.EmptyGroupPercent))
             actions.Add(GiveAwayAllShards);
-        _outagesLeft = Dice.Chance(_odds.Outage) ? 1 : 0;
-        _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactions) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
+        _outagesLeft = Dice.Chance(_odds.OutageRoundPercent) ? 1 : 0;
+        _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactionsPercent) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
         // The usual first action of an interruption. If a move loses a lock, that shows only if a conflicting write follows the move.
         var first = Has.Transactions ? Dice.OneOf(Write, change + Write, null) : Dice.OneOf(Write, change, null);
         (_actions, _actionsMeanwhile, _firstActionMeanwhile) = (actions, meanwhile, first);
@@ -151,17 +153,17 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private DrawnOperation? BeginWrite()
     {
-        if (!Has.Transactions || Dice.Chance(Odds.PlainPut(isMeanwhile: _interrupted.Count > 0)))
+        if (!Has.Transactions || Dice.Chance(Odds.PlainPutPercent(isMeanwhile: _interrupted.Count > 0)))
             return Begin(Clients, Dice.Pick(Odds.RequestsOfPut), client => PutStep(client, DrawPut(Dice.Pick(_keys), isCheck: false)));
         // To provoke write skew, write the keys that an interrupted transaction only checks, and check those that it writes.
         var mirrored = _interrupted.FirstOrDefault(other => other.Puts.Any(put => put.Value is null));
-        if (mirrored is not null && Dice.Chance(Odds.MirroredRival))
+        if (mirrored is not null && Dice.Chance(Odds.WriteSkewPercent))
             return BeginTransaction(mirrored.Puts.Select(put => DrawPut(put.Key, isCheck: put.Value is not null)));
         int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
         string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
         // The number of keys that are only checked and not written: none, all, or some but not all.
         int checks = !Dice.Chance(_roundOdds.CheckedKeys) ? 0
-            : Dice.Chance(Odds.OnlyChecks) ? keys.Length
+            : Dice.Chance(Odds.ReadOnlyPercent) ? keys.Length
             : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
         return BeginTransaction(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
     }
@@ -178,13 +180,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private PlannedPut DrawPut(string key, bool isCheck) => new(
         key,
         isCheck ? null : Dice.Chance(_roundOdds.EqualValue) ? Dice.OneOf("x", UnusualText()) : $"v{++_lastValueNumber}",
-        Dice.Chance(_odds.WrongVersion) ? Dice.OneOf(PlannedPut.Old, PlannedPut.Old, PlannedPut.TooHigh) : 0);
+        Dice.Chance(_odds.WrongVersionPercent) ? Dice.OneOf(PlannedPut.OldOffset, PlannedPut.OldOffset, PlannedPut.TooHighOffset) : 0);
 
     private DrawnOperation? BeginChange()
     {
         int shard = Shards.Of(Dice.Pick(_keys));
         var targets = _used.Where(Changes.IsMember)
-            .Where(one => one.Id != Changes.Known.Owners[shard] || Dice.Chance(Odds.NeedlessChange)).ToList();
+            .Where(one => one.Id != Changes.LatestConfiguration.Owners[shard] || Dice.Chance(Odds.NeedlessChange)).ToList();
         if (targets.Count > 0 && Dice.Chance(_odds.MoveInsteadOfJoin))
             return Begin(Controllers, Odds.RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
         var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
@@ -204,7 +206,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var caller = Dice.Pick(ready);
         // Count only callers of the same kind, because it is more interesting to have a client and a controller both stopped half-way.
         int interruptedOfKind = _interrupted.Count(other => other.Caller is T);
-        bool willBeInterrupted = interruptWithin > 0 && Dice.Chance(Odds.InterruptBeside(_roundOdds.Interrupt, interruptedOfKind));
+        bool willBeInterrupted = interruptWithin > 0 && Dice.Chance(Odds.ReducedInterruptPercent(_roundOdds.Interrupt, interruptedOfKind));
         int countdown = _isInterleaving ? 1 : willBeInterrupted ? Dice.Between(1, interruptWithin) : 0;
         var operation = new DrawnOperation(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
         _operations.Add(operation);
@@ -214,7 +216,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     /// <summary>Runs an operation until it ends or is blocked. If it was interrupted, runs other actions, and usually resumes it.</summary>
     /// <remarks>A null operation means that no caller was ready, so a fault is ended instead.</remarks>
-    private void Continue(DrawnOperation? operation)
+    private void DriveOperation(DrawnOperation? operation)
     {
         if (operation is not { Caller: var caller })
         {
@@ -223,9 +225,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
 
         if (IsAtWork(caller))
-            AwaitStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? Odds.ShortWait : Odds.Instant, caller);
+            AwaitCallerStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? Odds.ShortWait : Odds.InstantWait, caller);
         if (IsAtWork(caller) && !MayBeBlocked(caller))
-            AwaitStep(Odds.LongWait, caller);
+            AwaitCallerStep(Odds.LongWait, caller);
         if (IsAtWork(caller) && Dice.Chance(Odds.PauseWhileBlocked))
             Faults.Pause(caller.Node, SearchFaults.Forever);
         if (!operation.IsInterrupted)
@@ -238,20 +240,20 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             EndFaultsAndContinue(caller.Node);
     }
 
-    // Runs actions while an operation is interrupted or a server is harmed. They may overdraw _actionsLeft by ExtraMovesMax.
+    // Runs actions while an operation is interrupted or a server is harmed. They may overdraw _actionsLeft by ExtraActionsMax.
     private void ActMeanwhile()
     {
         if (Dice.Chance(_roundOdds.OldRequests))
             DeliverOldRequests();
-        if (Dice.Chance(Odds.UsualFirstMove) && _actionsLeft-- > -Odds.ExtraMovesMax)
+        if (Dice.Chance(Odds.UsualFirstActionPercent) && _actionsLeft-- > -Odds.ExtraActionsMax)
             _firstActionMeanwhile?.Invoke();
-        for (int left = Dice.Pick(Odds.MovesMeanwhile); left > 0 && _actionsLeft-- > -Odds.ExtraMovesMax; left--)
+        for (int left = Dice.Pick(Odds.ActionCountsMeanwhile); left > 0 && _actionsLeft-- > -Odds.ExtraActionsMax; left--)
             Dice.Pick(_actionsMeanwhile)();
         if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
             RunManyTransactions();
         // Scale.Drawn says whether this trial was chosen as a stress test, and whether it should grow by a long wait or by repetitions.
         if (!_hasEnlarged && _interrupted.TryPeek(out var latest) && Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
-            Enlarge(Scale.Drawn == Dimensions.Durations ? latest : BeginOperationToRepeat());
+            GrowIntoStressTest(Scale.Drawn == Dimensions.Durations ? latest : BeginOperationToRepeat());
         else if (_interrupted.Count > 0 && Dice.Chance(Odds.SleepMeanwhile))
             Scale.DrawSleep(World.Nodes, Odds.SleepMax);
         if (Dice.Chance(Odds.ReadMeanwhile))
@@ -261,17 +263,17 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     // Begins a transaction or a shard's move, which a stress test then repeats many times during an interruption.
     private DrawnOperation? BeginOperationToRepeat() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
         ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_lastValueNumber}"))]))
-        : Begin(Controllers, 0, controller => MoveOnStep(controller, Shards.Of(Dice.Pick(_keys))));
+        : Begin(Controllers, 0, controller => MoveToNextGroupStep(controller, Shards.Of(Dice.Pick(_keys))));
 
     // Makes the trial a stress test: repeats the operation that has just begun, or lets a long time pass. Does nothing for null.
-    private void Enlarge(DrawnOperation? operation)
+    private void GrowIntoStressTest(DrawnOperation? operation)
     {
         _hasEnlarged = operation is not null;
         if (_hasEnlarged)
             Scale.DrawNow();
     }
 
-    private void Write() => Continue(BeginWrite());
+    private void Write() => DriveOperation(BeginWrite());
 
     private void ReadAll()
     {
@@ -279,7 +281,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         {
             if (Begin(Clients, 0, client => GetStep(client, key)) is not { } get)
                 return;
-            Continue(get);
+            DriveOperation(get);
             if (!IsReady(get.Caller))
                 return;
         }
@@ -294,7 +296,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             var puts = Dice.Shuffled(_keys).Select(key => new PlannedPut(key, $"v{++_lastValueNumber}")).ToList();
             Begin([client], 0, one => PutAllStep(one, puts));
             if (IsAtWork(client))
-                AwaitStep(Odds.LongWait, client);
+                AwaitCallerStep(Odds.LongWait, client);
             if (IsAtWork(client))
                 return;
         }
@@ -306,14 +308,14 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var groups = Dice.Shuffled(_used.Where(Changes.IsMember));
         if (groups.Length < 2)
             return;
-        foreach (int shard in Enumerable.Range(0, Shards.Count).Where(shard => Changes.Known.Owners[shard] == groups[0].Id))
+        foreach (int shard in Enumerable.Range(0, Shards.Count).Where(shard => Changes.LatestConfiguration.Owners[shard] == groups[0].Id))
         {
             if (Changes.IsMember(groups[1]))
-                Continue(Begin(Controllers, 0, controller => MoveStep(controller, shard, groups[1])));
+                DriveOperation(Begin(Controllers, 0, controller => MoveStep(controller, shard, groups[1])));
         }
 
         if (Dice.Chance(Odds.LeaveWithoutShards))
-            Continue(Begin(Controllers, Odds.RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
+            DriveOperation(Begin(Controllers, Odds.RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
     }
 
     private static SimulatedNode Callee(SearchMessage message) => message.IsReply ? message.From : message.To;
@@ -375,13 +377,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         _isInterleaving = true;
         Func<DrawnOperation?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)]
             : [BeginWrite, Dice.OneOf(BeginChange, BeginWrite), Dice.OneOf(BeginGet, BeginWrite)];
-        List<DrawnOperation> all = [.. rivals.Take(Dice.Pick(Odds.Rivals)).Select(begin => begin()).OfType<DrawnOperation>()];
+        List<DrawnOperation> all = [.. rivals.Take(Dice.Pick(Odds.RivalCounts)).Select(begin => begin()).OfType<DrawnOperation>()];
         for (int left = Odds.TurnsMax; left > 0 && all.FindAll(one => one.Caller.Node.IsPaused) is [_, ..] waiting; left--)
         {
             var next = Dice.Pick(waiting);
             next.Countdown = Dice.Pick(Odds.RequestsInTurn);
             Faults.Recover(next.Caller.Node);
-            AwaitStep(Odds.Instant, next.Caller);
+            AwaitCallerStep(Odds.InstantWait, next.Caller);
         }
 
         _isInterleaving = false;
@@ -396,7 +398,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private void HarmServer()
     {
         var group = Dice.Pick(_used);
-        var server = group.Leader is { } leader && Dice.Chance(Odds.HarmLeader) ? leader : Dice.Pick(group.Servers);
+        var server = group.Leader is { } leader && Dice.Chance(Odds.HarmLeaderPercent) ? leader : Dice.Pick(group.Servers);
         if (group.Servers.Count == 1 || Dice.Chance(Odds.CrashInsteadOfCut))
             Faults.Crash(server.Node, SearchFaults.Forever);
         else
@@ -414,11 +416,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         var change = Dice.Chance(Odds.ChangeInOutage) ? BeginChange() : null;
         var write = Dice.OneOf<Func<DrawnOperation?>>(BeginWrite, BeginGet)();
         if (new[] { change, write }.FirstOrDefault(operation => operation is not null && IsAtWork(operation.Caller)) is { } blocked)
-            AwaitStep(Dice.Pick(Odds.OutageSeconds).Seconds(), blocked.Caller);
+            AwaitCallerStep(Dice.Pick(Odds.OutageSeconds).Seconds(), blocked.Caller);
         foreach (var server in servers)
             EndFaultsAndContinue(server.Node);
-        Continue(change);
-        Continue(write);
+        DriveOperation(change);
+        DriveOperation(write);
         ReadAll();
     }
 
@@ -439,7 +441,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         if (chosen is not { Requests: [_, ..] requests })
             return;
         var older = requests.Take(Dice.Chance(Odds.OnlyOlderRequests) ? Dice.Between(1, requests.Count) : requests.Count);
-        foreach (var request in Dice.Shuffled(older).Take(Dice.Pick(Odds.OldRequests)))
+        foreach (var request in Dice.Shuffled(older).Take(Dice.Pick(Odds.OldRequestBatchSizes)))
             Messages.Deliver(request);
     }
 
@@ -461,12 +463,12 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
 
         operation.Countdown = 0;
-        Continue(operation);
+        DriveOperation(operation);
     }
 
     private void AwaitLeaders()
     {
-        if (!HaveElected())
+        if (!AllGroupsHaveLeaders())
             AwaitLeadersStep();
     }
 
@@ -475,7 +477,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         var harmed = Faults.InForce.Where(fault => fault.Duration == SearchFaults.Forever && (fault.Harm & Harm.Messages) == Harm.None)
             .Select(fault => fault.Node).ToList();
-        return (caller is Client && (Changes.UnderWay > 0 || Changes.Known.Number == 0))
+        return (caller is Client && (Changes.PendingCount > 0 || Changes.LatestConfiguration.Number == 0))
             || harmed.Contains(caller.Node)
             || Groups.Any(group => group.Servers.Count(server => !harmed.Contains(server.Node)) < group.Majority);
     }

@@ -76,7 +76,7 @@ internal abstract class ShardSteps : PlanSearch
             "{} moves shard {} to {}", controller, shard, group, (by, moved, to) => BeginChange(by, new Change.Move(moved, to)));
         // A large trial repeats these two steps, to get many keys in one shard, or many configurations.
         FillStep = Steps.Define("{} puts a new key in shard {}", client, shard, (one, filled) => PutStep(one, new(NewKey(filled), "new")));
-        MoveOnStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveToNextGroup);
+        MoveToNextGroupStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveToNextGroup);
         ReplaceControllersStep = Steps.Passive.Define(
             "from now on, the operator starts a new controller after each change", () => Changes.ReplacesControllers = true);
         RecoverStep = Steps.Define("{} completes the change under way", controller, BeginRecovery);
@@ -85,14 +85,14 @@ internal abstract class ShardSteps : PlanSearch
         ShutDownStep = Steps.Define("shut down {} if it has left", group, ShutDown);
         // The search never chooses this step, but saved plans contain it.
         Steps.Define("shut down {}", group, ShutDownIfIdle);
-        AwaitLeadersStep = Steps.Passive.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, HaveElected));
-        AwaitStep = Steps.Passive.Define(
+        AwaitLeadersStep = Steps.Passive.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, AllGroupsHaveLeaders));
+        AwaitCallerStep = Steps.Passive.Define(
             "wait up to {} for {}",
             StepWord.Time,
             StepWord.OneOf<NodeHandle>([.. Clients, .. Controllers]),
             (time, one) => Time.WaitUntil(time, () => !IsAtWork(one)));
         DefineStarts();
-        NameSituations();
+        DefineCoverageGoals();
         DefineEndings();
     }
 
@@ -127,7 +127,7 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Action<Client, int> FillStep { get; }
 
-    protected Action<Controller, int> MoveOnStep { get; }
+    protected Action<Controller, int> MoveToNextGroupStep { get; }
 
     protected Action ReplaceControllersStep { get; }
 
@@ -141,7 +141,7 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Action AwaitLeadersStep { get; }
 
-    protected Action<TimeSpan, NodeHandle> AwaitStep { get; }
+    protected Action<TimeSpan, NodeHandle> AwaitCallerStep { get; }
 
     /// <summary>Ends all faults, and demands that pending changes and operations finish, and that the keys can be read and
     /// written.</summary>
@@ -159,7 +159,7 @@ internal abstract class ShardSteps : PlanSearch
         // A recovery may have to wait for elections, and then move all twelve shards.
         var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher);
         await Cluster.ChangedAsync($"{finisher}", recovery, Rules.AfterFaults.WithHints("no-change"));
-        if (Changes.Known.Groups.Count == 0)
+        if (Changes.LatestConfiguration.Groups.Count == 0)
             await Cluster.ChangedAsync($"{finisher}", ChangeAsync(finisher, new Change.Join(Groups[0])));
         // Operations is one task for all operations that the steps have begun.
         await WithinAsync("all clients", Operations);
@@ -188,7 +188,7 @@ internal abstract class ShardSteps : PlanSearch
     protected bool IsAtWork(NodeHandle caller) => caller is { IsUp: true, Node.IsPaused: false } && !IsReady(caller);
 
     /// <summary>Whether each group has a leader, apart from groups that are shut down or have a fault in force.</summary>
-    protected bool HaveElected() => Groups.All(group => group.Servers.Any(server => server.Leads)
+    protected bool AllGroupsHaveLeaders() => Groups.All(group => group.Servers.Any(server => server.Leads)
         || _shutDown.Contains(group) || Faults.InForce.Any(fault => GroupOf(fault.Node) == group));
 
     protected Group? GroupOf(SimulatedNode node) => Groups.FirstOrDefault(group => group.Servers.Any(server => server.Node == node));
@@ -222,7 +222,7 @@ internal abstract class ShardSteps : PlanSearch
     private async Task PutAsync(Client client, PlannedPut put)
     {
         int before = _disturbances;
-        bool isCalm = !Has.Transactions && Servers.All(server => server.Leads) && !Faults.InForce.Any() && Changes.UnderWay == 0;
+        bool isCalm = !Has.Transactions && Servers.All(server => server.Leads) && !Faults.InForce.Any() && Changes.PendingCount == 0;
         if (await _history.PutAsync(client, put) == PutResult.Maybe && isCalm && _disturbances == before)
         {
             throw Rules.Maybe.Fail(World, $"{client} puts \"{put.Key}\" and is told Maybe, but each of its requests got an answer");
@@ -304,7 +304,8 @@ internal abstract class ShardSteps : PlanSearch
     // Moves a shard to the member with the next higher number than its owner, or else to the first member. (False sorts before true.)
     private void MoveToNextGroup(Controller controller, int shard)
     {
-        if (Groups.Where(Changes.IsMember).OrderBy(group => group.Id <= Changes.Known.Owners[shard]).FirstOrDefault() is { } next)
+        if (Groups.Where(Changes.IsMember).OrderBy(group => group.Id <= Changes.LatestConfiguration.Owners[shard])
+            .FirstOrDefault() is { } next)
             MoveStep(controller, shard, next);
     }
 
@@ -328,7 +329,7 @@ internal abstract class ShardSteps : PlanSearch
 
     private void ShutDownIfIdle(Group group)
     {
-        if (Changes.UnderWay == 0 && Controllers.All(IsReady))
+        if (Changes.PendingCount == 0 && Controllers.All(IsReady))
             ShutDown(group);
     }
 
@@ -348,7 +349,7 @@ internal abstract class ShardSteps : PlanSearch
     private void DefineEndings()
     {
         var endings = new ShardEndings(Cluster, _history, Changes, Has.Transactions, change => ChangeAsync(Controllers[0], change));
-        Endings.Quiet(Odds.QuietEnding, QuietAsync);
+        Endings.Quiet(Odds.QuietEndingPercent, CheckWithoutControllersAsync);
         Endings.WithoutMinority(
             Odds.MinorityStaysAway,
             [.. Servers.Select(server => server.Node)],
@@ -362,7 +363,7 @@ internal abstract class ShardSteps : PlanSearch
         Endings.HealthyAgain(Servers.Count > Groups.Count ? Odds.HealthyAgainInLargeGroups : Odds.HealthyAgain, endings.CheckHealthyAsync);
         // Allow must come last in the constructor, because the steps of large trials know only the nodes that exist by then.
         Scale.RepetitionsMax = Odds.RepetitionsMax;
-        Scale.Allow(Dimensions.All, Odds.LargeTrial);
+        Scale.Allow(Dimensions.All, Odds.LargeTrialPercent);
 
         // Demands that the changes, the client's pending operation and a new get all finish, although the ending's faults remain.
         async Task WorkAsync(TimeRule rule, string when, Client client)
@@ -376,7 +377,7 @@ internal abstract class ShardSteps : PlanSearch
 
     // A change must be complete when it returns. So the clients' pending operations must finish even if all controllers are down, and the
     // groups that have left are shut down.
-    private async Task QuietAsync()
+    private async Task CheckWithoutControllersAsync()
     {
         await CompleteChangesAsync(Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"), "after all faults");
         foreach (var group in Groups)
@@ -400,7 +401,7 @@ internal abstract class ShardSteps : PlanSearch
             $"a last change {when}",
             $"{finisher}",
             Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher));
-        if (Changes.Known.Groups.Count == 0)
+        if (Changes.LatestConfiguration.Groups.Count == 0)
             await Cluster.WithinAsync(rule, $"a last change {when}", $"{finisher}", ChangeAsync(finisher, new Change.Join(Groups[0])));
     }
 
@@ -414,7 +415,7 @@ internal abstract class ShardSteps : PlanSearch
         foreach (var group in Groups.Take(2))
         {
             JoinStep(controller, group);
-            AwaitStep(Rules.Change.Limit, controller);
+            AwaitCallerStep(Rules.Change.Limit, controller);
         }
 
         PutStep(Clients[0], new(key, "a"));
@@ -427,9 +428,9 @@ internal abstract class ShardSteps : PlanSearch
 
     // Declares coverage goals, which some trials should reach. Each condition is called at every point where a fault could be injected, and
     // with a null point after each step.
-    private void NameSituations()
+    private void DefineCoverageGoals()
     {
-        Sometimes("a client asks a group during a change", point => Changes.UnderWay > 0 && IsRequestToGroup(point, Clients));
+        Sometimes("a client asks a group during a change", point => Changes.PendingCount > 0 && IsRequestToGroup(point, Clients));
         Sometimes("a client asks a group that has left", point => IsRequestToGroup(point, Clients)
             && GroupOf(point!.Node) is { } group && Changes.IsOutside(group));
         Sometimes("a put returns Maybe", point => point is null && _history.Operations.Any(
@@ -439,7 +440,7 @@ internal abstract class ShardSteps : PlanSearch
                 "a controller repeats the orders of a crashed one",
                 point => Changes.NeedsRecovery && IsRequestToGroup(point, Controllers));
         if (Has.Rivals)
-            Sometimes("three changes are under way", _ => Changes.UnderWay >= 3);
+            Sometimes("three changes are under way", _ => Changes.PendingCount >= 3);
         if (!Has.Transactions)
             return;
         Sometimes(
@@ -448,10 +449,10 @@ internal abstract class ShardSteps : PlanSearch
         Sometimes(
             "a client uses a key of a transaction whose client is paused",
             point => point is null && PausedTransactions().Any(stalled => _history.Operations.Any(other =>
-                other.Called > stalled.Called && other.IsAnswered && stalled.Uses(other.Puts[0].Key))));
+                other.CalledAt > stalled.CalledAt && other.IsAnswered && stalled.UsesKey(other.Puts[0].Key))));
 
         IEnumerable<KeyOperation> PausedTransactions() => _history.Operations.Where(
-            operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && operation.Returned == TimeSpan.MaxValue);
+            operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && operation.ReturnedAt == TimeSpan.MaxValue);
     }
 
     private bool IsRequestToGroup(SearchPoint? point, IEnumerable<NodeHandle> callers) =>
