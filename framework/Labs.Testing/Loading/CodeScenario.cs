@@ -11,6 +11,7 @@ namespace Labs.Testing;
 internal static class CodeScenario
 {
     /// <summary>Creates a scenario.</summary>
+    /// <param name="definition">The scenario's method and its <see cref="ScenarioAttribute"/>.</param>
     /// <param name="groupSizes">The numbers of servers to test with, if the lab has a <i>declaration</i>: a class from which the framework
     /// generates scenarios. Otherwise null.</param>
     /// <param name="labPath">The path of <c>lab.json</c>, for error messages.</param>
@@ -18,13 +19,14 @@ internal static class CodeScenario
     public static Scenario Create(ScenarioDefinition definition, LabScenario entry, IReadOnlyList<int>? groupSizes, Lab lab, string labPath)
     {
         var attribute = definition.Attribute;
+        // From also throws if the method, its class or its parameter has the wrong form.
         var scenario = Scenario.From(definition.Method, attribute, entry, groupSizes);
 
         // ChangedIn is the release in which the author last changed the scenario. Labs compares it with the releases of stored grades.
         if (attribute.ChangedIn is { } release && !Release.IsVersion(release))
             throw new LabException($"{entry.Name}: ChangedIn is \"{release}\"; write a release of Labs, such as {Release.Current}.");
 
-        // The owner determines scenario.IsHidden, so it must be set before the check.
+        // scenario.IsHidden means that the owner is Instructor, so the owner must be set before the check.
         scenario.Owner = attribute.IsInHiddenFolderOf(lab) ? ScenarioOwner.Instructor : ScenarioOwner.Lab;
         if (entry.IsHidden)
             CheckThatItIsHidden(scenario, attribute, lab, labPath);

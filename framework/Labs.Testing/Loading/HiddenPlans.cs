@@ -16,6 +16,7 @@ internal sealed class HiddenPlans
     private readonly Dictionary<string, MyPlan> _files = [];
 
     /// <summary>Reads the embedded files, without parsing them.</summary>
+    /// <param name="labPath">The path of <c>lab.json</c>, for error messages. <paramref name="lab"/> is that file's content.</param>
     /// <param name="otherNames">The names of the lab's other scenarios, which no plan may reuse.</param>
     /// <exception cref="LabException">A plan's name is taken, or its entry asks for several trials.</exception>
     public HiddenPlans(Assembly assembly, Lab lab, string labPath, IEnumerable<string> otherNames)
@@ -42,6 +43,7 @@ internal sealed class HiddenPlans
 
     /// <summary>Creates a scenario for each plan whose search is not dropped.</summary>
     /// <param name="suite">The scenarios that are not plans. They include the searches.</param>
+    /// <param name="droppedNames">The names of the scenarios in dropped parts.</param>
     /// <exception cref="LabException">A plan is wrong, or <c>lab.json</c> doesn't list it.</exception>
     public List<Scenario> CreateScenarios(Suite suite, ICollection<string> droppedNames)
     {

@@ -8,16 +8,15 @@ namespace Labs.Testing;
 /// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. A
 /// <i>search</i> gets a random list of steps, its <i>plan</i>. In a <i>declared</i> lab, the framework generates whole scenarios from a
 /// class that describes the service or protocol.</para>
-/// <para>Whoever changes trials writes the number of the coming release into a property, called a <i>mark</i>. The grader reads some marks
-/// itself, such as those of loosened rules. This class combines the following ones:</para>
+/// <para>Whoever changes trials writes the number of the coming release into a property, called a <i>mark</i>. This class combines the
+/// following marks; the grader checks others separately.</para>
 /// <list type="bullet">
 /// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
 /// <item><see cref="Release.SamePlansSince"/>, for the steps of all searches;</item>
-/// <item><see cref="Release.SameDeclaredPlansSince"/>, for the steps of searches in labs with a declaration;</item>
+/// <item><see cref="Release.SameDeclaredPlansSince"/>, for the steps of searches in declared labs;</item>
 /// <item><see cref="Release.SameFinalReadsSince"/>, for the other scenarios of declared labs. Their steps are fixed, but at their end the
 /// framework chooses which stored data to read back;</item>
-/// <item><see cref="Lab.SearchesSince"/>, for one lab. Despite its name, it covers each scenario to which one of the three marks above in
-/// <see cref="Release"/> applies;</item>
+/// <item><see cref="Lab.SearchesSince"/>, for one lab's searches. Despite its name, in a declared lab it covers every scenario;</item>
 /// <item><see cref="Release.SameHiddenClocksSince"/>, for an instructor's hidden plans in which all clocks agree;</item>
 /// <item><see cref="Release.SameGroupSizesSince"/>, for handwritten scenarios whose number of servers comes from a declaration.</item>
 /// </list>
@@ -31,8 +30,10 @@ internal static class LastChange
     public static string? FindRelease(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
     {
         string? codeChange = changedIn;
+        // A hidden plan is a saved list of steps that runs as a secret test. EqualClocks.IsIn looks for its step "all clocks agree".
         if (scenario is { IsHidden: true, ParsedPlan: { } plan } && EqualClocks.IsIn(plan.Attempt.Schedule))
             codeChange = Later(Release.SameHiddenClocksSince, changedIn);
+        // True if the scenario gets another number of servers from the declaration than the three that earlier releases gave it.
         if (scenario.IsResizedByDeclaration)
             codeChange = Later(Release.SameGroupSizesSince, codeChange);
 

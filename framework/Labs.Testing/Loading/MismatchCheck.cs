@@ -18,6 +18,9 @@ namespace Labs.Testing;
 /// <para>A change must keep two rules. Each error says how to fix it. And a file that was right for an earlier release of Labs must still
 /// pass, because instructors keep theirs when they upgrade.</para>
 /// </remarks>
+/// <param name="catalog">The assembly's scenarios. Those with code are in <c>Kept</c> or <c>Dropped</c>, depending on their part. The
+/// others are <c>Plans</c>, which are files with the steps of one run.</param>
+/// <param name="lab">The content of the <c>lab.json</c> at <paramref name="path"/>.</param>
 internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, Lab lab, string path)
 {
     /// <summary>Runs the checks. They are independent, so their order only decides which error an author sees first.</summary>
@@ -37,7 +40,7 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
             .. EntriesWithoutScenario().Select(DescribeEntryWithoutScenario),
             // Handwritten scenarios without an entry.
             .. catalog.Unlisted.MissingEntryErrors(assembly, catalog.Generated),
-            // Both kinds of error, for the scenarios that the framework generates from a description of the lab's service or protocol.
+            // Wrong or missing entries of the scenarios that the framework generates from a description of the lab's service or protocol.
             .. catalog.Generated.MismatchesWith(lab),
         ];
         if (errors is [var only])
@@ -50,15 +53,15 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
     {
         string[] scenarioNames = [.. catalog.Kept.Keys, .. catalog.Dropped.Keys, .. catalog.Plans.Names];
 
-        // Absent has the scenarios that the framework can generate, but doesn't for this lab. MismatchesWith reports their entries with the
-        // reason, so don't report them twice.
+        // AbsenceReasons has the names of the scenarios that the framework can generate, but doesn't for this lab. MismatchesWith reports
+        // their entries with the reason, so don't report them twice.
         var reportedElsewhere = catalog.Generated.AbsenceReasons.Keys;
         return lab.Scenarios.ExceptBy(scenarioNames.Concat(reportedElsewhere), entry => entry.Name);
     }
 
     private string DescribeEntryWithoutScenario(LabScenario entry)
     {
-        // Students don't get a hidden scenario. It is either code or a plan, which is a file with the steps of one run.
+        // Students don't get a hidden scenario. It can be either code or a plan.
         string fix = entry.IsHidden
             ? $"write the scenario in labs/{lab.Name}/{Lab.HiddenFolder}, or save a plan there as {entry.Name}.plan"
             : "write the scenario";

@@ -19,8 +19,8 @@ internal static class PlanScenario
         bool isHidden = hiddenEntry is not null;
         var plan = Parse(file);
 
-        // A step can name a message type of the solution from which the plan was saved. A hidden plan must run on every student's
-        // solution, so there an unknown type stands for any request.
+        // A step can name a message type of the solution from which the plan was saved. But a hidden plan must run on every student's
+        // solution. ForAnySolution makes a type that the solution lacks stand for any request.
         if (isHidden)
             plan = plan.ForAnySolution();
 
@@ -40,7 +40,7 @@ internal static class PlanScenario
         if (plan.Attempt.Servers > search.PlanServersMax)
             throw new LabException($"{file.Path}: {search.Name} has at most {search.PlanServersMax} servers; change the line 'servers'.");
 
-        // The new scenario keeps the line number of each step, for messages about a wrong step.
+        // ForSavedPlan creates the new scenario from the search. Lines has the line number of each step, for messages about a wrong step.
         return search.ForSavedPlan(file, plan.Attempt, plan.Lines, hiddenEntry);
     }
 

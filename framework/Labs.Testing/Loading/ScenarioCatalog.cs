@@ -19,6 +19,7 @@ namespace Labs.Testing;
 internal sealed class ScenarioCatalog
 {
     /// <summary>Finds the scenarios of an assembly.</summary>
+    /// <param name="lab">The content of the <c>lab.json</c> at <paramref name="labPath"/>.</param>
     /// <exception cref="LabException">The declaration or a plan is wrong, or two scenarios have the same name.</exception>
     public ScenarioCatalog(Assembly assembly, Lab lab, string labPath)
     {

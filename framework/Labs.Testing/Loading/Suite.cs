@@ -21,7 +21,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     public IReadOnlyList<Rule> Rules { get; init; } = [];
 
     /// <summary>The rules, without those of dropped parts.</summary>
-    /// <remarks>The README has a table of rules for each part, so a rule's <see cref="Rule.Table"/> can be a part's letter.</remarks>
+    /// <remarks><see cref="Rule.Table"/> names the README's table that states the rule. That name is usually a part's letter.</remarks>
     public IReadOnlyList<Rule> KeptRules => [.. Rules.Where(rule => !DroppedParts.Contains(rule.Table))];
 
     /// <summary>The letters of the parts that have scenarios in the assembly, but that <c>lab.json</c> doesn't list.</summary>
@@ -37,7 +37,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// otherwise null.</summary>
     internal IReadOnlyList<int>? GroupSizes { get; init; }
 
-    /// <summary>Loads a suite. Its <c>lab.json</c> is the nearest one in the assembly's folder or above.</summary>
+    /// <summary>Loads a suite with the nearest <c>lab.json</c> in the assembly's folder or above.</summary>
     /// <exception cref="LabException">Suite and <c>lab.json</c> don't match, or one of them is wrong.</exception>
     public static Suite Load(Assembly assembly)
     {
@@ -65,8 +65,8 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         ArgumentNullException.ThrowIfNull(lab);
         ArgumentNullException.ThrowIfNull(part);
 
-        // WithModel names the labs that the given lab's tests replace with a fake. If this suite's lab is among them, none of its parts is
-        // needed.
+        // WithModel names the earlier labs whose solutions the given lab's tests replace with a fake. If this suite's lab is among them,
+        // a student needs to solve none of its parts.
         if (lab.WithModel.Contains(Lab.Name))
             return [];
         return DroppedParts.Where(dropped => IsNeededBy(lab, part, dropped));
@@ -97,7 +97,7 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         if (part.Needs is not null)
             return part.Needs.Contains(isSameLab ? dropped : $"{Lab.Name}/{dropped}");
 
-        // By default, it needs the earlier parts of its own lab, and all parts of the labs that it builds on, except the optional ones.
+        // By default, a part needs the earlier parts of its own lab, and all parts of the labs that it builds on, but no optional part.
         if (!DroppedRequiredParts.Contains(dropped))
             return false;
 

@@ -16,8 +16,10 @@ internal sealed class SuiteLoader
     private readonly Assembly _assembly;
     private readonly string _path;
 
-    // The content of the file, and the scenarios that the assembly offers.
+    // The content of the file.
     private readonly Lab _lab;
+
+    // The scenarios that the assembly offers. Those with code are in Kept or Dropped, depending on their part.
     private readonly ScenarioCatalog _catalog;
 
     /// <summary>Reads the <c>lab.json</c> at a path, and finds the assembly's scenarios.</summary>
@@ -39,12 +41,13 @@ internal sealed class SuiteLoader
 
         var scenarios = CreateScenarios();
 
-        // A rule is a requirement of the lab's README, which the scenarios check.
+        // A rule is a requirement of the lab's README, which the scenarios check. Generated holds the rules and scenarios that the
+        // framework derives from a declaration, a class that describes the lab's service or protocol. RuleList finds handwritten rules.
         Rule[] rules = [.. _catalog.Generated.Rules, .. RuleList.FindIn(_assembly)];
         SuiteRules.Check(rules, _lab, _path);
 
         var suite = CreateSuite(scenarios, rules);
-        ApplySettingsOfLab(suite);
+        SetAdviceRulesAndLastChange(suite);
         return suite;
     }
 
@@ -58,8 +61,8 @@ internal sealed class SuiteLoader
                 .Select(entry => CodeScenario.Create(_catalog.Kept[entry.Name], entry, _catalog.Generated.GroupSizes, _lab, _path)),
         ];
 
-        // Other entries name plans, which are files with a list of steps. One of the scenarios above runs each plan, so plans come second,
-        // and get a provisional suite in which to find that scenario.
+        // The other entries name plans, which are files with the steps of one trial. Each file names the scenario whose code executes its
+        // steps. So plans come second, and get a temporary suite in which to look up that scenario.
         var fromPlans = _catalog.Plans.CreateScenarios(new Suite(_lab, fromCode), _catalog.Dropped.Keys);
         return fromCode.Concat(fromPlans).ToDictionary(scenario => scenario.Name);
     }
@@ -72,6 +75,7 @@ internal sealed class SuiteLoader
         return new Suite(_lab with { Scenarios = keptEntries }, ordered)
         {
             Rules = [.. rules],
+            // Unlisted warns of scenarios that a release has added, and that the file doesn't list yet.
             Warnings = [.. _catalog.Unlisted.Warnings(), .. _catalog.Generated.Warnings],
             GroupSizes = _catalog.Generated.GroupSizes,
             DroppedParts = _catalog.DroppedParts(),
@@ -79,17 +83,17 @@ internal sealed class SuiteLoader
         };
     }
 
-    /// <summary>Tells each scenario which rules cost no points, and in which release its trials last changed.</summary>
-    private void ApplySettingsOfLab(Suite suite)
+    /// <summary>Tells each scenario which rules cost no points (<i>advice</i>), and in which release its trials last changed.</summary>
+    private void SetAdviceRulesAndLastChange(Suite suite)
     {
         string[] adviceRules = SuiteRules.IdsThatCostNoPoints(suite.Rules, _lab);
         foreach (var scenario in suite.Scenarios)
         {
             scenario.AdviceRules = adviceRules;
 
-            // A plan has no attribute, so its changedIn is null. Despite its name, DrawnSince holds the release of the last change. The
-            // name is public, so it must stay.
+            // The author sets ChangedIn on a scenario's attribute. A plan is not in Kept, so its changedIn is null.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
+            // The grader compares DrawnSince with the release of a stored grade, to tell whether its seeds still give the same runs.
             scenario.DrawnSince = LastChange.FindRelease(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
     }

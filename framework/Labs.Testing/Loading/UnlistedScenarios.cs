@@ -23,8 +23,8 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
     {
         foreach (var (name, attribute) in _unlisted.ExceptBy(declared.Scenarios.Select(item => item.Name), item => item.Name))
         {
-            // Hidden scenarios are the instructor's own, and never come from a release. If a hidden scenario has AddedIn, the attribute was
-            // merely copied from another scenario, and doesn't excuse the missing entry.
+            // AddedIn excuses a missing entry, except for a hidden scenario (one that students don't get). Hidden scenarios are the
+            // instructor's own and never come from a release, so their AddedIn can only have been copied from another scenario.
             bool isHidden = attribute.IsInHiddenFolderOf(lab);
             if (attribute.AddedIn is not null && !isHidden)
                 continue;

@@ -11,6 +11,7 @@ namespace Labs.Testing;
 /// compiled into an assembly of their own. <see cref="Load(Suite)"/> turns both kinds into a suite whose tests give no points.</para>
 /// <para>Grading for points must never load these tests, so that a compile error in them can't break the lab's scenarios or cost
 /// points.</para>
+/// <para>The grader sends this record to its worker processes as JSON, so all of its data must be serializable.</para>
 /// </remarks>
 /// <param name="Image">The compiled scenarios; null if the folder has no C# file.</param>
 public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Plans)
@@ -19,14 +20,16 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     public const string Folder = MyPlan.Folder;
 
     private const string SuiteSuffix = ".Tests";
+
+    // The build (labs/Suites.targets) and the analyzers (MyTestsCode) have their own copies of this suffix.
     private const string MyTestsSuffix = ".MyTests";
 
     /// <summary>The compiled submission, to be loaded along with the scenarios if they refer to its classes; otherwise null.</summary>
     [JsonInclude]
     internal SubmissionAssembly? Submission { get; init; }
 
-    /// <summary>Returns the assembly name for a student's tests, such as <c>Labs.Raft.MyTests</c>. The lab's suite makes its internal
-    /// members visible to an assembly of that name.</summary>
+    /// <summary>Returns the assembly name for a student's tests, such as <c>Labs.Raft.MyTests</c>.</summary>
+    /// <remarks>The lab's suite makes its internal members visible to an assembly of that name.</remarks>
     /// <param name="suite">The name of the suite's assembly, such as <c>Labs.Raft.Tests</c>.</param>
     public static string NameBeside(string suite) => Path.ChangeExtension(suite, MyTestsSuffix);
 
@@ -57,7 +60,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         return new MyPlan(path, LabFile.ReadText(Path.Combine(folder, file), "a plan", shownPath: path));
     })];
 
-    /// <summary>Loads the tests. The scenarios are instrumented (<i>woven</i>), so that an endless loop in them fails instead of
+    /// <summary>Loads the tests, and instruments (<i>weaves</i>) the scenarios, so that an endless loop in them fails instead of
     /// hanging.</summary>
     /// <param name="suite">The lab's loaded suite.</param>
     /// <returns>A suite with only the student's scenarios and plans.</returns>
@@ -67,6 +70,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         if (Image is null)
             return Load(suite, assembly: null, Plans);
         SubmissionAssembly[] images = Submission is null ? [Image] : [Image, Submission];
+        // LoadAll loads the images in isolation, and returns them in the same order. So the first assembly has the scenarios.
         return Load(suite, new SubjectLoadContext(images, weave: true).LoadAll()[0], Plans);
     }
 
@@ -79,7 +83,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         var combined = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
         mine.AddRange(plans.Select(plan => PlanScenario.Create(plan, combined, hiddenEntry: null)));
         // Names must differ in more than case: commands ignore case when they look up a scenario, and the name is also used in the file
-        // name of the scenario's diagram.
+        // name of the scenario's diagram. Scenario.Names includes the old names of a renamed scenario, which still select it.
         var names = suite.Scenarios.SelectMany(scenario => scenario.Names).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return mine.Find(scenario => !names.Add(scenario.Name)) is { } duplicate
             ? throw new LabException(
@@ -105,7 +109,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
                 .. definitions.OrderBy(one => one.Method!.MetadataToken).Select(one => Scenario.From(
                     one.Method,
                     one.Attribute,
-                    new LabScenario(one.Method!.Name, 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
+                    new LabScenario(one.Method!.Name, Points: 0, Math.Min(one.Attribute.Trials, LabFile.TrialsMax), Tolerance.None),
                     suite.GroupSizes,
                     ScenarioOwner.Student)),
             ];

@@ -15,8 +15,8 @@ public abstract class DebugEntryAttribute : Attribute
     /// <summary>Whether a debugger is attached.</summary>
     public virtual bool IsAttached => Debugger.IsAttached;
 
-    /// <summary>Reruns, without NUnit, the trial that a report has shown most recently, and prints its result. This is the body of the test
-    /// assembly's <c>Main</c>.</summary>
+    /// <summary>Reruns, without NUnit, the trial that a failure report has shown most recently, and prints its result.</summary>
+    /// <remarks>This is the body of the test assembly's <c>Main</c>.</remarks>
     /// <param name="suite">The test assembly: either a lab's suite, or a student's own tests.</param>
     /// <returns>The exit status: 0 if the trial passed, 1 if it didn't, and 2 if it can't be run.</returns>
     public static int RunLast(Assembly suite, TextWriter output)
@@ -24,14 +24,16 @@ public abstract class DebugEntryAttribute : Attribute
         ArgumentNullException.ThrowIfNull(output);
         try
         {
-            // A debugger needs the code as it was compiled, so nothing is instrumented here.
-            var tested = new TestedSuite(suite);
-            var (loaded, place) = (tested.Load(weave: false), tested.Place);
-            var last = place.Root is null ? null : new ShownTrialStore(place.Root).Last();
-            if (last?.Lab != loaded.Lab.Name || loaded.Find(last.Scenario) is not { } scenario)
-                throw new LabException($"The last trial shown doesn't belong to these tests; run {place.LabsCommand("watch", loaded.Lab.Name)} first.");
-            var report =
-                new DebugSession(place, loaded.Lab.Name, Of(suite), output).Run(scenario, place.LoadSubmission(weave: false), seed: null);
+            // A debugger needs the code as it was compiled, so neither the tests nor the submission is instrumented (woven).
+            var loader = new TestedSuite(suite);
+            var (loadedSuite, location) = (loader.Load(weave: false), loader.Place);
+            // Reports save their trials in the student's repository. Root is null if the tests are not in a repository.
+            var last = location.Root is null ? null : new ShownTrialStore(location.Root).Last();
+            if (last?.Lab != loadedSuite.Lab.Name || loadedSuite.Find(last.Scenario) is not { } scenario)
+                throw new LabException($"The last trial shown doesn't belong to these tests; run {location.LabsCommand("watch", loadedSuite.Lab.Name)} first.");
+            // Without a seed, the session runs the saved trial. It returns null if that trial passes.
+            var report = new DebugSession(location, loadedSuite.Lab.Name, Of(suite), output)
+                .Run(scenario, location.LoadSubmission(weave: false), seed: null);
             output.WriteLine(report?.ToString() ?? "The trial passes.");
             return report is null ? 0 : 1;
         }
@@ -42,7 +44,7 @@ public abstract class DebugEntryAttribute : Attribute
         }
     }
 
-    /// <summary>Breaks into the debugger. It is called just before the code of the simulation event that the student has chosen.</summary>
+    /// <summary>Breaks into the debugger, just before the code of the simulation event that the student has chosen.</summary>
     /// <param name="comingUp">The event's number, node and time, for the student to read in the debugger.</param>
     public abstract void StopBefore(string comingUp);
 

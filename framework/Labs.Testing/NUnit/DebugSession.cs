@@ -5,11 +5,12 @@ namespace Labs.Testing;
 /// <para>Reports save their trials in <see cref="ShownTrialStore"/>. With <c>labs debug --event N</c>, the student can also choose an event
 /// of that trial, before which the debugger then stops.</para>
 /// <para>Labs normally reruns a failed trial, to trace its events or to inspect (<i>probe</i>) its servers. That would hit each breakpoint
-/// several times, so both are turned off here. The trial is rerun only after an exception in the suite, or if a saved list of steps has
-/// passed with a step cut short.</para>
+/// several times, so both are turned off here. <see cref="TrialRunner"/> still reruns the trial in two rare cases: after an exception in
+/// the suite, and if a saved list of steps has passed although a step was cut short.</para>
 /// <para>No file is written. The debugged code isn't instrumented, so a new <i>picture</i> (the run's HTML diagram) would lack source
 /// lines.</para>
 /// </remarks>
+/// <param name="place">The folders of the submission and of its repository. <c>Root</c> is null outside a repository.</param>
 /// <param name="entry">The hook that breaks into the debugger; null if the test assembly has none.</param>
 internal sealed class DebugSession(SubmissionLocation place, string lab, DebugEntryAttribute? entry, TextWriter output)
 {
@@ -26,14 +27,17 @@ internal sealed class DebugSession(SubmissionLocation place, string lab, DebugEn
         var options = new TrialOptions
         {
             Probing = Probing.Never,
+            // An attempt is all that determines a run: the seed, the number of servers, and the schedule of the faults that may happen.
             Schedule = trial.Attempt.Schedule,
             Servers = trial.Attempt.Servers,
+            // The shown run may have reduced its load for a slow submission. Without instrumentation, this run can't find that point again.
             LoadCutoff = trial.LoadCutoff,
+            // StopBefore translates the event's number into a point of the run. The simulator calls Reached once, when it gets there.
             Stop = trial.StopBefore(stopAt) is { } point ? point with { Reached = BreakIntoDebugger } : null,
         };
         // The shown trial may have used fakes ("models") in place of the student's solutions of earlier labs, so use those fakes, too.
         var result = TrialRunner.Run(scenario, subject.WithModels([.. trial.Models.Union(subject.Models)]), trial.Attempt.Seed, options);
-        // A hash of 0 means that there is no earlier run to compare with.
+        // Each run has a hash of its events. The hash 0 means that there is no earlier run to compare with.
         bool isSameRun = trial.TraceHash == 0 || trial.TraceHash == result.Run.TraceHash;
         if (stopAt > 0 && !hasStopped)
             output.WriteLine($"The debugger did not stop, because no code ran at event {stopAt} or after it.");
@@ -42,13 +46,14 @@ internal sealed class DebugSession(SubmissionLocation place, string lab, DebugEn
 
         if (result.Verdict == Verdict.Passed)
             return null;
+        // WithPaths adds the paths of the lab's README and of the scenario's source. The old picture is valid only for the same run.
         var report = ReportDestination.WithPaths(FailureReport.Of(scenario, result), lab, scenario, place.PathFor);
         return report with { Picture = isSameRun ? trial.Picture : null };
 
-        void BreakIntoDebugger(string node)
+        void BreakIntoDebugger(string nodeAndTime)
         {
             hasStopped = true;
-            entry?.StopBefore($"event {stopAt}: {node}");
+            entry?.StopBefore($"event {stopAt}: {nodeAndTime}");
         }
     }
 
@@ -69,6 +74,7 @@ internal sealed class DebugSession(SubmissionLocation place, string lab, DebugEn
         {
             if (new ShownTrialStore(root).FindTrialToDebug(lab, scenario.Name) is { } shown)
                 return shown;
+            // The latest failed seed comes first. SeedName is a name of the scenario that survives a renaming.
             if (new RememberedSeeds(root).Of(lab, scenario.SeedName) is [var failed, ..])
                 seed = failed;
         }

@@ -6,15 +6,16 @@ namespace Labs.Testing;
 internal sealed record FailedTest(Scenario Scenario, List<TrialResult> Results, int Planned)
 {
     /// <summary>The trial to report.</summary>
-    /// <remarks>A failure that names a line of code is the easiest to fix, so it is preferred to other failures. If no trial failed, an
-    /// inconclusive trial is shown. A trial that merely reached a limit comes last, because a few of those may be tolerated.</remarks>
+    /// <remarks>A failure that points to a line of the submission (<c>HasLine</c>), such as an exception, is the easiest to fix, so it is
+    /// preferred to other failures. If no trial failed, an inconclusive trial is shown. A trial that merely reached a limit of time, memory
+    /// or work comes last, because a few of those may be tolerated.</remarks>
     public TrialResult Shown { get; init; } =
         Results.Find(result => result.Verdict == Verdict.Failed && FailureReport.Of(Scenario, result).HasLine)
         ?? Results.Find(result => result.Verdict == Verdict.Failed)
         ?? Results.Find(result => result is { Verdict: Verdict.Inconclusive, UncheckedCause: not UncheckedCause.Limit })
         ?? Results.First(result => result.Verdict == Verdict.Inconclusive);
 
-    /// <summary>Creates a report of <see cref="Shown"/> without a timeline of events. It says how many of the trials failed.</summary>
+    /// <summary>Creates a report of <see cref="Shown"/> that says how many of the trials failed, but has no timeline of events.</summary>
     public FailureReport Report()
     {
         var tally = TrialTally.Of(Results);

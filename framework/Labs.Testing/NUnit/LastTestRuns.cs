@@ -15,6 +15,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
     private const string Schema = "labs-test/1";
 
     /// <summary>Merges the results of a run into the files of the parts in which it ran a scenario.</summary>
+    /// <param name="sources">Hashes of the student's code and of the lab's tests, as they were in this run.</param>
     /// <param name="scenarios">All scenarios of the lab, including those that didn't run.</param>
     /// <param name="isSeedChosen">Whether the student set a base seed, instead of using the lab's default.</param>
     public void Save(
@@ -48,8 +49,9 @@ internal sealed partial class LastTestRuns(string root, string lab)
         return run is { Schema: Schema } ? run : null;
     }
 
-    // Whether a new outcome must not replace the known outcome for the same sources (NotRun if there is none). A pass of only a few trials
-    // adds nothing to any earlier result. And a pass with a seed of the student's choice doesn't disprove an earlier failure.
+    // Whether a new outcome must not replace the known outcome for the same sources, which is NotRun if there is none:
+    // - A pass with fewer trials than grading runs adds nothing to any earlier result.
+    // - A pass with a seed of the student's choice doesn't disprove an earlier failure. Unwritten is a failure for lack of code.
     private static bool IsWeakerEvidence(TestOutcome outcome, TestOutcome known, bool isSeedChosen) => outcome switch
     {
         TestOutcome.PassedFewTrials => known != TestOutcome.NotRun,
@@ -80,7 +82,8 @@ internal sealed partial class LastTestRuns(string root, string lab)
     private sealed partial class TestRunJson : JsonSerializerContext;
 }
 
-/// <summary>The content of one part's file. Renaming a property changes the file format.</summary>
+/// <summary>The content of one part's file.</summary>
+/// <remarks>Renaming a property changes the file format. Files with another <c>Schema</c> count as missing.</remarks>
 /// <param name="Scenarios">The total number of scenarios in the part, whether they ran or not.</param>
 /// <param name="Outcomes">The outcomes of the scenarios that ran, by name.</param>
 /// <param name="RequiredParts">The lab's parts that give points. They are stored because a reader would otherwise have to load the

@@ -10,11 +10,12 @@ namespace Labs.Testing;
 /// <param name="trialLimit">The wall-clock limit of an ordinary trial. Each traced rerun gets only a fraction of it.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
 {
-    /// <summary>Reruns a trial with tracing. If recording the student's fields may have broken that run, tries once more without the fields
-    /// and with fewer events.</summary>
+    /// <summary>Reruns a trial with tracing.</summary>
+    /// <remarks>If recording the student's fields may have broken that run, it tries once more without the fields and with fewer
+    /// events.</remarks>
     public TrialResult Run(Scenario scenario, TrialResult failed)
     {
-        // Tracing only adds cost, so a trial that was already short of memory or time would exceed the limit.
+        // The trial was already short of the real machine's memory or time, and tracing would only add to its cost.
         if (TrialBatch.HasMetHostLimit(failed))
             return failed;
         var withFields = RunTraced(scenario, failed, keepsFields: true);
@@ -27,6 +28,7 @@ internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
     /// events.</returns>
     public TrialResult ProbeFailure(Scenario scenario, TrialResult failed)
     {
+        // CanBeExplained means that the run failed a check without calling the probes, so they may still reveal the cause.
         if (!failed.Run.CanBeExplained || TrialBatch.HasMetHostLimit(failed))
             return failed;
         var probed = RunLimited(
@@ -41,7 +43,8 @@ internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
     {
         using var source = new CancellationTokenSource();
         var cancel = source.Token;
-        // A batch of one trial is used only for its time limit.
+        // A batch of one trial is used only for its time limit, so its verdict rule doesn't matter. An overdue run fails as a Hang. Guard
+        // turns running out of memory into a failure of the kind Memory, instead of a crash.
         var result = new TrialBatch([seed], _ => TestHeap.Guard(seed, () => run(cancel)), limit, VerdictRule.AllMustPass).Run()[0];
         // The batch merely stops waiting for an overdue run. Unless it is cancelled, that run goes on filling the heap.
         source.Cancel();

@@ -6,22 +6,25 @@ namespace Labs.Testing;
 /// character.</remarks>
 internal static class LoggerRows
 {
-    /// <summary>The width of a small terminal, minus the logger's indent. A test can't find out the real width.</summary>
+    /// <summary>The width of a small terminal, minus the logger's indent.</summary>
+    /// <remarks>A test can't find out the real width.</remarks>
     public const int Width = ReportLine.ScreenWidth - 6;
 
     private const int Indent = 4;
 
-    /// <summary>Wraps one line. A single word or a link is never split, so its row may exceed <see cref="Width"/>.</summary>
+    /// <summary>Wraps one line, which consists of a label (<c>Head</c>) and a text.</summary>
+    /// <remarks>A single word or a link is never split, so its row may exceed <see cref="Width"/>.</remarks>
     public static List<string> WrapLine(ReportLine line)
     {
+        // StaysWhole marks commands and links, which line.Wrap never breaks. It wraps all other lines between their words.
         if (!line.StaysWhole || line.ToString().Length <= Width)
             return line.Wrap(Width);
 
-        // What remains is a command or a link that is too long for one row.
+        // What remains is a command or a link that is too long for one row. WordsOf splits as a shell does, so quoted text stays whole.
         string[] words = line.Style == LineStyle.Link ? [line.Text] : [.. ShellWord.WordsOf(line.Text).Select(word => word.TrimStart())];
         string continuation = $" {ShellWord.Continuation}";
-        // The head is the label before the text. It gets a row of its own if the text can't be split, as with a path, or if the head is so
-        // long that it would leave little room for a command.
+        // The head gets a row of its own if the text can't be split, as with a path, or if the head is so long that it would leave little
+        // room for a command.
         bool startsBelowHead = words.Length == 1 || line.Head.Length > Width / 4;
         List<string> rows = startsBelowHead ? [line.Head.TrimEnd(), Indented(words[0], Width)] : [line.Head + words[0]];
         for (int i = 1; i < words.Length; i++)

@@ -8,12 +8,13 @@ namespace Labs.Testing;
 /// attribute as one test, but runs a <see cref="ScenarioCommand"/> instead of calling the method.</content>
 public sealed partial class ScenarioAttribute : ITestBuilder, IWrapTestMethod, IApplyToTest, IImplyFixture
 {
-    /// <summary>Creates one NUnit test for all trials of the scenario. Its category is the lab's part, so that a filter can select a
-    /// part.</summary>
+    /// <summary>Creates one NUnit test for all trials of the scenario, when NUnit discovers the method.</summary>
+    /// <remarks>The test's category is the scenario's part of the lab, such as <c>A</c>, so that a filter can select a part.</remarks>
     public IEnumerable<TestMethod> BuildFrom(IMethodInfo method, Test? suite)
     {
         var test = new TestMethod(method, suite);
         test.Properties.Add(PropertyNames.Category, Part);
+        // The scenario's position in lab.json, the lab's list of scenarios. Unlisted scenarios come last.
         int position = HandoutOrder.PositionOf(method.MethodInfo);
         // Here "suite" is NUnit's fixture for the method's class. The fixture takes the position of its earliest scenario.
         if (suite is not null && (suite.Properties.Get(PropertyNames.Order) is not int earliest || earliest > position))

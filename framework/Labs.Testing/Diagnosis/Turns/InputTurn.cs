@@ -2,14 +2,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Everything that a node's code did at one instant in reaction to one input, such as the handling of a request. A failure report
-/// shows a turn as one row.</summary>
+/// <summary>Everything that a node's code did at one instant in reaction to one input, such as the handling of a request.</summary>
+/// <remarks>A failure report shows such a <i>turn</i> as one row. <see cref="TurnIndex"/> reconstructs turns after the run.</remarks>
 /// <param name="Input">The message, timeout, method call or start that made the code run. Null for a timer, or if it is unknown.</param>
 /// <param name="Event">The event that represents the turn in reports and diagrams. It is the input, if there is one.</param>
 /// <param name="StepIndexes">The turn's changes of fields, as indexes into <see cref="FieldHistory.Steps"/>. Empty if it made none.</param>
 internal sealed record InputTurn(string Node, TimeSpan At, TraceEvent? Input, TraceEvent Event, IReadOnlyList<int> StepIndexes)
 {
-    /// <summary>Whether the input is the arrival of a request or of a reply.</summary>
+    /// <summary>Whether the input is the arrival of a request (<c>Receive</c>) or of a reply (<c>Answer</c>).</summary>
     public bool HandlesMessage => Input?.Event is EventKind.Receive or EventKind.Answer;
 
     /// <summary>Returns the event that sent the turn's message, or null if the input is no message or the trace lacks that event.</summary>

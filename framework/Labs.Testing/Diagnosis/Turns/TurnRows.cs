@@ -7,9 +7,9 @@ namespace Labs.Testing;
 /// changed, and which source line changed them.</summary>
 /// <remarks>
 /// <para>For example, a row says <c>gets Push(Number=7) from server 1</c>, and lists the change <c>_highest: 3 -> 7</c> below that.</para>
-/// <para>A row describes either a whole turn or one step. A <see cref="InputTurn"/> is all that a node's code does at one instant because
-/// of one input, such as a message. It consists of <i>steps</i>, each an uninterrupted stretch of code that changes fields. A <i>path</i>
-/// is a number that identifies one value in those fields, such as <c>_table["k"].Version</c>. Steps and paths are indexes into the lists of
+/// <para>A row describes either a whole turn or one step. A <i>turn</i> is all that a node's code does at one instant because of one input,
+/// such as a message. It consists of <i>steps</i>, each an uninterrupted stretch of code that changes fields. A <i>path</i> is a number
+/// that identifies one value in those fields, such as <c>_table["k"].Version</c>. Steps and paths are indexes into the lists of
 /// <see cref="FieldHistory"/>.</para>
 /// <para>Some properties of a row are never printed, but later stages rely on them. <see cref="RowMerge"/> joins the rows that have the
 /// same <see cref="Evidence.StepIndex"/> or, without one, the same node, time and <see cref="Evidence.Input"/>. It uses
@@ -17,10 +17,11 @@ namespace Labs.Testing;
 /// </remarks>
 internal sealed class TurnRows(FailureScene scene)
 {
-    // A turn can change very many values, but its row counts as being about the first few only.
+    // A turn can change very many values, but its row's FieldPaths has only the first few, which are the most informative.
     private const int PathsMax = 3;
 
-    // Two rules of thumb for DescribeLateRequest. They only decide whether a row gets that remark.
+    // A command's row gets a remark about a late request if the request arrived less than RecentArrivalAge before the command ran, but was
+    // sent more than LateRequestAge before it ran. Both are rules of thumb, and affect nothing else.
     private static readonly TimeSpan RecentArrivalAge = TimeSpan.FromMilliseconds(60);
     private static readonly TimeSpan LateRequestAge = TimeSpan.FromMilliseconds(60);
 
@@ -30,7 +31,7 @@ internal sealed class TurnRows(FailureScene scene)
     /// <summary>Describes a turn with those of its changes that are worth showing.</summary>
     public Evidence RowOf(InputTurn turn) => RowOf(turn, ChangesWorthShowing(turn));
 
-    /// <summary>Describes a turn with only the given changes. The first change supplies the row's source line.</summary>
+    /// <summary>Describes a turn with only the given changes, of which the first supplies the row's source line.</summary>
     public Evidence RowOf(InputTurn turn, IReadOnlyList<FieldChange> changes)
     {
         // What made the code run, such as "restarts" or "gets Push(Number=7) from server 1".
@@ -51,10 +52,9 @@ internal sealed class TurnRows(FailureScene scene)
         };
     }
 
-    /// <summary>Completes a row of a <see cref="WaitChain"/>, which explains why a run made no progress. The chain sees only events and no
-    /// fields. So it marks a row with <see cref="Evidence.DescribesTurn"/> if the row should also show what its turn has changed.</summary>
-    /// <returns>A marked row with its turn's changes and their source line, or without the mark if there are no changes to show. Any other
-    /// row is returned as it is.</returns>
+    /// <summary>Adds a turn's changes and their source line to a row that has <see cref="Evidence.DescribesTurn"/> set.</summary>
+    /// <remarks><see cref="WaitChain"/>, which explains why a run made no progress, builds its rows (<i>clues</i>) from events alone.
+    /// It sets that flag to ask for the changes. If the turn has no changes to show, the flag is cleared.</remarks>
     public Evidence WithChanges(Evidence clue)
     {
         if (!clue.DescribesTurn)
@@ -65,8 +65,9 @@ internal sealed class TurnRows(FailureScene scene)
         return clue with { Changes = rowOfTurn.Changes, FieldPaths = rowOfTurn.FieldPaths, Source = rowOfTurn.Source };
     }
 
-    /// <summary>Describes a single step. The row usually has the text of the step's turn. But if the step executed a command of a
-    /// replicated log, the row names that command, which says more than the message that happened to start the turn.</summary>
+    /// <summary>Describes a single step, usually with the text of the step's turn.</summary>
+    /// <remarks>In labs that build on a replicated log, such as Raft's, a node executes the log's entries as <i>commands</i>. If the step
+    /// executed one, the row names that command, which says more than the message that happened to start the turn.</remarks>
     /// <param name="details">Lines to show in place of the step's changes.</param>
     /// <param name="paths">The values that the row is about. They determine its source line.</param>
     public Evidence RowOfStep(int stepIndex, IEnumerable<string> details, IReadOnlyList<int> paths)
@@ -81,13 +82,13 @@ internal sealed class TurnRows(FailureScene scene)
         return ExecutesCommand(_fields.Steps[stepIndex]) ? AsRowOfCommand(row, stepIndex) : row;
     }
 
-    // Times, and things that code waits on (tasks and channels), change constantly even in a healthy run. So times are never shown, and
-    // waits only if the turn has changed no real data. IsRoutine is true for a time, a wait or a Boolean; anything else is real data.
+    // Times, and things that code waits on (IsWait: tasks and channels), change constantly even in a healthy run. So times are never shown,
+    // and waits only if all of the turn's changes are routine. A routine change is that of a time, a wait or a Boolean.
     private List<FieldChange> ChangesWorthShowing(InputTurn turn)
     {
         var withoutTimes = FieldChange.ListInTurn(turn, _fields).FindAll(change => !_fields.Paths[change.Path].IsTime);
-        bool changesRealData = withoutTimes.Exists(change => !change.IsRoutine);
-        return changesRealData ? withoutTimes.FindAll(change => !_fields.Paths[change.Path].IsWait) : withoutTimes;
+        bool hasNotableChange = withoutTimes.Exists(change => !change.IsRoutine);
+        return hasNotableChange ? withoutTimes.FindAll(change => !_fields.Paths[change.Path].IsWait) : withoutTimes;
     }
 
     // Picks a source line for a row that has no change to point to. Returns null if no line is known.
@@ -97,7 +98,8 @@ internal sealed class TurnRows(FailureScene scene)
         if (turn.Input is { Event: EventKind.Receive } arrival)
             return ReplyCreatedAt(turn.At, arrival) is { } reply ? reply.Source : FirstLineOfSteps(turn);
 
-        // If the input is a reply or a timeout, the last resort is the line that sent the request. Other inputs belong to no call.
+        // If the input is a reply or a timeout, the last resort is the line that sent the request. CallOf finds the remote call (a request
+        // with its reply) to which an event belongs, and returns null for the other inputs.
         var call = turn.Input is null ? null : _trace.CallOf(turn.Input);
         return FirstLineOfSteps(turn) ?? call?.Send.Source;
     }
@@ -113,21 +115,23 @@ internal sealed class TurnRows(FailureScene scene)
         var reply = eventsOfHandler?.FirstOrDefault(happened => happened.Event == EventKind.Reply);
         if (reply is null || reply.At != time)
             return null;
-        // A node may send a reply object that it has kept, as in a cache. The event's line created that object, and didn't run now.
+        // MadeEarlier means that the node sent a reply object that it had kept, as in a cache. The event's source line created that
+        // object, and didn't run now.
         return reply.Variant == EventVariant.MadeEarlier ? null : reply;
     }
 
     // Whether a step executed the command at the log index step.Applied.
     private bool ExecutesCommand(FieldStep step)
     {
-        // A command is executed in a method of the lab's interfaces, which the step then names. Applied is the last log index that the node
-        // has been given, or 0 if there is none.
+        // Method is the method of the lab's interfaces with which the step began, and a command always runs in such a method. Applied is
+        // the last log index that the node has been given, or 0 if there is none.
         if (step.Method is null || step.Applied <= 0)
             return false;
 
-        // That is not enough, because Applied keeps its value in later calls, such as the submission of a new command. So look for one of
-        // two further signs. First, the trace records the delivery of a log entry as a Call event. Second, a command may change a value
-        // inside the replicated state machine, which is one of the node's top-level ("main") objects.
+        // That is not enough, because Applied keeps its value in later calls, such as the submission of a new command. So one of two
+        // further signs is required:
+        // - The step's event is a Call, which is how the trace records the delivery of a log entry.
+        // - The step changes the replicated state machine. MainObjectOf returns the node's top-level object that contains a path.
         bool isDelivery = _trace.Find(step.Event) is { Event: EventKind.Call };
         bool changesStateMachine = step.Changes.Keys.Any(path => _fields.MainObjectOf(path).IsMachine);
         return isDelivery || changesStateMachine;
@@ -145,13 +149,14 @@ internal sealed class TurnRows(FailureScene scene)
             // One turn can execute several commands. Each needs its own row, so the row belongs to the step and not to the turn's input.
             StepIndex = stepIndex,
             Input = null,
-            // The text names only the student's method. So it may be shown even if our secret solution of an earlier lab made the call.
+            // Reports can hide rows that would reveal our solution of an earlier lab. This text names only the student's method, so it may
+            // be shown even if our solution made the call.
             Origin = EvidenceOrigin.TestedLab,
         };
         return DescribeLateRequest(step) is { } remark ? rowOfCommand.WithDetail(remark) : rowOfCommand;
     }
 
-    // A request that was long under way may carry a stale command. Returns a remark if such a request led to the step, and otherwise null.
+    // A request that was delayed may carry a stale command. Returns a remark if such a request led to the step, and otherwise null.
     private string? DescribeLateRequest(FieldStep step)
     {
         if (RecentArrivalBehind(step) is not { } arrival || _trace.CallOf(arrival) is not { } call)

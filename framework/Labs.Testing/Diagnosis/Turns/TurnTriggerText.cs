@@ -3,14 +3,21 @@ using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
-/// <summary>Puts into words what made a node's code run in a <see cref="InputTurn"/>, such as <c>restarts</c> or <c>gets no reply to Push
-/// from server 1</c>, for a row of a failure report.</summary>
-/// <remarks>Many bugs involve stale or duplicate messages. So the text for a message has three optional parts: the receiver's epoch (its
-/// term, view or ballot), whether the message is a repeat, and its age. For example: <c>in term 3, gets Push(Number=7) from server 1 again,
-/// late: it was sent 200 ms earlier</c>.</remarks>
+/// <summary>Puts into words what made a node's code run, such as <c>restarts</c> or <c>gets no reply to Push from server 1</c>, for a row
+/// of a failure report.</summary>
+/// <remarks>
+/// <para>A <i>turn</i> is all that a node's code does at one instant because of one <i>input</i>. The input is an event of the trace: a
+/// start, a call of one of the node's methods (<c>Enter</c>), a timeout, or the arrival of a request (<c>Receive</c>) or a reply
+/// (<c>Answer</c>). A turn has no input if a timer started it, or if the trace doesn't show the input.</para>
+/// <para>Many bugs involve stale or duplicate messages. So the text for a message has three optional parts: the receiver's <i>epoch</i>
+/// (its term, view or ballot), whether the message is a repeat, and its age. For example: <c>in term 3, gets Push(Number=7) from server 1
+/// again, late: it was sent 200 ms earlier</c>.</para>
+/// <para>Tests match these phrases, and <c>RowClaims</c> in the grader's tests parses them to check them against the trace.</para>
+/// </remarks>
 internal sealed class TurnTriggerText(FailureScene scene)
 {
-    // A message that is marked as delayed but is younger than this was merely overtaken, so it is called "out of order" and not "late".
+    // The trace marks a message as Delayed if it took long, but also if a later message overtook it. Below this age, a Delayed message is
+    // called "out of order" instead of "late".
     private static readonly TimeSpan NoticeableAge = TimeSpan.FromMilliseconds(5);
 
     private readonly RunIndex _index = scene.Index;
@@ -27,10 +34,11 @@ internal sealed class TurnTriggerText(FailureScene scene)
             $"{EpochPrefix(message)}gets {FormatMessage(message)} from {scene.Formatter.NameNode(message.Peer!)}{Again(turn)}{AgeSuffix(message)}",
     };
 
-    /// <summary>Names the method of the lab's interfaces with which a recorded step began, such as <c>runs Apply("a")</c>.</summary>
+    /// <summary>Names the method of the lab's interfaces with which a step began, such as <c>runs Apply("a")</c>.</summary>
+    /// <param name="step">The recorded field changes of one uninterrupted stretch of a node's code.</param>
     public static string DescribeMethod(FieldStep step) => $"runs {ShortText.Of($"{step.Method}({step.Arguments ?? "..."})")}";
 
-    // Describes a turn for which the trace shows no input, by falling back on the recorded changes of the node's fields (its steps).
+    // Describes a turn for which the trace shows no input, by falling back on the turn's steps.
     private string DescribeWithoutInput(InputTurn turn)
     {
         var steps = turn.StepIndexes.Select(stepIndex => scene.Fields.Steps[stepIndex]).ToList();
@@ -38,7 +46,7 @@ internal sealed class TurnTriggerText(FailureScene scene)
         // is the log index that it delivered last, or 0 if there is none.
         if (steps.FindLast(step => step is { Method: not null, Applied: > 0 }) is { } command)
             return DescribeMethod(command);
-        // The trace of a long run may have dropped the restart's event, but the step still shows it.
+        // The trace of a long run may have dropped the restart's event, but the step still shows it. Incarnation counts the node's starts.
         if (steps.Exists(step => step is { IsStart: true, Incarnation: > 1 }))
             return "restarts";
         // If events were dropped, the lack of an input proves nothing.
@@ -50,6 +58,7 @@ internal sealed class TurnTriggerText(FailureScene scene)
     private string GuessFromOtherInputs(InputTurn turn)
     {
         var atInstant = _index.Events.Where(other => other.At == turn.At && other.Node == turn.Node);
+        // The role Input marks the events that make a node's code run, such as arrivals and starts. An Enter has to be added separately.
         return atInstant.Where(other => other.HasRole(EventRoles.Input) || other.Event == EventKind.Enter).ToList() switch
         {
             [] => "continues after a wait",
@@ -63,6 +72,7 @@ internal sealed class TurnTriggerText(FailureScene scene)
     // before it arrived.
     private string EpochPrefix(TraceEvent message)
     {
+        // ConditionAt returns a node's role and epoch just after the event with the given ID.
         var before = _index.ConditionAt(message.Node, message.Id - 1);
         if (EpochIn(before) is not { Text.Length: > 0 } epoch)
             return "";
@@ -70,8 +80,10 @@ internal sealed class TurnTriggerText(FailureScene scene)
         return $"{role}in {epoch.Name} {epoch.Text}, ";
     }
 
-    // Returns a node's epoch, or null if it would mislead. After a restart with an empty disk, the recorded epoch is outdated. And a node
-    // without a role either takes part in many rounds at once, or creates new views itself, which the suite sees only later.
+    // Returns a node's epoch, or null if it would mislead:
+    // - IsOutdated: the recorded epoch is left over from before a restart with an empty disk.
+    // - No RoleName (such as "leader" or "backup"): such a node either takes part in many rounds at once, or creates new views itself,
+    //   which the suite sees only later.
     private static StateValue? EpochIn(NodeCondition? condition) =>
         condition is { IsOutdated: false, RoleName: not null } ? condition.Epoch : null;
 
@@ -81,17 +93,18 @@ internal sealed class TurnTriggerText(FailureScene scene)
     {
         if (turn.Input is not { Event: EventKind.Receive } arrival || _index.CallOf(arrival) is not { } call)
             return "";
-        // Receive is the call's first arrival, so a later arrival is a duplicate.
+        // A call links all events of one request and its reply. Its Receive is the first arrival, so a later arrival is a duplicate.
         if (call.Receive!.Id < arrival.Id)
             return " again";
         var previous = _index.Calls
             .Where(other => other.Caller == call.Caller && other.Target == call.Target && other.Receive?.Id < arrival.Id)
             .MaxBy(other => other.Receive!.Id);
+        // Content is a hash of the message. HasNotableChanges ignores Booleans, times and tasks, which change all the time.
         return previous?.Send.Content == call.Send.Content && scene.Turns.HasNotableChanges(turn) ? " again" : "";
     }
 
-    // Returns a suffix on the age of a delayed message, or of a reply (an Answer event) to a request from another epoch. Otherwise returns
-    // "". Even for a reply, the age counts from when the request was sent.
+    // Returns a suffix with the message's age if it is a reply to a request from another epoch, or if it is delayed. Otherwise returns "".
+    // Even for a reply, the age counts from when the request was sent.
     private string AgeSuffix(TraceEvent message)
     {
         if (_index.CallOf(message) is not { } call)
