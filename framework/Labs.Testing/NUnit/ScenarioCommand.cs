@@ -22,13 +22,14 @@ internal sealed class ScenarioCommand(Test test) : TestCommand(test)
             root = parent;
         try
         {
-            // A test without a method of its own, such as a generated scenario, uses a placeholder in the framework's class Plans. So the
-            // method tells neither the assembly nor the scenario's name. Take these from the root of the test tree, and from the test.
+            // All tests without a method of their own, such as generated scenarios, share a placeholder method in the framework's class
+            // Plans. For those tests, only the root of the test tree has the suite's assembly, and only the test has the scenario's name.
             SuiteSession.Of((root as TestAssembly)?.Assembly ?? method.DeclaringType!.Assembly)
                 .Run(method.DeclaringType == typeof(Plans) ? Test.Name : method.Name, result);
         }
         catch (Exception error) when (error is SubjectException or LabException or FormatException)
         {
+            // These stand for an unusable submission, a lab that is set up wrongly, and an invalid setting.
             bool isNew = ReportedErrors.TryAdd(error, true);
             if (isNew)
                 result.SetResult(ResultState.Failure, error.Message);

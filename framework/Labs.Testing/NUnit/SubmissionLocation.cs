@@ -2,10 +2,11 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>Tells <c>dotnet test</c> where the submission under test and its repository are, and writes the paths and <c>labs</c> commands
-/// with which messages refer to them.</summary>
+/// <summary>Locates the submission and its repository under <c>dotnet test</c>, and formats the paths and the commands of the <c>labs</c>
+/// tool that appear in messages.</summary>
 /// <remarks>
-/// <para>The submission is chosen at build time, and <c>Suites.targets</c> records the choice in the metadata of the test assembly.</para>
+/// <para>The submission is chosen at build time, and <c>Suites.targets</c> records the choice in the metadata of the test assembly. A
+/// student's code is in the folder <c>labs</c>. An instructor's repository also has solutions, in the folders <c>solutions-*</c>.</para>
 /// <para>A lab may build on earlier labs. For some of these, its suite has a <i>model</i>: a fake that can replace the student's solution.
 /// A command that is suggested for repeating a trial must select the same submission and models, so write it with
 /// <see cref="LabsCommand"/>.</para>
@@ -47,6 +48,7 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     /// code.</param>
     /// <exception cref="SubjectException">The submission does not exist, or can't be loaded.</exception>
     public Subject LoadSubmission(bool weave) =>
+        // Testing.Subject is the class of a loaded submission, whereas the property Subject is a path.
         Testing.Subject.Load([.. Below.Prepend(Subject).Select(ReadAssembly)], weave).WithModels(Models);
 
     /// <summary>Returns the time at which the submission was built, in UTC.</summary>
@@ -66,11 +68,14 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     {
         PathFor = PathFor,
         SourceTextOf = code => SourceExcerpts.LinesOf(code.File).ElementAtOrDefault(code.Line - 1),
+        // A failure that is due to unwritten code isn't worth replaying.
         CommandsFor = (scenario, report) =>
             [report.IsUnwritten ? LabsCommand("watch", lab.Name) : ReplayCommand(lab, scenario, report.Seed)],
         ModelAdviceFor = scenario => ModelAdvice(lab, scenario),
         ShrinkCommand = LabsCommand("shrink", lab.Name),
+        // Shown if the rerun that collects a report's evidence exceeds its limits.
         AdviceForSlowReplay = "for the whole report, use the run command, or raise LABS_TIME_LIMIT",
+        // The results of PathFor are relative to Folder. Failed trials and their diagrams are saved under RepositoryRoot.
         Folder = Root,
         RepositoryRoot = Root,
         Models = Models,
@@ -87,8 +92,8 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     /// <param name="isMine">Whether the commands run the student's own tests, instead of the lab's.</param>
     public TestCommandLine TestCommands(Lab lab, bool isMine)
     {
-        // The command needn't name the build's default submission. That is the reference solution in an instructor's repository, and the
-        // student's own code in any other.
+        // The command needn't name the build's default submission. In an instructor's repository, the default is the reference solution: a
+        // solutions-* folder itself, not a subfolder. In any other repository, the default is the student's own code.
         bool isInstructorRepository = Root is not null && File.Exists(Path.Combine(Root, "Instructor.props"));
         bool isDefault = isInstructorRepository ? IsReference && !Submission.Contains('/') : IsOwnWork;
         return new TestCommandLine(lab, Models) { IsMine = isMine, Submission = isDefault ? null : Submission };
@@ -112,13 +117,13 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     /// also gets that section's line number.</summary>
     public string PathFor(string path) => SectionLinks.AddLineNumbers(Relative(Root, path), Root);
 
-    /// <summary>Writes the command that repeats a trial. A scenario from a saved plan has only one trial, so its seed is left
-    /// out.</summary>
+    /// <summary>Writes the command that repeats a trial.</summary>
     public string ReplayCommand(Lab lab, Scenario scenario, ulong seed)
     {
+        // A plan is a file with the steps of one trial, so the command needs no seed.
         if (scenario.Plan is { } plan)
             return LabsCommand("replay", $"{lab.Name} --plan {ShellWord.Quote(plan.Path)}");
-        // In a narrow window, the terminal logger may break the command, and the student may paste only its beginning. So put the name
+        // In a narrow window, the SDK's terminal logger may wrap the command, and the student may paste only its beginning. So put the name
         // last: a truncated seed would silently run a different trial, whereas a truncated name is an error.
         return TestRunOutput.HasTerminalLogger
             ? $"{LabsCommand("replay", $"{lab.Name} --seed {Seeds.Format(seed)}")} --scenario {scenario.Name}"

@@ -13,9 +13,8 @@ namespace Labs.Testing;
 /// trial instead.</para>
 /// <para>Unlike the grader, the session runs all trials in its own process, and can't kill a trial that never ends. Such a trial keeps its
 /// memory. If too little memory is left, the remaining scenarios are skipped, instead of being blamed for the shortage.</para>
-/// <para>The session ends with a summary. After a failure, the summary is printed as a warning, because the terminal logger of
-/// <c>dotnet test</c> shows only errors and warnings at the end. That logger can't simply be turned off: without it, a run of a whole
-/// solution file loses failures or hangs.</para>
+/// <para>A lab is divided into lettered <i>parts</i>. A scenario is <i>unwritten</i> if it needs code that the student hasn't written yet.
+/// That is a failure, unless the scenario is optional, which means that it belongs to the lab but gives no points.</para>
 /// <para>Trials must run through <see cref="TrialRunner"/> and be judged by a <see cref="VerdictRule"/>, as in the grader, so that a seed
 /// gives students the same result in both.</para>
 /// </remarks>
@@ -34,17 +33,20 @@ internal sealed class SuiteSession
     private readonly SubmissionLocation _place;
     private readonly Subject _subject;
 
-    // Null outside a repository.
+    // The seeds that failed in earlier runs, which are tried first. Null outside a repository.
     private readonly RememberedSeeds? _rememberedSeeds;
 
     // Null unless a debugger is attached.
     private readonly DebugSession? _debug;
 
+    // Reruns a failed trial to collect details for its report.
     private readonly LimitedReplay _replay;
+
     private readonly TestFailures _failures;
     private readonly TestSummary _summary;
 
-    // For `labs status`. Both are null unless the lab's tests run on the student's own code.
+    // `labs status` shows the saved results, and uses a hash of the sources to tell whether they are stale. Both fields are null unless the
+    // lab's tests run on the student's own code.
     private readonly LastTestRuns? _lastRuns;
     private readonly TestedSources? _sources;
 
@@ -59,6 +61,7 @@ internal sealed class SuiteSession
     {
         var tested = new TestedSuite(assembly);
         _settings = SuiteSettings.FromEnvironment();
+        // This attribute gives the test assembly a place where the debugger can break.
         var entry = DebugEntryAttribute.Of(assembly);
         bool isDebugging = entry?.IsAttached ?? Debugger.IsAttached;
         // Weaving instruments the compiled code, but a debugger needs the original.
@@ -72,6 +75,7 @@ internal sealed class SuiteSession
         _replay = new LimitedReplay(_subject, _settings.TimeLimit);
         _failures = new TestFailures(_place.ForReports(_suite.Lab), _replay);
         _summary = new TestSummary(_suite, _place, _settings, tested.IsMine);
+        // IsOwnWork means that the student wrote the submission. IsMine means that the student wrote the tests.
         if (_place is { IsOwnWork: true, Root: { } root } && !tested.IsMine)
         {
             _lastRuns = new LastTestRuns(root, _suite.Lab.Name);
@@ -105,7 +109,7 @@ internal sealed class SuiteSession
         }
         catch (SubjectException missing) when (scenario is { Points: 0, IsMine: false } && missing.IsUnwritten)
         {
-            // The submission lacks a class, but only for a scenario of the lab that gives no points.
+            // The submission lacks a class, but the scenario is optional.
             _outcomes[scenario] = SkipOptionalPart(scenario, test);
         }
         catch (SubjectException error)
@@ -117,6 +121,7 @@ internal sealed class SuiteSession
 
     private void PrintHeading()
     {
+        // A model is a fake that replaces the student's solution of an earlier lab.
         string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
         TestRunOutput.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
         if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
@@ -130,6 +135,8 @@ internal sealed class SuiteSession
         var lines = _summary.Lines(_outcomes, _failures, _advice);
         if (_isHeapExhausted)
             lines = lines.Append(HeapExhaustedMessage);
+        // After a failure, WriteLast prints the summary as a warning, because the terminal logger of `dotnet test` shows only errors and
+        // warnings at the end. That logger can't simply be turned off: without it, a run of a whole solution file loses failures or hangs.
         TestRunOutput.WriteLast(string.Join('\n', lines), HasFailed);
     }
 
@@ -141,6 +148,7 @@ internal sealed class SuiteSession
             return TestOutcome.NotRun;
         }
 
+        // IsMissing means that the submission lacks the interface of an optional part. Then no code runs, so there is nothing to debug.
         if (_debug is not null && !OptionalPart.IsMissing(scenario, _subject))
             return Debug(_debug, scenario, test);
         if (_isHeapExhausted || TestHeap.IsHalfFull())
@@ -162,14 +170,15 @@ internal sealed class SuiteSession
 
     private TestOutcome RunTrials(Scenario scenario, TestResult test)
     {
-        // The seed makes no difference if a saved plan fixes the steps, or if the submission lacks the interface of an optional part.
+        // The seed makes no difference if the scenario is a plan (a file with the steps of one trial), or if no code will run.
         bool needsOneTrial = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
         List<ulong> regularSeeds = [.. RegularSeedsOf(scenario)];
         List<ulong> seeds = [.. RememberedSeedsOf(scenario).Union(regularSeeds).Take(needsOneTrial ? 1 : int.MaxValue)];
-        // Unlike grading, this rule tolerates no timeouts, because a student who is looking for bugs wants to see even rare ones.
+        // This rule tolerates no timeouts, unlike the rule for a grade, because a student who is looking for bugs wants to see rare ones.
         var rule = VerdictRule.OfDebugging(scenario);
         // If earlier scenarios left memory behind and this scenario then hits a limit, it may not be at fault. Measure before it runs.
         bool hasLeftovers = TestHeap.HasLeftovers();
+        // The trials run in parallel, so RunTrial must be thread-safe. Once the scenario can't pass, the batch may stop early.
         var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed, regularSeeds.IndexOf(seed)), _settings.TimeLimit, rule).Run();
         bool hasPassed = rule.Judge(TrialTally.Of(results)) == Verdict.Passed;
         if (!hasPassed && hasLeftovers && results.Exists(TrialBatch.HasMetHostLimit))
@@ -184,22 +193,26 @@ internal sealed class SuiteSession
         }
 
         var failed = new FailedTest(scenario, results, seeds.Count);
+        // Shown is the trial picked for the report. IsLeftOut means that the scenario gives no points, and that its code is unwritten.
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
             return SkipOptionalPart(scenario, test);
+        // ProbeFailure reruns the trial while inspecting the servers ("probing"), to find the first wrong state. Add also fails the test.
         _failures.Add(failed with { Shown = _replay.ProbeFailure(scenario, failed.Shown) }, test);
         return failed.Shown.IsUnwritten() ? TestOutcome.Unwritten : TestOutcome.Failed;
     }
 
-    // trialIndex is the seed's position among the regular seeds, or -1 for a remembered seed that isn't among them. It decides whether the
-    // trial is probed, which means that the servers' state is inspected while it runs. RunTrials probes a reported failure afterwards.
+    // trialIndex is the seed's position among the regular seeds, or -1 for a remembered seed that isn't among them.
     private TrialResult RunTrial(Scenario scenario, ulong seed, int trialIndex)
     {
         var watch = Stopwatch.StartNew();
         var options = new TrialOptions
         {
+            // Probing is slow, so this probes only trial 0.
             Probing = ProbeRule.OfTrial(trialIndex, probesLater: true),
+            // A stress test polls this, and stops early once half of the time or of the heap is used.
             IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull(),
         };
+        // Guard turns running out of memory into a failed trial.
         return TestHeap.Guard(seed, () => TrialRunner.Run(scenario, _subject, seed, options));
     }
 

@@ -51,8 +51,8 @@ internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimi
             $"Part in .runsettings is '{Part}', but {suite.Lab.Name} has no such part; write {string.Join(", ", parts)}, or nothing.");
     }
 
-    /// <summary>Whether a scenario is skipped because it isn't in the chosen part. A student's own plans (saved trials) always
-    /// run.</summary>
+    /// <summary>Whether a scenario is skipped because it isn't in the chosen part. A trial that the student has saved as a test of
+    /// their own always runs.</summary>
     public bool Skips(Scenario scenario) => Part is not null && scenario.Part != Part && scenario is not { IsMine: true, Plan: not null };
 
     // A script may pass 0 to mean "the number in lab.json", so 0 counts as not set.

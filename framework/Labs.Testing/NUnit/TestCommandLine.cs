@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <param name="Models">The earlier labs whose solutions are to be replaced by the suite's fakes (<i>models</i>).</param>
 internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 {
-    // The summary of a test run indents each command by two columns.
+    // The columns that a small terminal leaves for a message, minus the two by which the summary of a test run indents each command.
     private const int WidthMax = LoggerRows.Width - 2;
 
     /// <summary>The submission's folder; null for the default.</summary>
@@ -21,7 +21,7 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
         string command = $"dotnet test labs/{Lab.Name}/{(IsMine ? MyTests.Folder : "tests")}";
         if (Submission is not null)
             command += $" -p:Submission={ShellWord.Quote(Submission)}";
-        // Lab.WithModel is the course's default, which needs no option.
+        // Lab.WithModel lists the course's default models, which need no option. The word Lab.NoModel turns all models off.
         if (!Models.ToHashSet().SetEquals(Lab.WithModel))
             command += $" -p:WithModel={string.Join('+', Models.DefaultIfEmpty(Lab.NoModel))}";
         return command;
@@ -29,8 +29,8 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
 
     public string ForPart(string part) => $"{ForAll()} --filter TestCategory={part}";
 
-    /// <summary>Returns the command for one scenario, with the plainest filter that fits in a row. If none fits, the command is
-    /// longer.</summary>
+    /// <summary>Returns the command for one scenario, with the simplest filter that lets it fit in a row.</summary>
+    /// <remarks>If no filter fits, it uses the shortest unique excerpt of the name, or else the exact name.</remarks>
     /// <param name="all">The names of all scenarios, so that the filter can avoid matching any other.</param>
     public string ForScenario(string name, IEnumerable<string> all)
     {
@@ -45,16 +45,16 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
     }
 
     // In a filter, bare text selects the names that contain it, 'Name!~word' selects those that don't contain the word, and '&' joins two
-    // conditions. The plainest filters come first: an excerpt that no other name contains, then the exact name, then two conditions.
+    // conditions. The simplest filters come first: an excerpt that no other name contains, then the exact name, then two conditions.
     private static IEnumerable<string> Filters(string name, string[] others) =>
         UniqueExcerpts(name, others).Append($"Name={name}").Concat(TwoConditions(name, others));
 
     private static IEnumerable<string> UniqueExcerpts(string name, string[] others) =>
         Excerpts(name).Where(words => !others.Any(other => Contains(other, words)));
 
-    // The first condition also matches some other names, the "rivals", which the second condition rules out. For example, 'Leader_is &
-    // Name!~again' tells Leader_is_elected from Leader_is_elected_again. Keep the spaces around '&': without them, Windows would drop the
-    // quotation marks.
+    // The first condition also matches some other names, the "rivals", which the second condition rules out. For example, the filter
+    // 'Leader_is & Name!~again' selects Leader_is_elected, but not Leader_is_elected_again.
+    // Keep the spaces around '&': without them, Windows would drop the filter's quotation marks.
     private static IEnumerable<string> TwoConditions(string name, string[] others) =>
         from words in Excerpts(name).Append($".{name.Split('_')[0]}_")
         let rivals = Array.FindAll(others, other => Contains(other, words))
@@ -62,7 +62,7 @@ internal sealed record TestCommandLine(Lab Lab, IReadOnlyList<string> Models)
         select $"{words} & {second}";
 
     // If a name is contained in longer names, no excerpt can single it out. So exclude a word that all rivals have, but the name lacks.
-    // Such a word must be in the first rival, so only that rival's words are tried, except its first word, which carries the dot.
+    // It is enough to try the words of one rival. Skip its first word, because ForScenario has prefixed that word with a dot.
     private static IEnumerable<string> Exclusions(string name, string[] rivals) =>
         from word in rivals.Take(1).SelectMany(rival => rival.Split('_').Skip(1))
         where !Contains(name, word) && rivals.All(rival => rival.Contains(word, StringComparison.Ordinal))

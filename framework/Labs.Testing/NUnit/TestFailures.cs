@@ -12,12 +12,14 @@ namespace Labs.Testing;
 /// tests get a short message.</para>
 /// <para>To recognize equal causes without a rerun, each failure first gets a <i>brief</i> report, made from the original run alone. A
 /// report is <i>unwritten</i> if it only shows that the student hasn't written some code yet.</para>
+/// <para>One failure is the <i>first to fix</i>, to which the run's summary points. <see cref="FailureOverview"/> picks it, usually from
+/// the lab's earliest failing part. A failure that is added later can take its place.</para>
 /// </remarks>
 /// <param name="place">Says how reports write paths and commands, and where they save their files.</param>
 internal sealed class TestFailures(ReportDestination place, LimitedReplay replay)
 {
-    // One bug can look like many causes, because it breaks many of the lab's rules, and each rerun makes the student wait. The limit
-    // doesn't apply to unwritten code, which needs no rerun, or to the failure that the student should fix first.
+    // One bug can break many of the lab's rules, and so look like many causes. Without a limit, the student would wait for a rerun of each.
+    // The limit doesn't apply to unwritten code, which needs no rerun, or to the failure to fix first.
     private const int FullReportsMax = 4;
 
     // Both lists hold brief reports, so that their items can be compared. The first has every failure, and the second only those whose test
@@ -47,7 +49,9 @@ internal sealed class TestFailures(ReportDestination place, LimitedReplay replay
         var violation = new Violation(error.Message);
         if (error.IsUnwritten)
             violation = violation with { Topic = ViolationTopic.MissingClass };
-        var report = FailureReport.Of(scenario, TrialResult.WithoutRun(0, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero)));
+        // A report is made from a trial's result. No trial has run, so make up a result.
+        var report =
+            FailureReport.Of(scenario, TrialResult.WithoutRun(seed: 0, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero)));
         if (IsFirstToFix(report))
             First = report;
         _allFailures.Add(report);
@@ -68,8 +72,8 @@ internal sealed class TestFailures(ReportDestination place, LimitedReplay replay
             ReportInShort(failed, brief, sameCause, test);
     }
 
-    // In a terminal, any message takes a row or two, and dozens of them would push the full report off the screen. So the message is empty
-    // there. The summary still counts these tests.
+    // The message of a test whose cause has been reported already. It is empty if the results go only to a console, where dozens of such
+    // messages would push the full report off the screen. The summary still counts these tests.
     private static string ReferenceTo(FailureReport sameCause) => TestRunOutput.IsOnlyPrinted ? "" : $"Fails like {sameCause.Scenario}.";
 
     private static bool HaveSameCause(FailureReport one, FailureReport other) =>
@@ -80,13 +84,13 @@ internal sealed class TestFailures(ReportDestination place, LimitedReplay replay
         // The terminal logger has already used most of the first row for the test's name, so begin on a new row.
         if (TestRunOutput.HasTerminalLogger)
             return string.Join('\n', lines.SelectMany(LoggerRows.WrapLine).Prepend(""));
-        // Don't wrap the failure's reason, because editors show that line in their lists of tests. The reason is recognized by its head
-        // (the text before it), which is two spaces, whereas a label or a time is longer.
+        // Wrap only the lines that begin with a label or a time, whose Head (the prefix before the text) is longer than two columns. The
+        // failure's reason has a Head of two spaces. It must stay on one line, because editors show that line in their lists of tests.
         return string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(LoggerRows.Width) : [line.ToString()]));
     }
 
-    // Editors turn the frames of a test's stack trace into links. If the failure has a real trace, keep only the student's frames.
-    // Otherwise, invent a frame for the clue, the line that most likely has the bug.
+    // Editors turn the frames of a test's stack trace into links. If Details is a stack trace with a line of the student's code, which
+    // CodePlace.In finds, keep only the student's frames. Otherwise, invent a frame for the clue, the line that most likely has the bug.
     private static string? StackTraceOf(FailureReport report, SourceLine? clue)
     {
         if (CodePlace.In(report.Details) is not null)
@@ -113,10 +117,11 @@ internal sealed class TestFailures(ReportDestination place, LimitedReplay replay
 
     private void ReportInFull(FailedTest failed, FailureReport brief, TestResult test)
     {
+        // failed.Shown is the trial picked for the report. ShownFailure.Of reruns it if a trace could explain anything.
         var shown = ShownFailure.Of(failed.Scenario, brief, () => replay.Run(failed.Scenario, failed.Shown), place);
         bool isFirstToFix = IsFirstToFix(brief);
         string? picture = shown.SavePicture();
-        // Commands that are given no scenario act on the "last" failure, which should be the failure to fix first.
+        // Commands such as `labs shrink` act on the failure that was saved with isLast, unless they are given a scenario.
         shown.SaveForDebugger(picture, isLast: isFirstToFix);
         if (picture is not null)
             TestContext.AddTestAttachment(Path.Combine(place.RepositoryRoot!, picture), "The run as a picture");

@@ -26,12 +26,13 @@ internal static class TestHeap
     public static bool IsHalfFull() => LiveBytesExceed(Limit / 2);
 
     /// <summary>Whether earlier trials still hold so much memory that the next trial may run short.</summary>
-    /// <remarks>Call this only between trials, or a running trial's objects count as leftovers.</remarks>
+    /// <remarks>The reserve is in use too, so it is added to the threshold. Call this only between trials, or a running trial's objects
+    /// count as leftovers.</remarks>
     public static bool HasLeftovers() => LiveBytesExceed(ReserveBytes + (Limit / 16));
 
     /// <summary>Runs a trial, and fails it if the heap overflows meanwhile, even if the submission catches the exception.</summary>
     /// <remarks>An overflow on any thread counts, so a trial can fail here because a parallel trial has taken the memory.
-    /// <see cref="TrialBatch"/> deals with that.</remarks>
+    /// <see cref="TrialBatch"/> therefore discards such a result, and reruns the trial alone.</remarks>
     public static TrialResult Guard(ulong seed, Func<TrialResult> run)
     {
         int overflowsBefore = Volatile.Read(ref _overflowCount);

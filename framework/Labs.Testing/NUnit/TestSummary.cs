@@ -5,7 +5,8 @@ namespace Labs.Testing;
 /// <summary>Writes the summary at the end of <c>dotnet test</c>, which tells a student how each part of the lab went, and what to do
 /// next.</summary>
 /// <remarks>The student sees the bottom of the output first, so the most important lines come last: either the one failure to start with,
-/// or the next step if nothing has failed.</remarks>
+/// or the next step if nothing has failed. A lab's parts are named A, B and so on, and are solved in that order. The student can limit a
+/// run to one part, with a filter or in <c>.runsettings</c>.</remarks>
 /// <param name="place">Knows the tested submission, and writes the paths and commands that refer to it.</param>
 /// <param name="isMine">Whether the run was of the student's own tests, instead of the lab's.</param>
 internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSettings settings, bool isMine)
@@ -29,10 +30,12 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
             .ToList();
         lines.Add(Sentence(isMine ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:"));
         lines.AddRange(parts.Select(part => Detail($"part {part.Name}: {part.Describe()}")));
+        // Name the settings that make this run differ from a grade, as in "LABS_TRIALS is 5".
         lines.AddRange(settings.Reminders.Select(setting => Detail($"{setting}.")));
         if (parts.Exists(part => part.HasFewTrials))
             lines.Add(Detail("These are too few trials to find rare failures; a grade runs more."));
 
+        // Next steps are only for a student who runs the lab's tests, so the instructor's solution (IsReference) gets none.
         if (failures.First is { } first)
             lines.AddRange(StartHereLines(first).Prepend(Blank));
         else if (!isMine && !place.IsReference)
@@ -40,12 +43,14 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
         return TestRunOutput.HasTerminalLogger ? lines.SelectMany(LoggerRows.WrapLine) : lines.Select(line => line.ToString());
     }
 
+    // A ReportLine is a prefix (its head) and a text. A line with the style Command is never wrapped, so that it can be pasted.
     private static ReportLine Sentence(string text) => new("", text);
 
     private static ReportLine Detail(string text) => new("  ", text);
 
     private static ReportLine Command(string command, string head = "  ") => new(head, command, LineStyle.Command);
 
+    // Blocks merges duplicate advice, and leaves out what the failures already say.
     private IEnumerable<ReportLine> AdviceLines(List<Advice> advice, TestFailures failures) =>
         new AdviceLayout(suite.Rules) { PathFor = place.PathFor }
             .Blocks(advice, failures.All)
@@ -56,6 +61,7 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
     {
         yield return Sentence($"Start here: {first.Title} (part {first.Part})");
         yield return Detail(first.Headline);
+        // If the failure has a stack trace, name the innermost line of the student's code.
         if (CodePlace.In(first.Details) is { } code)
             yield return Detail($"{place.PathFor(code.File)}:{code.Line}");
         if (first.IsUnwritten)
@@ -78,9 +84,10 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
     }
 
     // In the repository's root, `dotnet test` runs the labs one after the other, so a passing lab's summary could hide an earlier lab's
-    // failure. If the most recently shown failure belongs to another lab, and its saved result is still a failure, point back to it.
+    // failure. So point back to the most recently reported failure, if it belongs to another lab and hasn't been fixed.
     private ReportLine[] OtherLabReminder()
     {
+        // Test runs save their reported failures (ShownTrialStore) and their results (LastTestRuns) in the student's repository.
         if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrialStore(root).Last() is not { } last
             || last.Lab == suite.Lab.Name)
             return [];
@@ -96,7 +103,7 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
         }
         catch (LabException)
         {
-            // That lab's own tests report the error.
+            // The other lab's lab.json is missing or invalid. That lab's own tests report the error.
             return [];
         }
     }
@@ -106,6 +113,7 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
     {
         if (partsRun.Count == 0)
             return settings.Part is null ? [] : [Sentence("No scenario was run. Change Part in .runsettings, or clear it.")];
+        // HasPassed requires that all of the part's scenarios ran.
         if (partsRun.Find(part => !part.HasPassed && !part.HasFailed) is { } partlyRun)
             return [Sentence($"Next, run all of part {partlyRun.Name}:"), Command(_commands.ForPart(partlyRun.Name))];
         if (partsRun.Exists(part => part.HasFewTrials))

@@ -9,6 +9,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>NUnit finds every scenario that is a method. But the course's <c>lab.json</c> may leave some methods out. And two kinds of
 /// scenario have no method: those that Labs generates, and <i>plans</i>, which are files with the steps of one trial.</para>
+/// <para>The tree's levels are the assembly, namespaces, <i>fixtures</i> (test classes) and tests. NUnit calls every inner node a
+/// <see cref="TestSuite"/>, which has nothing to do with a lab's <see cref="Suite"/>.</para>
 /// <para>This code runs during discovery. It doesn't report errors, but leaves that to the first test, which loads the suite again.</para>
 /// </remarks>
 internal static class TestTree
@@ -32,11 +34,12 @@ internal static class TestTree
         }
     }
 
-    // The generated scenarios (the "ladder", from no faults to all) are added first, so that they are ordered along with the methods. The
-    // plans are added last, so they are neither reordered nor collapsed.
     private static void ArrangeLabTests(TestAssembly root, TestedSuite tested)
     {
+        // Weaving instruments the code, which is needless here because no trial runs.
         var suite = tested.Load(weave: false);
+        // Add the generated scenarios (IsDeclared) first, so that they are ordered along with the methods. They form a "ladder" from no
+        // faults to all faults.
         AddIfAny(root, $"{suite.Lab.Assembly}.Ladder", suite.Scenarios.Where(scenario => scenario.IsDeclared));
         var tests = ScenariosIn(root).ToDictionary(test => test.Name);
         foreach (string notInSuite in tests.Keys.Except(suite.Scenarios.Select(scenario => scenario.Name)))
@@ -46,6 +49,7 @@ internal static class TestTree
         PutInOrder(found.Select(scenario => tests[scenario.Name]));
         foreach (var part in ScenariosOfUnwrittenParts(found, tested).GroupBy(scenario => scenario.Part))
             CollapseToOneTest(part.Key, [.. part.Select(scenario => tests[scenario.Name])]);
+        // Add the plans last, so that they are neither reordered nor collapsed.
         AddIfAny(root, typeof(Plans).FullName!, suite.Scenarios.Where(scenario => scenario.Plan is not null));
     }
 
@@ -64,8 +68,8 @@ internal static class TestTree
             Add(root, typeof(Plans).FullName!, plans.Select(plan => (plan.Name, "")));
     }
 
-    // Adds a fixture (a test class) for scenarios that have no method. NUnit requires a method, so they all get the placeholder Plans.Run.
-    // An empty Part means that the test gets no category.
+    // Adds a fixture for scenarios that have no method. NUnit requires a method, so they all get the placeholder Plans.Run. At run time,
+    // such a test finds its scenario by the test's name. Part is the letter of the lab's part, for filters; empty for none.
     private static void Add(TestAssembly root, string fixtureName, IEnumerable<(string Name, string Part)> scenarios)
     {
         root.RunState = RunState.Runnable;
@@ -87,8 +91,8 @@ internal static class TestTree
         ? method.Method.IsDefined<ScenarioAttribute>(inherit: false) ? [method] : []
         : test.Tests.SelectMany(ScenariosIn);
 
-    // Makes NUnit run the tests in the given order. NUnit runs all tests of a fixture (a test class) together, so a class gets another
-    // fixture each time the order returns to it. For example, A.x, B.y, A.z needs three fixtures: A, B, and a second one for A.
+    // Makes NUnit run the tests in the given order. NUnit runs all tests of a fixture together, so a class gets another fixture each
+    // time the order returns to it. For example, A.x, B.y, A.z needs three fixtures: A, B, and a second one for A.
     private static void PutInOrder(IEnumerable<TestMethod> tests)
     {
         HashSet<ITest> usedOriginals = [];
@@ -117,8 +121,7 @@ internal static class TestTree
         return fixture;
     }
 
-    // An optional part of a lab may have its own interface (Scenario.Needs). It is then unwritten if the submission doesn't implement that
-    // interface.
+    // An optional part of a lab may have its own interface (Scenario.Needs). The part is unwritten if the submission doesn't implement it.
     private static IEnumerable<Scenario> ScenariosOfUnwrittenParts(Scenario[] scenarios, TestedSuite tested)
     {
         if (Array.TrueForAll(scenarios, scenario => scenario.Needs is null))

@@ -5,8 +5,8 @@ namespace Labs.Testing;
 
 /// <summary>A fingerprint of the code that <c>dotnet test</c> ran. It is saved with the results, to tell later whether they are
 /// stale.</summary>
-/// <param name="SourceHash">The hash of the student's files, including those of the earlier labs that the run used. It is empty, and then
-/// matches nothing, if a file was saved after the build, because the tested code may differ from the files.</param>
+/// <param name="SourceHash">The hash of the student's files, including those of the earlier labs that the run used. If a file was saved
+/// after the build, the tested code may differ from the files. The hash is then empty, and matches nothing.</param>
 /// <param name="LabHash">The hash of the suite's sources, its <c>lab.json</c> and the release of Labs.</param>
 /// <param name="Models">The earlier labs whose solutions were replaced by the suite's fakes (<i>models</i>).</param>
 internal sealed record TestedSources(string SourceHash, string LabHash, IReadOnlyList<string> Models)
@@ -34,6 +34,7 @@ internal sealed record TestedSources(string SourceHash, string LabHash, IReadOnl
     /// <summary>Whether two runs have tested the same code with the same scenarios.</summary>
     public bool AreSameAs(TestedSources other) => SourceHash.Length > 0 && SourceHash == other.SourceHash && LabHash == other.LabHash;
 
+    // FilesIn includes subfolders, except bin and obj. It sorts the paths, so the hash doesn't depend on the file system's order.
     private static IEnumerable<string> CodeIn(string folder) => MyTests.FilesIn(folder, ".cs").Select(file => Path.Combine(folder, file));
 
     private static string Hash(IEnumerable<string> texts) =>

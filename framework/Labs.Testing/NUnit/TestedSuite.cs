@@ -15,6 +15,7 @@ internal sealed class TestedSuite
     public TestedSuite(Assembly tested)
     {
         _testedAssembly = tested;
+        // SuiteNameOf gives the name of the lab's assembly for a student's tests, and null for any other assembly.
         _labAssembly = MyTests.SuiteNameOf(tested) is { } name
             ? AssemblyLoadContext.GetLoadContext(tested)!.LoadFromAssemblyName(new AssemblyName(name))
             : tested;
@@ -48,7 +49,8 @@ internal sealed class TestedSuite
             return suite;
         if (!weave)
             return MyTests.Load(suite, _testedAssembly, ReadPlans());
-        // The instrumented scenarios are loaded afresh, in isolation. If they refer to the student's classes, those must be loaded, too.
+        // Instrumenting needs a fresh, isolated copy of the tests, loaded from their file. If they refer to the submission's assembly
+        // (named Lab.Assembly, at the path Place.Subject), it must be loaded along with them.
         bool usesSubmission = _testedAssembly.GetReferencedAssemblies().Any(name => name.Name == suite.Lab.Assembly);
         var submission = usesSubmission ? SubmissionLocation.ReadAssembly(Place.Subject) : null;
         return new MyTests(SubmissionLocation.ReadAssembly(_testedAssembly.Location), ReadPlans()) { Submission = submission }.Load(suite);

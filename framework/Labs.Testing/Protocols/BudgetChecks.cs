@@ -23,8 +23,10 @@ internal static class BudgetChecks
             Check(protocol, budget, used * TimeSpan.TicksPerSecond / time.Ticks, "per second");
     }
 
+    // Fails the trial if the amount exceeds the budget's limit, except in a stress test.
     private static void Check(ProtocolDeclaration protocol, Budget budget, long used, string per)
     {
+        // A rule that no trial marks as applied counts as vacuous.
         protocol.Properties.AppliedRuleIds.Add(budget.Rule.Id);
         budget.Rule.Check(protocol.Cluster.World, used, $"{budget.Unit} {per}");
     }

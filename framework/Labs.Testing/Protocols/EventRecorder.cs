@@ -5,9 +5,10 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>Records what the servers of a protocol do, in the logs that the lab's properties read and in the trace, and runs the safety
-/// checks on each new event.</summary>
+/// <summary>Records what the servers of a protocol do, and runs the lab's safety checks on each new event.</summary>
 /// <remarks>
+/// <para>Each kind of event has an <see cref="EventLog{T}"/>, which the checks read. A run that is <i>traced</i> for a failure report also
+/// copies the events into the simulator's trace. Tracing must not change how the run behaves.</para>
 /// <para>Requests (calls to a server) and upcalls (calls from a server to its application) are recorded and checked as they happen. A view
 /// (a value that a server exposes, such as its leader) announces no changes, so <see cref="ReadViews"/> polls it after the server's code
 /// has run.</para>
@@ -16,6 +17,8 @@ namespace Labs.Testing;
 internal sealed class EventRecorder(World world)
 {
     private const int ShownValuesMax = 8;
+
+    // Above this number of servers, ReadViewsOf takes a shortcut that restricts what a view may read. LAB-REFERENCE.md states the number.
     private const int SmallGroupMax = 9;
 
     private readonly List<Action<SimulatedNode>> _viewReaders = [];
@@ -49,15 +52,18 @@ internal sealed class EventRecorder(World world)
             else
                 Print($"{name}({Show(value)})");
         };
+        // ShowState adds a named value to the state that a failure report shows for each node.
         world.ShowState(node => [new(name, LastValues(log.At(node.Id)))]);
         return log;
     }
 
+    /// <summary>Declares a view, whose log gets an event whenever a server's value changes.</summary>
+    /// <param name="read">Reads the value from the student's server object.</param>
     public EventLog<T> AddView<T>(string name, Func<object, T> read)
     {
         CheckType<T>(name);
         var log = new EventLog<T>(shown => $"shows {name} = {shown}");
-        // The key is the incarnation, so a restarted server gets an event even if its view is the same as before the crash.
+        // The key is the incarnation (one life of a node), so a restarted server gets an event even if its value is the same as before.
         Dictionary<Incarnation, byte[]> lastEncoded = [];
         _viewReaders.Add(node =>
         {
@@ -76,7 +82,8 @@ internal sealed class EventRecorder(World world)
     }
 
     /// <summary>Records an event and checks it at once.</summary>
-    /// <remarks>The student's code may be on the stack. <c>SuiteCode.Run</c> keeps it from catching a failed check's exception.</remarks>
+    /// <remarks>A failed check throws, and the student's code, which may be on the stack, must not catch that. So the check runs in
+    /// <c>SuiteCode.Run</c>, which ends the trial instead of passing the exception on.</remarks>
     /// <param name="origin">The student's source line that caused the event, if known.</param>
     public ProtocolEvent Record<T>(EventLog<T> log, SimulatedNode node, T value, Origin? origin = null)
     {
@@ -104,12 +111,13 @@ internal sealed class EventRecorder(World world)
             _pendingViewChecks.Dequeue()();
     }
 
-    // In a large group, rereading every server's views at each change is too slow. There, a view may depend only on its server's state and
-    // clock. So if reading the views didn't read the clock, they stay the same until the server's code runs again.
+    // Logs a node's changed views, and queues their checks.
     private void ReadViewsOf(SimulatedNode node)
     {
         long clockReadsBefore = node.Clock.ReadCount;
         _viewReaders.ForEach(read => read(node));
+        // In a large group, rereading every server's views at each change is too slow. So a view there must depend only on its server's
+        // state and clock. If the views didn't read the clock, they then stay the same until the server's code runs again.
         if (world.Nodes.Count > SmallGroupMax && node.Clock.ReadCount == clockReadsBefore)
             _nodesWithStableViews.Add(node);
     }
@@ -120,6 +128,7 @@ internal sealed class EventRecorder(World world)
         return (events.Count > ShownValuesMax ? "..., " : "") + string.Join(", ", values);
     }
 
+    // Values are copied like messages, so they must be serializable. Shape.OfPart looks up the serializer, and throws if there is none.
     private static void CheckType<T>(string name)
     {
         try
@@ -134,13 +143,17 @@ internal sealed class EventRecorder(World world)
 
     private void Upcall<T>(EventLog<T> log, T value)
     {
+        // Current is the incarnation whose code is running. The tester is the node on which the scenario itself runs.
         if (world.Kernel.Current is not { IsTester: false } server)
             throw new InvalidOperationException("only a server can make an upcall; call Record in its code, or in the call of a Request");
         byte[] bytes = MessageCodec.Encode(new Reported<T>(value));
-        // An upcall is an effect, like a send: the scenario may crash the server just before or after it, and a crashed server makes none.
+        // As with a send, the scenario may crash the server just before the upcall (in BeginEffect) or just after it (in EndEffect).
+        // BeginEffect returns false if the server has crashed.
         if (!server.BeginEffect(EffectKind.Callback))
             return;
+        // The run's hash is kept even without tracing, and shows whether a replay did the same.
         world.Kernel.Trace.AddToHash(HashedAction.Callback, server.Node.Index, MessageCodec.Hash(bytes));
+        // TakeEffectOrigin returns the student's line that made the upcall, and clears it so that the next effect can't reuse it.
         Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.LineRecorders?.Sources.TakeEffectOrigin());
         server.EndEffect(EffectKind.Callback);
     }
@@ -157,11 +170,12 @@ internal sealed class EventRecorder(World world)
         };
         log.Add(happened);
         if (world.Kernel.IsTraced)
-            happened.TraceEventNumber = Note(node, happened.TextBeside(null), Show(value), origin);
+            happened.TraceEventNumber = Note(node, happened.TextBeside(other: null), Show(value), origin);
         return happened;
     }
 
-    // Returns the number of the new trace event. Its Type holds the text of the value, which the diagnosis of a failure reads.
+    // Returns the number of the new trace event, whose text is like "reports deliver(7)". The diagnosis of a failure recognizes a
+    // protocol's events by the variant Declared, and reads their values from Type.
     private static int Note(SimulatedNode node, string text, string value, Origin? origin) =>
         node.LiveIncarnation!.Record(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
 

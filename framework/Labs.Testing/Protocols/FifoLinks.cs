@@ -9,8 +9,9 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>Each link is a stop-and-wait protocol. The sender numbers its messages from 1, and resends the oldest one until it is
 /// acknowledged. The receiver uses the numbers to drop duplicates. All state is in memory, so the links don't survive a restart.</para>
-/// <para>The links are built on ordinary calls instead of a separate network. So every fault and every step of a search applies to them,
-/// and they also work in a real process. The price is one round trip per message.</para>
+/// <para>The links are built on the node's ordinary RPCs: each message travels in a <c>Packet&lt;T&gt;</c> request, whose reply is the
+/// acknowledgement. So every injected fault applies to the links, and they also work in a real process. The price is one round trip per
+/// message.</para>
 /// </remarks>
 /// <param name="timeout">How long each attempt waits for its acknowledgement.</param>
 internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
@@ -29,6 +30,7 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         var copy = MessageCodec.Decode<TMessage>(MessageCodec.Encode(message));
         _lastSentNumbers[receiver]++;
         var queue = _queues[receiver] ??= [];
+        // In a traced simulation, the student's source line has been noted for the next send. Take it now, and restore it for each attempt.
         var origin = SourceMarks.Kernel?.LineRecorders?.Sources.TakeEffectOrigin();
         queue.Enqueue(new QueuedPacket(Pack(_lastSentNumbers[receiver], copy), origin));
         // TransmitAsync runs for as long as the queue has packets, so it needs starting only if the queue was empty.
@@ -45,7 +47,8 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
             return;
         }
 
-        // The handler of an abstract record must get all derived records (its "kinds"), and each of them arrives as a different Packet<T>.
+        // The handler of an abstract record must get all derived records, which its serializer (Shape) lists as Kinds. Each of them arrives
+        // as a different Packet<T>, so register the handler once for each.
         var handle = typeof(FifoLinks).GetMethod(nameof(HandleExactly), BindingFlags.Instance | BindingFlags.NonPublic)!;
         foreach (var kind in shape.Kinds)
             handle.MakeGenericMethod(kind).Invoke(this, BindingFlags.DoNotWrapExceptions, null, [handler], null);
@@ -77,6 +80,7 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
             var next = queue.Peek();
             SourceMarks.Kernel?.LineRecorders?.Sources.SetEffectOrigin(next.Origin);
             var ack = await peer.CallAsync(next.Packet, timeout);
+            // Null means that no reply came. The packet may have arrived all the same.
             if (ack is null)
                 await node.Delay(timeout / 2);
             else

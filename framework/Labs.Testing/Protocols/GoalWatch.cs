@@ -7,14 +7,19 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A goal, such as "all servers name the same leader", must come to hold at every server that has not stopped for good. It can hold
 /// by chance before the servers have settled, so it may become false again until its limit. From then on it must stay true.</para>
-/// <para>Goals that are false are polled. Goals that are true are rechecked whenever a log grows, to catch even a brief lapse.</para>
+/// <para>Goals are mostly conditions on the events that <c>protocol.Recorder</c> records. Goals that are false are polled. Goals that are
+/// true are rechecked after each new event, to catch even a brief lapse.</para>
+/// <para>Create the watch right after the last fault or request, because the limits count from then. Call <see cref="Begin"/> once, and
+/// then <see cref="WatchUntilAsync"/> any number of times. Each call continues from the state that the previous call left.</para>
 /// </remarks>
-/// <param name="cut">The partition that is in force, whose <c>WhileCut</c> goals replace the usual ones; null if the network is
-/// whole.</param>
-/// <param name="followsLateRequests">Whether this watch starts after requests made late in the partition, instead of at the partition's
-/// start. It affects only the wording of a failure.</param>
+/// <param name="cut">The network partition that is in force; null if there is none. A lab has separate goals for a partition
+/// (<c>CutGoals</c>), which then replace the usual goals.</param>
+/// <param name="followsLateRequests">True if the partition began earlier, and this watch starts because the servers have just been given
+/// more requests. It affects only the wording of a failure.</param>
 internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut, bool followsLateRequests)
 {
+    // The unit is protocol.Timeout, the time after which a typical solution gives up on another node. Goals must hold for several timeouts,
+    // which gives the solution's own timers a chance to break them.
     private const int PollsPerTimeout = 5;
     private const int StableTimeouts = 10;
 
@@ -28,7 +33,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
     private bool _isWatching;
 
     public IReadOnlyList<Goal> Goals { get; } =
-        cut is { } lasting ? protocol.Properties.CutGoals.ConvertAll(goal => goal.During(lasting)) : protocol.Goals;
+        cut is { } partition ? protocol.Properties.CutGoals.ConvertAll(goal => goal.During(partition)) : protocol.Goals;
 
     /// <summary>The time from which the limits count.</summary>
     public TimeSpan Start { get; } = protocol.Cluster.World.Now;
@@ -38,10 +43,10 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
 
     private TimeSpan Elapsed => _world.Now - Start;
 
-    /// <summary>Must be called once, before the first <see cref="WatchUntilAsync"/>.</summary>
     public void Begin()
     {
         _unmet.UnionWith(Goals);
+        // An invariant runs each time that a node's code has run. It stays registered, so _isWatching disables it outside WatchUntilAsync.
         _world.AddInvariant(_ => RecheckMetGoalsAfterChange());
     }
 
@@ -53,15 +58,17 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
         while (!IsOver())
         {
             await protocol.Cluster.PassAsync(protocol.Timeout / PollsPerTimeout);
-            // A view (a value that a server exposes) can depend on the clock, and so change even though no server's code has run.
+            // ReadViews records an event if a value that the server exposes, such as its leader, has changed. Such a value can depend on
+            // the clock, and so change even though no server's code has run.
             foreach (var server in protocol.Servers.Nodes)
                 protocol.Recorder.ReadViews(server);
             RecheckMetGoalsAfterChange();
-            // The last poll checks the met goals too, because a check may depend on more than the logs.
+            // If the watch is about to end, check the met goals too, because a goal may depend on more than the recorded events. A breach
+            // makes IsOver false again, so the watch goes on.
             foreach (var goal in Goals.Where(goal => _unmet.Contains(goal) || IsOver()))
                 CheckGoal(goal);
-            // AnswerWatch fails a large trial (a stress test) that works for long without completing anything. Servers that keep all goals
-            // met are not stuck, so such a poll counts as a completion.
+            // LivelockWatch fails a stress test that keeps working while this counter stands still. Servers that meet all goals are not
+            // stuck, so count the poll as progress.
             if (_unmet.Count == 0)
                 _world.Kernel.Progress.Completions++;
         }
@@ -81,35 +88,39 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             CheckGoal(goal);
     }
 
-    // Updates _unmet. Throws if the goal is false after its limit, which a large trial extends by Grace.
+    // Updates _unmet. Throws if the goal is false after its limit plus Grace, the extra time that a stress test gets.
     private void CheckGoal(Goal goal)
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
         {
+            // FindBreach runs the check, and returns null if it holds. It needs lastChange only for the message if the check has a bug.
             var lastChange = protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
             if (protocol.Properties.FindBreach(goal.Rule, lastChange, () => goal.Check(server.Id)) is not { } breach)
                 continue;
             if (Elapsed >= goal.Rule.Limit + protocol.Cluster.Grace)
-                throw Failure(goal, server, breach);
+                throw BlameAndCreateFailure(goal, server, breach);
             _unmet.Add(goal);
             _lastBreachTime = _world.Now;
             return;
         }
 
         // The goal holds at all servers. If it has just become true, record how much of the limit that took, so the lab's author can see
-        // how tight the limit is. A large trial has extra time, so its figure would mislead.
+        // how tight the limit is. A stress test has extra time, so its figure would mislead. ApplyIn returns Rule.Limit, and also reports
+        // the limit to Labs' own tests, which compare all applied limits with a stored list.
         if (_unmet.Contains(goal) && !protocol.HasGracePeriod)
             _world.NoteMargin(goal.Rule.Id, Elapsed, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);
     }
 
-    private Exception Failure(Goal goal, SimulatedNode server, BreachException breach)
+    private Exception BlameAndCreateFailure(Goal goal, SimulatedNode server, BreachException breach)
     {
-        // A fault of the scenario can be left out, as during shrinking, and the goal may rely on that fault.
+        // To simplify a failed trial, Labs reruns it with some faults suppressed. The goal may rely on such a fault, so give no verdict.
         if (_world.IsFaultSuppressed)
             return new InconclusiveException("the failure may depend on a fault that was left out");
-        // Point the failure report at the server that lags, and at the event behind the demand. 0 stands for no event.
+        // The cause is the event that the check has named, such as a broadcast that wasn't delivered, or else the last change of a value
+        // that the server exposes.
         var cause = breach.Because ?? protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
+        // These two calls only guide the failure report, to the lagging server and to the cause in the trace. 0 stands for no event.
         _world.Kernel.WaitRecorders?.Lagging.BlameUnmetDemand(server, cause?.TraceEventNumber ?? 0);
         _world.Kernel.Trace.Causes.BeginSegment(cause?.TraceEventNumber ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds(Elapsed.Ticks / TimeSpan.TicksPerMillisecond));

@@ -3,14 +3,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Ends a protocol's trial with a network partition (a <i>cut</i>) that stays in place, to test the properties declared with
-/// <c>WhileCut</c>.</summary>
+/// <summary>Ends a protocol's trial with a network partition (a <i>cut</i>) that stays in place, to test the liveness properties that must
+/// hold during a partition.</summary>
 /// <remarks>
-/// <para>The work is split in two. <see cref="Draw"/> chooses the cut and the requests at random, as steps of the trial's plan, but these
-/// steps only store what to do. <see cref="RunAsync"/> does it later, once the plan is over and the servers have settled. So the cut always
-/// hits servers that have recovered from all other faults, however the plan is shrunk or edited.</para>
-/// <para>The servers can get requests at three moments: just before the cut, so that it interrupts their work; at its start; and late,
-/// after the properties have been seen to hold.</para>
+/// <para>A trial's random choices are recorded as a list of <i>steps</i>, its <i>plan</i>, which can be replayed with steps removed or
+/// edited. <see cref="Draw"/> chooses this ending's steps, but they only store what to do. <see cref="RunAsync"/> does it once the plan is
+/// over. So in any plan, the cut hits servers that have recovered from all other faults. Each kind of request below is optional.</para>
+/// <list type="number">
+/// <item>A server gets a request just before the cut, so that the cut interrupts its work.</item>
+/// <item>The cut begins, servers get requests, and the properties are checked.</item>
+/// <item>Servers get late requests, and the properties are checked again.</item>
+/// </list>
+/// <para>A replay skips <see cref="Draw"/>, so only steps may change the fields. Saved plans contain the steps' sentences. Any change in
+/// the use of <c>Dice</c> changes the plan of a seed, and then <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
 /// </remarks>
 internal sealed class PartitionEnding : Moves
 {
@@ -37,8 +42,10 @@ internal sealed class PartitionEnding : Moves
     {
         _protocol = protocol;
         var run = context.Search.Run;
-        int earlierForms = run.Forms.Count;
+        int earlierStepKinds = run.Forms.Count;
         var servers = StepWord.ListOf(StepWord.OneOf(Servers));
+        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses the value of
+        // one {}. Passive labels a step that calls no node.
         _planCut = context.Search.Steps.Passive.Define(
             "at the end, a lasting cut separates {} from {}",
             servers,
@@ -49,8 +56,8 @@ internal sealed class PartitionEnding : Moves
         _requestsBefore = new PlannedRequests(requests, run, "just before the lasting cut, ");
         _requestsAtStart = new PlannedRequests(requests, run, "during the lasting cut, ");
         _lateRequests = new PlannedRequests(requests, run, "late in the lasting cut, ");
-        // A large trial must not repeat or change the kinds of step that were defined above.
-        run.ExcludeFromRepeats(earlierForms);
+        // A stress test repeats and varies a plan's steps. Exclude the kinds of step that were defined above.
+        run.ExcludeFromRepeats(earlierStepKinds);
     }
 
     /// <summary>Whether the plan has asked for this ending.</summary>
@@ -59,8 +66,9 @@ internal sealed class PartitionEnding : Moves
     /// <summary>Chooses the cut and the requests at random, and adds them to the plan.</summary>
     public void Draw()
     {
-        var correct = Calls.Clients.Where(server => !server.Node.HasStopped).ToList();
-        if (correct.Count < 2)
+        // A protocol has no separate clients, so Calls.Clients has a handle for each server, indexed by the server's number.
+        var survivors = Calls.Clients.Where(server => !server.Node.HasStopped).ToList();
+        if (survivors.Count < 2)
             return;
         var separated = DrawCut();
         if (Dice.Chance(SecondCutPercent))
@@ -69,9 +77,9 @@ internal sealed class PartitionEnding : Moves
             _requestsBefore.Draw(Calls.Clients[Dice.Pick(separated).Id]);
         if (_requestsBefore.Any)
             _setHeadStart(DrawHeadStart());
-        Repeat(Dice.Between(0, 3), () => _requestsAtStart.Draw(Dice.Pick(correct)));
+        Repeat(Dice.Between(0, 3), () => _requestsAtStart.Draw(Dice.Pick(survivors)));
         if (Dice.Chance(LateRequestsPercent))
-            Repeat(Dice.Between(2, 5), () => _lateRequests.Draw(Dice.Pick(correct)));
+            Repeat(Dice.Between(2, 5), () => _lateRequests.Draw(Dice.Pick(survivors)));
     }
 
     /// <summary>Applies the planned cut, makes the planned requests, and checks the properties. The caller must repair the cut.</summary>
@@ -88,7 +96,8 @@ internal sealed class PartitionEnding : Moves
         if (!_lateRequests.Any)
             return;
 
-        // New work takes time, so a new ProtocolFinalChecks restarts the time limits after these requests.
+        // The properties' time limits count from the creation of a ProtocolFinalChecks, so the late requests get the full time. SettleAsync
+        // returns as soon as the properties have held for a while.
         _lateRequests.Make();
         await new ProtocolFinalChecks(_protocol, cut, followsLateRequests: true).SettleAsync();
     }
@@ -109,10 +118,13 @@ internal sealed class PartitionEnding : Moves
         }
     }
 
+    // Cuts the links, and returns a snapshot of which servers can still reach each other.
     private Reachability Cut()
     {
         var search = Context.Search;
+        // Tell adds a line to the failure report.
         search.World.Tell(_requestsBefore.Any ? "the lasting cut begins" : "the servers have settled, and the lasting cut begins");
+        // Faults.Separate is a step too, but the plan is over, so it must not be recorded.
         search.Run.RunUnrecorded(() => _plannedCuts.ForEach(cut => cut()));
         return new Reachability(search.World, Servers) { InterruptsWork = _requestsBefore.Any };
     }
@@ -120,6 +132,7 @@ internal sealed class PartitionEnding : Moves
     private Task CheckDuringCutAsync(Reachability cut)
     {
         _requestsAtStart.Make();
+        // This watches the properties until after their longest time limit, and fails the trial if one is false past its limit.
         return new ProtocolFinalChecks(_protocol, cut).OutlastLimitsAsync();
     }
 
@@ -127,10 +140,10 @@ internal sealed class PartitionEnding : Moves
         ? Dice.Between(1, ShortHeadStartMicrosecondsMax).Microseconds()
         : DrawTimeBetween(1.Milliseconds(), Timeout);
 
-    // Plans a cut in one of four shapes, and returns the servers on one side. That side begins with Target(), which is often the leader,
-    // unless that server has stopped.
+    // Plans a cut in one of four shapes, and returns the servers on one side.
     private SimulatedNode[] DrawCut()
     {
+        // The target is usually the presumed leader. Unless it has stopped, it is sorted to the front, and so is on the returned side.
         var target = PickTarget();
         SimulatedNode[] servers = [.. Dice.Shuffled(Servers).Where(server => !server.HasStopped).OrderBy(server => server != target)];
         int split = Dice.Between(1, servers.Length - 1);
@@ -144,7 +157,7 @@ internal sealed class PartitionEnding : Moves
         return some;
     }
 
-    /// <summary>The requests for one of the three moments. Their steps only queue them, for <see cref="Make"/> to run.</summary>
+    /// <summary>The requests for one phase of the ending. Their steps only queue the requests, and <see cref="Make"/> sends them.</summary>
     private sealed class PlannedRequests
     {
         private readonly ProtocolCallGenerator _requests;

@@ -3,13 +3,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Generates the workload of a protocol's search: defines a step for each kind of request, such as <c>ask server 1 to broadcast(a
-/// new number)</c>, and draws (chooses at random) the requests to make.</summary>
+/// <summary>Generates the workload of a protocol's randomized scenario (a <i>search</i>): the requests that the test makes to the
+/// servers.</summary>
 /// <remarks>
 /// <para>The code that draws faults is shared with services, and sees this class as an <see cref="ICallGenerator"/>. A protocol has no
 /// clients, so the "clients" of that interface are the servers themselves.</para>
-/// <para>A replayed, shrunk or edited plan runs its steps without drawing them. So the step itself, <see cref="Ask"/>, must skip a request
-/// that is not valid.</para>
+/// <para>To <i>draw</i> a request is to choose it at random and run it as a <i>step</i>, such as <c>ask server/1 to broadcast(a new
+/// number)</c>. The recorded steps form the trial's <i>plan</i>. A plan can be replayed, with steps removed or edited, and then no Draw
+/// method runs. So the step's body, <see cref="Ask"/>, must itself skip a request that is not valid.</para>
+/// <para>Any change in the use of the dice changes the plan of a seed, and then <see cref="Release.SameDeclaredPlansSince"/> must be
+/// raised.</para>
 /// </remarks>
 internal sealed class ProtocolCallGenerator : ICallGenerator
 {
@@ -22,7 +25,7 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
     // A handle can have only one request under way, so each server has RequestsAtOnce handles. Clients holds the first handle of each.
     private readonly NodeHandle[] _callers;
 
-    private readonly ArgumentGenerator _words;
+    private readonly ArgumentGenerator _arguments;
     private readonly Random _numberSource;
     private readonly HashSet<int> _usedNumbers = [];
     private readonly IReadOnlyDictionary<string, Action<object?[]>> _steps;
@@ -43,9 +46,12 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
         _numberSource = search.World.RandomFor("numbers");
         Clients = _callers[..protocol.Size];
         Texts = new KeyValueGenerator(dice);
-        _words = new ArgumentGenerator(dice, protocol.Timeout, keys => keys is null ? Texts.NextValue() : Texts.NextKey(isWrite: true));
+        // The lambda generates a string input. Its argument is null unless the input is a key.
+        _arguments = new ArgumentGenerator(dice, protocol.Timeout, keys => keys is null ? Texts.NextValue() : Texts.NextKey(isWrite: true));
         var server = StepWord.OneOf(Clients);
-        _steps = DefineSteps("", ask => ask());
+        _steps = DefineSteps(prefix: "", schedule: ask => ask());
+        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses the value of
+        // one {}. Passive labels a step that calls no node.
         Await = search.Steps.Passive.Define("wait until {} can take a request, at most {}", server, StepWord.Time, (one, time) =>
             search.Time.WaitUntil(time, () => IsReady(one)));
     }
@@ -54,6 +60,7 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
 
     public IReadOnlyList<NodeHandle> Clients { get; }
 
+    /// <summary>The servers that the code which draws faults wants to keep idle.</summary>
     public List<NodeHandle> ReservedClients { get; } = [];
 
     public Action<NodeHandle, TimeSpan> Await { get; }
@@ -77,6 +84,7 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
         Dictionary<string, Action<object?[]>> steps = [];
         foreach (var request in _protocol.Requests)
         {
+            // Words has a StepWord for each of the request's inputs.
             string sentence = $"{prefix}ask {{}} to {request.Name}({string.Join(", ", request.Words.Select(_ => "{}"))})";
             steps[request.Name] = _search.Steps.Define(
                 sentence,
@@ -92,6 +100,7 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
 
     public void DrawStyle()
     {
+        // OneOf picks one of its arguments, so 0 is twice as likely. SomeOf picks a non-empty subset.
         _sameServerPercent = _dice.OneOf(0, 0, 50);
         _favourites = _protocol.Requests.Count == 0 ? [] : _dice.SomeOf(_protocol.Requests);
     }
@@ -104,28 +113,32 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
         return ready.Count == 0 ? null : _dice.Pick(ready);
     }
 
+    /// <summary>Draws a request if the server is ready and the trial has room for more, and then may let time pass.</summary>
+    /// <param name="isWrite">Ignored, because a protocol has no reads and writes.</param>
+    /// <param name="within">How long the caller would wait for a service's reply; zero if it doesn't need to see the effect.</param>
     public void DrawCall(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         if (client is not null && IsReady(client) && DrawnCount < GeneratorTuning.OperationsMax)
             DrawRequest(client, _steps);
         // No reply says when the servers have finished reacting to a request. So if the caller wants to see the effect, sometimes wait for
-        // a random time. Without requests, always wait, because only timers make the servers work.
+        // a random time. If the protocol has no requests, always wait, because only timers make the servers work.
         bool waits = _protocol.Requests.Count == 0 || (within > TimeSpan.Zero && _dice.Chance(50));
+        // Timeout is the time after which a typical solution gives up on another node. Four timeouts are enough for a typical failover.
         var longestWait = within > _protocol.Timeout ? 4 * _protocol.Timeout : _protocol.Timeout;
-        // Don't wait at a point, that is, in the middle of another step.
+        // Point is set while another step is interrupted, such as just before a message arrives. Don't wait in the middle of that step.
         if (waits && _search.Run.Point is null)
             _search.Time.Wait(_dice.Between(1.Milliseconds(), longestWait));
     }
 
     // Guesses the leader without knowing the protocol. The candidates are the server that got the last request, the one that has sent the
-    // most calls, and those with the lowest and the highest number.
+    // most RPCs, and those with the lowest and the highest number.
     public SimulatedNode? GuessLeader()
     {
         var up = _protocol.Servers.Nodes.Where(server => server.IsUp).ToList();
         return up.Count == 0 ? null : _dice.OneOf(_lastAsked?.Node, up.MaxBy(server => server.CallsSent), up[0], up[^1]);
     }
 
-    /// <summary>Makes each kind of request once, without random choices. An exhaustive search starts from this run.</summary>
+    /// <summary>Makes each kind of request once, without random choices. An exhaustive search tries faults throughout this run.</summary>
     public void RunExample()
     {
         foreach (var request in _protocol.Requests)
@@ -142,9 +155,9 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
         if (allowed.Count == 0)
             return;
         var request = _dice.Pick(allowed);
-        object?[] inputs = _words.Draw(request.Words)
+        object?[] inputs = _arguments.Draw(request.Words)
             ?? throw new DeclarationException($"an input of '{request.Name}' has no values to choose from; give its StepWord some Examples");
-        // An OtherServer input was drawn from all servers. Draw it again from all but this one.
+        // An input declared as OtherServer must name a different server, but was drawn from all servers. Draw it again without this one.
         foreach (int index in IndexesOf(_protocol.OtherServer, request).Where(_ => Clients.Count > 1))
             inputs[index] = (server.Id + _dice.Between(1, Clients.Count - 1)) % Clients.Count;
         DrawnCount++;
@@ -158,11 +171,15 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
 
     private void Ask(NodeHandle server, ProtocolRequest request, object?[] inputs)
     {
+        // Skip the request if the server isn't ready, or if an OtherServer input names the server itself.
         if (FreeCaller(server) is not { } caller || IndexesOf(_protocol.OtherServer, request).Any(index => server.Id.Equals(inputs[index])))
             return;
+        // The plan has only a placeholder for a NewNumber input, so that even a repeated step gets a fresh number.
         foreach (int index in IndexesOf(_protocol.NewNumber, request))
             inputs[index] = NextNumber();
+        // This log only measures which combinations of faults and requests the trial has covered.
         _search.Faults.FaultLog?.Add(FaultLogEntry.OfCall(server.Node, _search.World.Now, inputs));
+        // Join combines the inputs into the request's single value.
         _operate(caller, () => _protocol.MakeRequestAsync(server, request, request.Join(inputs)));
     }
 
