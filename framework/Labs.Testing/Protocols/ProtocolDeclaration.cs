@@ -4,8 +4,16 @@ namespace Labs.Testing;
 
 /// <summary>Holds everything that a lab's author has declared in a <see cref="Protocol{TServer}"/>, in a form that doesn't depend on the
 /// server's type, and generates the lab's scenarios and rules from it.</summary>
-/// <remarks>The author's constructor runs again for every trial. So an instance also holds the state of one trial: its servers, the
-/// recorded events, and the requests (calls from the tests to a server) that have not returned.</remarks>
+/// <remarks>
+/// <para>A <i>protocol</i> is a lab with servers but no clients, such as broadcast. Its author declares <i>requests</i> (calls from the
+/// tests to a server), the faults, and the <i>properties</i> that the servers' events must have. Each generated scenario is a
+/// <i>search</i>: it takes random steps, and records them as a <i>plan</i> that can be replayed and edited. A <i>rule</i> is a requirement
+/// that the lab's README states.</para>
+/// <para>The author's constructor fills a new instance for each use. One instance is asked to <see cref="Describe"/> the lab. Each trial
+/// then has its own, which also holds that trial's servers, recorded events and unfinished requests.</para>
+/// <para>The base class has the settings, such as <c>GroupSizes</c> and <c>Faults</c>. Its <c>Require</c> rejects a mistaken declaration,
+/// whereas <c>Properties.Require</c> judges the student's servers.</para>
+/// </remarks>
 internal sealed class ProtocolDeclaration : DeclaredSystem
 {
     private const string FaultHints = "The other rules must hold under these faults. A call returns `null` if no reply came, and a call without a timeout can\nwait for 10 s.";
@@ -18,6 +26,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         Recorder = new EventRecorder(trial.World);
         Properties = new ProtocolProperties(this, trial.Part);
         OtherServer = StepWord.Number(0, trial.Servers - 1) with { Name = "SERVER" };
+        // After each run of a server's code, record any change in the values that the server exposes (its views), such as its leader.
         trial.World.AddInvariant(Recorder.ReadViews);
     }
 
@@ -29,8 +38,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     public List<ProtocolRequest> Requests { get; } = [];
 
-    // A StepWord generates an input of a request. ProtocolCallGenerator recognizes these two by reference and supplies their values.
-    // NewNumber is only a placeholder in a plan, so editing or repeating a step can never produce the same number twice.
+    // A StepWord generates an input of a request. ProtocolCallGenerator recognizes NewNumber and OtherServer by reference and supplies
+    // their values. A plan contains only the words "a new number", so editing or repeating a step can never produce the same number twice.
     public StepWord<int> NewNumber { get; } = StepWord.Choice("NUMBER", [0], _ => "a new number");
 
     public StepWord<int> OtherServer { get; }
@@ -38,29 +47,32 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     /// <summary>Maps a group size to the number of servers that may stop for good; null for the default, a minority.</summary>
     public Func<int, int>? MayStop { get; set; }
 
+    /// <summary>How many requests may be unfinished at one server at the same time.</summary>
     public int RequestsAtOnce { get; set; } = 1;
 
     /// <summary>Whether any kind of request returns a task. Such a task must complete in time once the faults have ended.</summary>
     public bool AwaitsRequests { get; set; }
 
+    /// <summary>Whether the servers are given reliable FIFO links, instead of calling each other directly.</summary>
     public bool HasFifoLinks { get; set; }
 
     /// <summary>The number of requests that the servers have received in this trial.</summary>
     public int RequestCount { get; private set; }
 
     /// <summary>The liveness properties: the lab's own, and "every request returns" if <see cref="AwaitsRequests"/> is set.</summary>
+    /// <remarks>Only with that setting does <see cref="FaultModelRule"/> return a rule with a time limit.</remarks>
     public IReadOnlyList<Goal> Goals =>
         FaultModelRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
-    /// <summary>Whether the steps of a large trial (a stress test) have added a grace period to the time limits.</summary>
+    /// <summary>Whether the trial has grown into a stress test, which adds a grace period to all time limits.</summary>
     public bool HasGracePeriod => Cluster.Grace > TimeSpan.Zero;
 
     protected override int ServersMax => 50;
 
     public int StopsMaxFor(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;
 
-    /// <summary>Creates another handle for each server. A search allows one request at a time per handle, so concurrent requests at a
-    /// server need several handles.</summary>
+    /// <summary>Creates another handle for each server.</summary>
+    /// <remarks>A search allows one request at a time per handle, so concurrent requests at a server need several handles.</remarks>
     public NodeHandle[] NewHandles() => HandlesOf(Servers);
 
     /// <summary>Declares a kind of request, and returns its log. <see cref="ProtocolRequest"/> explains the parameters.</summary>
@@ -95,16 +107,18 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         server.Node.InvokeAsync(async (object program) =>
     {
         bool isAllowed = false;
+        // The condition is the author's code. SuiteCode.Run runs it outside the node, so an exception isn't blamed on the student.
         Cluster.World.SuiteCode.Run(() => isAllowed = request.IsAllowed(server.Id));
         if (!isAllowed)
             return;
         RequestCount++;
-        var asked = request.Record(server.Node, value);
+        var requestEvent = request.Record(server.Node, value);
         // Make the trace show the request as the cause of what the server does next.
-        Cluster.World.Kernel.Trace.Causes.BeginSegment(asked.TraceEventNumber);
-        _unreturnedRequests.Add(asked);
+        Cluster.World.Kernel.Trace.Causes.BeginSegment(requestEvent.TraceEventNumber);
+        _unreturnedRequests.Add(requestEvent);
+        // RequireTask throws if the student's method has returned null instead of a task.
         await SimulatedNode.RequireTask(request.CallAsync(program, value));
-        _unreturnedRequests.Remove(asked);
+        _unreturnedRequests.Remove(requestEvent);
     });
 
     /// <summary>Checks the declaration, and returns its scenarios and rules.</summary>
@@ -123,9 +137,11 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         Require(
             !Properties.HasCutRules || (Faults.HasFlag(Harm.Cut) && GroupSizes.Max() > 1),
             "WhileCut needs a link that can be cut; allow Harm.Cut in AddServers, and have at least two servers");
-        // The ladder is the list of generated scenarios, from no faults to all. Each trial must use its own declaration, not this one.
-        var ladder =
-            new ScenarioLadder(this, (declared, rung) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, rung).RunAsync());
+        // The ladder is the list of generated scenarios, from no faults to all. The lambda runs one trial, and must use that trial's own
+        // declaration instead of this one.
+        var ladder = new ScenarioLadder(
+            this, (declared, profile) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, profile).RunAsync());
+        // Each lab's lab.json lists the scenarios by name, so renaming or adding a scenario breaks existing labs.
         ladder.AddWithoutFaults("The_protocol_works_without_faults", clients: 1);
         if (Requests.Count > 0)
             ladder.AddWithoutFaults("The_protocol_works_with_concurrent_requests");
@@ -149,15 +165,17 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         if (Properties.HasCutRules)
             text += "A cut of any links can also last. The rules about such a cut count their time from its start. ";
         const string Table = ProtocolProperties.CommonTable;
+        // The rule's id is "faults". Within replaces {} with the limit; Progress makes a rule without a limit.
         var rule = AwaitsRequests
             ? Rule.Within("faults", Table, text + "After the last fault, each request returns within {}.", ProgressLimit, path: Path)
             : Rule.Progress("faults", Table, text.TrimEnd(), path: Path);
         return rule with { GeneralHints = FaultHints };
     }
 
+    // The check of the liveness property "every request returns", for one server.
     private void RequireReturns(int server)
     {
-        // A request that a crash interrupted stays in the list forever, so only requests to the current incarnation count.
+        // A request that a crash interrupted stays in the list forever, so count only the requests since the server's latest start.
         var request = _unreturnedRequests.Find(asked => asked.Server == server && asked.Incarnation == Servers.Nodes[server].Incarnation);
         Properties.Require(request is null, "a request has not returned", request);
     }

@@ -31,8 +31,8 @@ public abstract class ProtocolEvent
     public override string ToString() => DescribeBeside(null);
 
     /// <summary>Describes the event, as in <c>server 1 reports deliver(7)</c>.</summary>
-    /// <param name="other">An event that the same message mentions, or null. If a long value must be shortened, the part in which it
-    /// differs from that event's value is kept.</param>
+    /// <param name="other">Another event that the same failure message mentions, or null. If this event's value must be shortened, the text
+    /// keeps the place where the two values differ.</param>
     internal string DescribeBeside(ProtocolEvent? other) => $"server {Server} {TextBeside(other)}";
 
     /// <summary>Like <see cref="DescribeBeside"/>, but without the server, as in <c>reports deliver(7)</c>.</summary>

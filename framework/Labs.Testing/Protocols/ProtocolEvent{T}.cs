@@ -2,7 +2,9 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>An entry of an <see cref="EventLog{T}"/>: a request, an upcall or a change of a view, together with its value.</summary>
+/// <summary>An entry of an <see cref="EventLog{T}"/>: something that happened at one server, together with its value.</summary>
+/// <remarks>The event is a request to the server, an upcall (a call from the server to its application), or a change of a view (a value
+/// that the server exposes).</remarks>
 /// <typeparam name="T">The type of the value.</typeparam>
 public sealed class ProtocolEvent<T> : ProtocolEvent
 {
@@ -15,5 +17,6 @@ public sealed class ProtocolEvent<T> : ProtocolEvent
 
     internal override string Content => ContentText.Of(Value);
 
+    // Returns a text such as "reports deliver(7)". A long value is shortened, keeping the place where it differs from the other event's.
     internal override string TextBeside(ProtocolEvent? other) => _log.Describe(Shortening.KeepingDifference(Content, other?.Content));
 }

@@ -5,11 +5,13 @@ namespace Labs.Testing;
 /// <summary>Collects the properties that a lab's author declares for a protocol, turns each into a rule of the lab's README, and runs their
 /// checks.</summary>
 /// <remarks>
-/// <para>A safety property is attached to an event log, and checked at each new event. Liveness properties (<i>goals</i>) and limits on
-/// costs (<i>budgets</i>) are only stored here, and are checked at the end of the trial.</para>
+/// <para>A protocol's tests keep a log for each kind of event at the servers, such as broadcasts or deliveries. A safety property is
+/// attached to one log, and checked at each new event. Liveness properties (<i>goals</i>) and limits on costs (<i>budgets</i>) are only
+/// stored here; <see cref="ProtocolFinalChecks"/> and <see cref="BudgetChecks"/> check them at the end of the trial.</para>
 /// <para>A check is the author's code, and calls <see cref="Require"/> for each condition. A false condition throws a
 /// <see cref="BreachException"/>, which <see cref="FindBreach"/> catches and returns. The caller decides whether that fails the trial,
 /// since a goal may be false until its time limit.</para>
+/// <para><c>DeclaredSystem.Require</c> is unrelated: it rejects a mistake in the author's declaration.</para>
 /// </remarks>
 /// <param name="part">The part of the lab, such as "B", to which the running scenario belongs. Properties of later parts are not checked.
 /// With null, all properties are checked.</param>
@@ -18,6 +20,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     /// <summary>The name of the README's table for the rules that apply to all parts.</summary>
     public const string CommonTable = "protocol";
 
+    // The default texts with which a lab's hints explain a broken rule to students.
     private const string SafetyHints = "The failure names the event that broke this rule. Shrink the run, and follow the causes of that event in the picture.";
     private const string GoalHints = "The failure names a server at which this didn't hold in time, or didn't last. Shrink the run, and find the message that\nshould have reached that server.";
     private const string CutHints = "This must hold although some links stay cut. Shrink the run, and look at the cut in the plan's last steps. Which\nservers could still reach each other, directly or through others?";
@@ -28,6 +31,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     public List<Goal> Goals { get; } = [];
 
+    /// <summary>The goals that must hold during a <i>cut</i>, a network partition that stays in place.</summary>
     public List<CutGoal> CutGoals { get; } = [];
 
     /// <summary>Whether any part of the lab has a property for a lasting partition. <see cref="CutGoals"/> lists only those that this
@@ -36,7 +40,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     public List<Budget> Budgets { get; } = [];
 
-    /// <summary>The ids of the rules that have tested a condition in this trial. A rule that no trial lists is vacuous.</summary>
+    /// <summary>The ids of the rules whose checks have tested at least one condition in this trial.</summary>
+    /// <remarks>This reveals a rule that never demands anything in any trial.</remarks>
     public HashSet<string> AppliedRuleIds { get; } = [];
 
     /// <summary>The rule whose check is running; null between checks.</summary>
@@ -45,10 +50,11 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     /// <summary>The first part to which the properties that are declared from now on apply; null for all parts.</summary>
     public string? FirstPart { get; set; }
 
-    /// <summary>The faults that the running search injects; null in a scenario with fixed steps, whose faults are unknown.</summary>
+    /// <summary>Tracks the faults that a scenario with random steps injects; null with fixed steps, whose faults aren't tracked.</summary>
     public SearchFaults? Faults { get; set; }
 
-    /// <summary>The time allowed for recovery from faults: the longest limit of any property, plus a large trial's extra time.</summary>
+    /// <summary>The time allowed for recovery from faults: the longest limit of any property, plus the extra time of a stress
+    /// test.</summary>
     public TimeSpan RecoveryTime =>
         Rules.OfType<TimeRule>().Select(rule => rule.Limit).DefaultIfEmpty(protocol.ProgressLimit).Max() + protocol.Cluster.Grace;
 
@@ -62,7 +68,9 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     public bool IsHealthy(Harm despite) => Faults is not null && Faults.IsCalmFor(RecoveryTime, despite);
 
     /// <summary>Adds a property that is checked at each new event of a log.</summary>
-    /// <param name="despite">Null to check under any faults. Otherwise, check only while <see cref="IsHealthy"/> holds for it.</param>
+    /// <param name="sentence">The requirement, as the README states it.</param>
+    /// <param name="despite">Null to check under any faults. Otherwise, faults suspend the check, except for the kinds given here. So
+    /// <c>Harm.None</c> means that every fault suspends it.</param>
     public void AddSafety<T>(string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check, Harm? despite)
     {
         DeclaredSystem.Require(events is not null, $"the log of '{id}' is null; declare its request, upcall or view first");
@@ -76,7 +84,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             var breach = FindBreach(rule, happened, () => check(happened));
             if (breach is null)
                 return;
-            // Point the failure report at the offending event, and at the event that the check has given as the reason.
+            // Make the offending event the failure's cause in the trace. Each node's Cite then marks events as evidence for the report: the
+            // offending one, and the one that the check has given as its reason.
             var world = protocol.Cluster.World;
             world.Kernel.Trace.Causes.BeginSegment(happened.TraceEventNumber);
             foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
@@ -85,6 +94,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         };
     }
 
+    /// <summary>Adds a property that must come to hold at each server within a limit, which replaces <c>{}</c> in the sentence.</summary>
     public void AddGoal(string id, string sentence, TimeSpan limit, Action<int> check)
     {
         var rule = AddTimeRule(id, sentence, limit, GoalHints);
@@ -134,6 +144,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         }
     }
 
+    /// <summary>Aborts the running check unless a condition holds.</summary>
+    /// <param name="otherwise">What is wrong, such as <c>it has not delivered 7</c>. It follows "but" in the failure's message.</param>
     public void Require(bool holds, string otherwise, ProtocolEvent? because)
     {
         var rule = CurrentRule ?? throw new InvalidOperationException("Require works only in the check of Always, WhileHealthy, Eventually or WhileCut");
@@ -175,6 +187,7 @@ internal sealed record Goal(TimeRule Rule, Action<int> Check);
 /// <summary>A liveness property for a lasting partition. Its check takes the number of a server, and who can reach whom.</summary>
 internal sealed record CutGoal(TimeRule Rule, Action<int, Reachability> Check)
 {
+    /// <summary>Binds the property to one partition, so that it can be watched like any other goal.</summary>
     public Goal During(Reachability cut) => new(Rule, server => cut.RunCheck(Check, server));
 }
 

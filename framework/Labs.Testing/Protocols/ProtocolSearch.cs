@@ -2,13 +2,23 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario that Labs has generated from a <see cref="Protocol{TServer}"/>: random requests and faults, then a
 /// repair, and then the checks of what must hold eventually.</summary>
-/// <remarks>All generated scenarios of a protocol use this class, and differ in their <see cref="ScenarioProfile"/>, which lists the
-/// allowed faults. <see cref="PlanGenerator"/> draws (chooses at random) most of the trial's steps, and this class adds what is specific to
-/// protocols. A replayed or shrunk trial skips <see cref="Draw"/>, so <see cref="FinishAsync"/> may rely only on what the steps
-/// did.</remarks>
+/// <remarks>
+/// <para>A protocol is a lab with servers but no clients, such as broadcast. Its generated scenarios all use this class, and differ in
+/// their <see cref="ScenarioProfile"/>, which lists the allowed faults. The base class runs a trial in three phases:</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> <i>draws</i> steps: it chooses them at random, and runs each at once. They are recorded as the
+/// <i>plan</i>.</item>
+/// <item><see cref="FinishAsync"/> ends the faults, and checks the lab's liveness properties.</item>
+/// <item>Some trials go on to check that idle servers stay correct, and within their budgets (limits on costs such as messages).</item>
+/// </list>
+/// <para>A replayed or shrunk trial runs a stored plan and skips <see cref="Draw"/>, so the later phases may rely only on what steps did.
+/// Adding or reordering a use of <c>Dice</c> changes the plans that the seeds give; <see cref="DeclaredSystem"/> says what to do
+/// then.</para>
+/// </remarks>
 internal sealed class ProtocolSearch : PlanSearch
 {
-    // A large trial repeats steps at most this often. The limit is low because the check of each event often reads all earlier events.
+    // Some trials are stress tests ("large" trials), which repeat steps up to this many times. The limit is low because the check of each
+    // event often reads all earlier events.
     private const int RepetitionsMax = 150;
 
     // How often a server stops for good at the very start, before any other has heard from it, and how often after the main work.
@@ -18,64 +28,74 @@ internal sealed class ProtocolSearch : PlanSearch
     // Only some trials add a final request. It shows that the servers still work, but it can also repair the damage of a bug.
     private const int LastRequestPercent = 40;
 
-    // How often a trial ends with a partition (a cut) that stays. The scenario whose only faults are cuts nearly always does, because it
-    // has few trials, and its part of the lab must still find the bugs that need such a partition.
+    // How often a trial ends with a lasting network partition (a cut). The scenario whose only faults are cuts nearly always ends in this
+    // way. It has few trials, and must still find the bugs that need a lasting cut.
     private const int LastingCutPercent = 40;
     private const int LastingCutPercentWithOnlyCuts = 95;
 
     private readonly ProtocolDeclaration _protocol;
     private readonly ProtocolCallGenerator _requests;
-    private readonly PlanGenerator _moves;
-    private readonly PeerMoves _peers;
+    private readonly PlanGenerator _planGenerator;
+    private readonly PeerMoves _peerFaults;
     private readonly PartitionEnding? _lastingCut;
-    private ProtocolFinalChecks? _end;
+    private ProtocolFinalChecks? _finalChecks;
 
-    public ProtocolSearch(ProtocolDeclaration protocol, ScenarioProfile rung)
+    public ProtocolSearch(ProtocolDeclaration protocol, ScenarioProfile profile)
         : base(protocol.Cluster)
     {
         _protocol = protocol;
-        protocol.ConfigureSearch(Parts, rung);
+        // Parts bundles the base class's helpers. This call makes Faults allow the faults that both the lab and the scenario allow.
+        protocol.ConfigureSearch(Parts, profile);
         protocol.Properties.Faults = Faults;
         Faults.StopsMax = protocol.StopsMaxFor(protocol.Size);
-        // A search rarely aims faults at repeated messages, such as heartbeats. Without requests, those are all the traffic, so they must
-        // count as new.
+        // Faults are rarely aimed at messages that repeat earlier ones, such as heartbeats. But a protocol without requests has no other
+        // traffic, so there every message must count as new.
         Parts.Interceptor.IsEveryMessageNew = protocol.Requests.Count == 0;
         _requests = new ProtocolCallGenerator(Parts, Dice, protocol, IsReady, Operate);
-        var context = new MoveContext(Parts, Dice, protocol, rung, _requests, Scale);
-        _moves = new PlanGenerator(context);
-        _peers = new PeerMoves(context);
+        var context = new MoveContext(Parts, Dice, protocol, profile, _requests, Scale);
+        _planGenerator = new PlanGenerator(context);
+        _peerFaults = new PeerMoves(context);
         if (Faults.Allowed.HasFlag(Harm.Cut) && protocol.Properties.HasCutRules)
             _lastingCut = new PartitionEnding(context, protocol, _requests);
-        // An exhaustive search starts from this small run, and tries faults at each of its points.
+        // An exhaustive search draws nothing. It replays this small run again and again, with faults at different moments.
         DefineStart("a short run, with each kind of request", _requests.RunExample);
-        // Every trial without faults, and some of the others, also check the idle servers. This runs after FinishAsync, which sets _end.
-        Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : GeneratorTuning.HealthyAgainPercent, () => _end!.StayHealthyAsync());
+        // Phase 3, with the percentage of trials that have it. The lambda runs after FinishAsync, which sets _finalChecks.
+        Endings.HealthyAgain(
+            Faults.Allowed == Harm.None ? 100 : GeneratorTuning.HealthyAgainPercent, () => _finalChecks!.StayHealthyAsync());
         Scale.RepetitionsMax = RepetitionsMax;
-        _moves.AllowLargeSteps();
+        // This defines the steps of a stress test, and must come last in the constructor.
+        _planGenerator.AllowLargeSteps();
     }
 
     protected override void Draw()
     {
+        // Choose what the strings in this trial's requests look like, and whether they repeat.
         _requests.Texts.DrawStyle(mayRepeat: true);
+        // Stop does nothing unless the scenario allows servers to stop.
         if (Dice.Chance(StopAtStartPercent))
             RandomFaults.Stop(Dice.Pick(_protocol.Servers.Nodes));
-        _moves.Draw();
+        // The main work: a random mix of requests, faults and waits.
+        _planGenerator.Draw();
         if (Faults.Allowed.HasFlag(Harm.Stop) && Dice.Chance(StopAtEndPercent))
-            _peers.StopServer();
+            _peerFaults.StopServer();
+        // The generator's "clients" are the servers that get the requests.
         if (Dice.Chance(LastRequestPercent))
             _requests.DrawCall(_requests.PickReadyClient());
+        // These steps only choose the cut; FinishAsync applies it. CutGoals are the properties that this scenario checks during a cut.
         int cutPercent = Faults.Allowed == Harm.Cut ? LastingCutPercentWithOnlyCuts : LastingCutPercent;
         if (_lastingCut is not null && _protocol.Properties.CutGoals.Count > 0 && Dice.Chance(cutPercent))
             _lastingCut.Draw();
     }
 
-    protected override void DrawAt(SearchPoint point) => _moves.DrawAt(point);
+    // Called in the middle of a step, such as just before a message arrives, so that a fault can be aimed at that moment.
+    protected override void DrawAt(SearchPoint point) => _planGenerator.DrawAt(point);
 
     protected override async Task FinishAsync()
     {
-        _moves.RecordPairCoverage();
+        // For coverage statistics, record which combinations of faults and loads the plan had.
+        _planGenerator.RecordPairCoverage();
         Repair();
-        // The notes keep a reference to the set, so they also include the rules that are first applied below.
+        // Report which properties have demanded anything in this trial. The notes share the set, so the checks below can still add to it.
         World.UpdateSearch(notes => notes with { AppliedRules = _protocol.Properties.AppliedRuleIds });
         if (_lastingCut is { IsPlanned: true })
         {
@@ -85,8 +105,9 @@ internal sealed class ProtocolSearch : PlanSearch
             Repair();
         }
 
-        _end = new ProtocolFinalChecks(_protocol);
-        await _end.SettleAsync();
+        _finalChecks = new ProtocolFinalChecks(_protocol);
+        // Fails the trial unless each liveness property comes to hold within its time limit.
+        await _finalChecks.SettleAsync();
         if (Faults.Allowed == Harm.None)
             BudgetChecks.CheckPerRequest(_protocol);
     }

@@ -55,13 +55,16 @@ public abstract partial class Protocol<TServer>
     /// <param name="read">Reads the value from the student's server. It must have no side effects.</param>
     /// <returns>A log with an event for the first value after each start of a server, and for each change.</returns>
     protected EventLog<T> View<T>(string name, Func<TServer, T> read) =>
+        // CallSubmission casts the server and calls the lambda. If the lambda throws, it helps to tell whether the lab or the student's
+        // code is at fault. Its first two arguments name the lambda in that message.
         _declared.Recorder.AddView(name, server => CallSubmission("view", name, server, read));
 
     private static (T1 First, T2 Second) Pair<T1, T2>(object?[] inputs) => ((T1)inputs[0]!, (T2)inputs[1]!);
 
-    // In these helpers, "words" generate the request's inputs, and "join" combines the inputs into the single value that is logged.
-    private EventLog<T> AddPlain<T>(string name, IStepParameter[] words, Func<object?[], T> join, Action<TServer, T> call,
-        Func<int, bool>? when)
+    // AddPlain is for a call that returns nothing, and AddAwaited for one that returns a task. In both, "words" generate the request's
+    // inputs, and "join" combines the inputs into the single value that is logged.
+    private EventLog<T> AddPlain<T>(
+        string name, IStepParameter[] words, Func<object?[], T> join, Action<TServer, T> call, Func<int, bool>? when)
     {
         return AddRequest(name, words, join, CallAsync, when);
 
@@ -75,6 +78,7 @@ public abstract partial class Protocol<TServer>
     private EventLog<T> AddAwaited<T>(
         string name, IStepParameter[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
     {
+        // This adds a liveness property to the lab: each request's task must complete in time once the faults have ended.
         _declared.AwaitsRequests = true;
         return AddRequest(name, words, join, call, when);
     }

@@ -4,16 +4,18 @@ using System.Runtime.CompilerServices;
 namespace Labs.Testing;
 
 /// <content>Declares the protocol's properties: safety (<c>Always</c>, <c>WhileHealthy</c>), liveness (<c>Eventually</c>, <c>WhileCut</c>)
-/// and limits on costs (the budgets). Each property's id and sentence become a rule in the lab's README. Safety and liveness properties
-/// come with a check, which reads the event logs and calls <c>Require</c> for each condition.</content>
+/// and limits on costs (the budgets). A lab's author calls these methods in the constructor. Each property's id and sentence become a rule
+/// in the lab's README. Safety and liveness properties come with a check, which reads the logs of the servers' events, and calls
+/// <c>Require</c> for each condition. A <i>correct</i> server is one that never stops for good.</content>
 public abstract partial class Protocol<TServer>
 {
     /// <summary>The numbers of the servers that are up now, even if they are paused or cut off.</summary>
-    /// <remarks>A server that was paused before its constructor ran still counts as down, because its logged views are out of
-    /// date.</remarks>
+    /// <remarks>A server that was paused before its constructor ran still counts as down, because the values that the logs have for it are
+    /// out of date.</remarks>
     protected IReadOnlyList<int> Up =>
         [.. _declared.Servers.Nodes.Where(node => node.IsRunning && !node.IsPausedAtStart).Select(node => node.Id)];
 
+    // CurrentRule is the rule whose check is running. Only a liveness property has a TimeRule.
     /// <summary>The numbers of the servers that never stop for good.</summary>
     /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it. They run after the last fault, so the
     /// servers that are still up count as the correct ones.</remarks>
@@ -21,11 +23,14 @@ public abstract partial class Protocol<TServer>
         ? Up
         : throw new InvalidOperationException("it is not yet known which servers are correct; use Correct only in Eventually, and Up elsewhere");
 
-    /// <summary>Checks the <see cref="WhileCut"/> properties in a staged scenario. Call it right after cutting the links.</summary>
+    /// <summary>Checks the <see cref="WhileCut"/> properties in a scenario with fixed steps, until their time limits have passed.</summary>
+    /// <remarks>Call it right after cutting the links, because it takes a snapshot of the links, and the limits count from the
+    /// call.</remarks>
     public Task KeepCutAsync() => new ProtocolFinalChecks(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
 
-    /// <summary>Restricts the properties that are declared after this call to the scenarios of the given part of the lab, and of later
-    /// parts. The README lists these properties in a table with the part's name.</summary>
+    /// <summary>Restricts the properties that are declared after this call to the scenarios of the given part of the lab, such as <c>B</c>,
+    /// and of later parts.</summary>
+    /// <remarks>The README lists these properties in a table with the part's name.</remarks>
     protected void FromPart(string part)
     {
         DeclaredSystem.Require(part is [>= 'A' and <= 'Z'], $"FromPart was given \"{part}\"; write one capital letter");
@@ -64,8 +69,8 @@ public abstract partial class Protocol<TServer>
     /// <summary>Declares a liveness property for a network partition (a <i>cut</i>). It must hold at each correct server within a time
     /// limit after the cut begins, and for as long as the cut lasts.</summary>
     /// <remarks>To test it, some trials with <see cref="Harm.Cut"/> end by cutting arbitrary links, once the servers have recovered from
-    /// all other faults. The servers may get requests just before the cut, at its start, and later. Later requests restart the
-    /// limit.</remarks>
+    /// all other faults. The servers may get requests just before the cut, at its start, and late in the cut. After late requests, the time
+    /// limit starts again.</remarks>
     /// <param name="id">The name of the rule.</param>
     /// <param name="sentence">The requirement, with <c>{}</c> in place of the limit.</param>
     /// <param name="limit">How long, in virtual time, the property may still be false, or become false again.</param>
@@ -93,6 +98,7 @@ public abstract partial class Protocol<TServer>
     protected void Require([DoesNotReturnIf(false)] bool holds, string otherwise, ProtocolEvent? because = null) =>
         _declared.Properties.Require(holds, otherwise, because);
 
+    // The compiler picks this overload for an interpolated string. FailureText formats the string only if the condition is false.
     /// <inheritdoc cref="Require(bool, string, ProtocolEvent)"/>
     protected void Require(
         [DoesNotReturnIf(false)] bool holds,

@@ -4,11 +4,11 @@ using Labs.Framework;
 namespace Labs.Testing;
 
 // A change must keep three design rules:
-// 1. A property's check calls Require instead of returning a bool. This tells Labs whether the property has ever demanded anything, and
-//    which event caused the demand.
-// 2. An Eventually property may become false again before its time limit, because servers can agree by chance before they have settled.
-// 3. An upcall (a server's call to its application) reaches the log only through EventLog.Record. The code of a crashed server keeps
-//    running until its next await, so a plain callback would let a dead server deliver a value.
+// 1. A property's check calls Require for each condition, instead of returning a bool. This tells Labs whether the property has ever
+//    tested anything, and which event gave rise to a failed condition.
+// 2. A liveness property (Eventually) may become false again before its time limit, because unsettled servers can agree by chance.
+// 3. An upcall (a server's call to its application) reaches the log only through EventLog.Record, which ignores a crashed server. The code
+//    of a crashed server keeps running until its next await, so a plain callback would let a dead server deliver a value.
 
 /// <summary>The base class for the tests of a lab that has servers but no clients, such as broadcast or failure detection. The lab's author
 /// declares the servers, their faults, their events and the properties of those events, and Labs generates the scenarios.</summary>
@@ -20,6 +20,16 @@ namespace Labs.Testing;
 /// <para>Each trial has its own instance, which is also that trial's cluster. So a <i>staged</i> scenario, whose steps the author writes
 /// out, takes the instance as its parameter.</para>
 /// </remarks>
+/// <example>
+/// A constructor for a lab in which servers spread the highest number.
+/// <code>
+/// AddServers(Harm.Messages | Harm.Stop, node => Subject.Create&lt;ISpreadServer&gt;(node));
+/// Offers = Request("offer", NewNumber, (server, number) => server.Offer(number));
+/// Highest = View("highest", server => server.Highest);
+/// Always("no-creation", "A server shows 0, or a number that was offered.", Highest, shown =>
+///     Require(shown.Value == 0 || Offers.Find(shown.Value) is not null, "no server was offered this number"));
+/// </code>
+/// </example>
 /// <typeparam name="TServer">The interface of the student's server.</typeparam>
 public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclaredProtocol
     where TServer : class
@@ -33,7 +43,8 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         : base(trial)
     {
         _declared = new ProtocolDeclaration(this, trial, path);
-        // The lab's lambdas run on the servers' nodes. If one of them throws, the student must not be blamed.
+        // The lab's lambdas run on the servers' nodes, where an exception would count against the student. Tell the simulator how to
+        // recognize the lab's own exceptions: they come from the suite's assembly, or from that of the server's interface.
         World.SuiteCode.IsLabError = error => LabErrors.IsLabBug(error, GetType().Assembly, typeof(TServer).Assembly);
     }
 
@@ -54,15 +65,15 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <summary>How many requests may be unfinished at one server at the same time. The default is 1.</summary>
     protected int RequestsAtOnce { get => _declared.RequestsAtOnce; init => _declared.RequestsAtOnce = value; }
 
-    /// <summary>The parts of the lab to which the scenarios of the ladder belong. The default is A, B and C.</summary>
+    /// <summary>The parts of the assignment to which the generated scenarios belong, by their faults. The default is A, B and C.</summary>
     protected (string WithoutFaults, string OneFault, string AllFaults) Parts { get => _declared.Parts; init => _declared.Parts = value; }
 
     ProtocolDeclaration IDeclaredProtocol.Declaration => _declared;
 
     string IDeclaresScenarios.SourcePath => _declared.Path;
 
-    /// <summary>Runs random requests, and random faults of the given kinds as far as they are declared. Use it as the whole body of a
-    /// scenario whose name begins with <c>Search_</c>.</summary>
+    /// <summary>Runs random requests, and random faults of the given kinds, except those that <c>AddServers</c> hasn't allowed.</summary>
+    /// <remarks>Use it as the whole body of a scenario whose name begins with <c>Search_</c>.</remarks>
     public Task SearchAsync(Harm faults) => new ProtocolSearch(_declared, new ScenarioProfile(faults)).RunAsync();
 
     /// <summary>Gives a server a request in a staged scenario.</summary>
@@ -80,9 +91,10 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <summary>Ends a staged scenario: repairs all faults except stopped servers, and checks what must hold eventually.</summary>
     public Task FinishAsync()
     {
-        var story = World.Announce("all faults end, except for stopped servers; what must hold eventually is checked", line: 0);
+        // Name this phase for a failure report. Line 0 keeps the report from pointing at this line of the framework.
+        var announcement = World.Announce("all faults end, except for stopped servers; what must hold eventually is checked", line: 0);
         EndFaults();
-        return new ProtocolFinalChecks(_declared) { Announcement = story }.SettleAsync();
+        return new ProtocolFinalChecks(_declared) { Announcement = announcement }.SettleAsync();
     }
 
     GeneratedScenarios IDeclaresScenarios.Describe() => _declared.Describe();
@@ -99,13 +111,14 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     {
         DeclaredSystem.Require(!faults.HasFlag(Harm.Crash), "FIFO links don't survive a restart; allow Harm.Stop instead of Harm.Crash");
         _declared.HasFifoLinks = true;
+        // The links wait half of Timeout for each acknowledgement, and resend a message until it is acknowledged.
         AddServers(faults, node => start(node, new FifoLinks(node, Timeout / 2)));
     }
 
     /// <summary>False: Labs doesn't assume that progress needs a majority, because the declared properties say what must hold.</summary>
     protected override bool NeedsMajority => false;
 
-    // This override only calls its base. It stays because it was released, and a public member is never removed.
+    // This override only calls its base. It stays because it is part of the released API, from which no member is ever removed.
     /// <inheritdoc/>
     protected override Exception TimedOut(TimeRule rule, string what) => base.TimedOut(rule, what);
 }

@@ -2,11 +2,12 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Tells a <c>WhileCut</c> check which servers can reach each other during a network partition (a <i>cut</i>).</summary>
+/// <summary>Tells a lab's check which servers can reach each other during a network partition (a <i>cut</i>).</summary>
 /// <remarks>
 /// <para>A cut can remove any links, so the servers need not fall into separate sides. If only the link between 0 and 1 is cut, these two
 /// are not <i>linked</i>, but they still <i>reach</i> each other through server 2. Servers are identified by their numbers.</para>
-/// <para>This is a snapshot from the start of the cut. A stopped, crashed or paused server reaches no server, not even itself.</para>
+/// <para>This is a snapshot from the start of the cut. A stopped, crashed or paused server reaches no server, not even itself. A lab's
+/// author gets the snapshot in the check of a property that was declared with <c>WhileCut</c>.</para>
 /// </remarks>
 public sealed class Reachability
 {
@@ -36,8 +37,9 @@ public sealed class Reachability
     }
 
     /// <summary>The virtual time at which the cut began. Compare it with the <see cref="ProtocolEvent.Time"/> of an event.</summary>
-    /// <remarks>A check that reads this property may assume that all earlier work had ended by that time. In a trial whose cut interrupts a
-    /// request, the failures of such a check are therefore ignored.</remarks>
+    /// <remarks>Reading this property has a side effect. A check that tells events before the cut from events during it may assume that all
+    /// earlier work had ended when the cut began. That is false if the cut has interrupted a request. So in such a trial, a check that has
+    /// read this property can't fail.</remarks>
     public TimeSpan Since
     {
         get
@@ -70,7 +72,7 @@ public sealed class Reachability
         }
         catch (BreachException) when (InterruptsWork && _wasSinceRead)
         {
-            // A check that sorts work into before and during the cut can't judge work that the cut has interrupted.
+            // The check has found a false condition, but may have assumed that no work was under way at the cut. See Since.
         }
     }
 

@@ -5,11 +5,13 @@ namespace Labs.Testing;
 /// <summary>A problem that a trial has revealed, and that the student is told about although it costs no points.</summary>
 /// <remarks>Advice has two sources. A <i>probe</i>, the optional interface through which a student's server exposes its state, may show a
 /// wrong state in a trial that still passes. Or the trial may break a rule that the lab declares as advisory.</remarks>
+/// <param name="Finding">What was seen.</param>
 /// <param name="IsOfProbe">True for a wrong state that a probe showed; false for a broken advisory rule.</param>
 internal sealed record Advice(Scenario Scenario, ulong Seed, Violation Finding, bool IsOfProbe)
 {
     /// <summary>Returns the first wrong state that a probe showed in a passed trial, worded for a report; otherwise null.</summary>
-    /// <remarks>In a failed trial, the wrong state is instead part of the failure's reason.</remarks>
+    /// <remarks>The run keeps that state in its <c>Explanation</c>. In a failed trial, the state is instead part of the failure's
+    /// reason.</remarks>
     public static Violation? FindWrongState(TrialResult trial) =>
         trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonPhrasing.Reword(state.Violation, trial) : null;
 

@@ -5,8 +5,8 @@ namespace Labs.Testing;
 
 /// <summary>Turns the <see cref="Advice"/> from many trials (findings that cost no points) into a few blocks of text, without repeating
 /// itself or the reported failures.</summary>
-/// <remarks>A finding is either a wrong state that the student's <i>probe</i>, an optional inspection interface, has shown, or a broken
-/// advisory rule.</remarks>
+/// <remarks>A finding is one of two things. The student's <i>probe</i>, an optional interface that exposes a server's state, has shown a
+/// wrong state. Or the trial has broken a rule that the lab declares as only advisory.</remarks>
 /// <param name="rules">The lab's rules, whose sentences the blocks quote.</param>
 internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
 {
@@ -21,19 +21,19 @@ internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
     /// <param name="found">The advice, in the order of the scenarios and their trials.</param>
     public IEnumerable<AdviceBlock> Blocks(IReadOnlyList<Advice> found, IReadOnlyList<FailureReport> failures)
     {
-        var reportedMarks = failures.Select(failure => MarkOf(failure.Violation)).ToHashSet();
+        var reportedSignatures = failures.Select(failure => SignatureOf(failure.Violation)).ToHashSet();
         var failedScenarios = failures.Select(failure => failure.Scenario).ToHashSet();
         var states = found.Where(advice => advice.IsOfProbe && !failedScenarios.Contains(advice.Scenario.Name))
-            .GroupBy(advice => MarkOf(advice.Finding))
-            .Where(alike => !reportedMarks.Contains(alike.Key));
+            .GroupBy(advice => SignatureOf(advice.Finding))
+            .Where(alike => !reportedSignatures.Contains(alike.Key));
         var brokenRules = found.Where(advice => !advice.IsOfProbe).DistinctBy(advice => advice.Finding.Rule);
         return states.Select(alike => WrongStateBlock([.. alike]))
             .Concat(brokenRules.Select(advice => Block(advice, advice.Finding.Text)));
     }
 
-    // Identifies a finding regardless of its names and numbers. A failure that followed a wrong state has that state as its Cause. The kind
-    // is a dummy, so that failures of any kind can be compared with advice.
-    private static FailureSignature MarkOf(Violation found) => FailureSignature.Of("advice", found.Cause ?? found);
+    // Returns a key that is equal for findings that differ only in their names and numbers. If a wrong state preceded a failure, that state
+    // (the Cause) stands for the failure. "advice" replaces the kind of failure, so that failures of any kind can match advice.
+    private static FailureSignature SignatureOf(Violation found) => FailureSignature.Of("advice", found.Cause ?? found);
 
     private AdviceBlock WrongStateBlock(Advice[] alike)
     {
@@ -50,8 +50,8 @@ internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
     private AdviceBlock Block(Advice advice, string text)
     {
         List<ReportLine> lines = [new("", Title + TraceText.Plain(PathFor(text)))];
-        // A fresh finding may state its rule with the limit of one particular check, but a stored result keeps only the rule's id. Always
-        // quote the lab's general sentence, so that both look the same.
+        // Demand is the rule's sentence, which RuleText prints. A fresh finding may have it with the limit of one particular check, and a
+        // finding from a stored result lacks it. Always use the lab's general sentence, so that both look the same.
         var withRuleSentence = advice.Finding with { Demand = rules.FirstOrDefault(rule => rule.Id == advice.Finding.Rule)?.Sentence };
         if (!advice.IsOfProbe)
             lines.Add(Labelled("rule", withRuleSentence.RuleText()));

@@ -4,10 +4,11 @@ namespace Labs.Testing;
 
 /// <summary>Decides which failures probably come from the same bug, so that a student isn't shown one bug many times. Failures with equal
 /// keys share one report, one picture and one annotation.</summary>
-/// <remarks>Many different bugs can break one rule, so the wording of the reason must match too. An exception with a known line is
-/// identified by that line alone, whoever called it.</remarks>
-/// <param name="Rule">The kind of failure, and the broken rule.</param>
-/// <param name="Words">The reason without its names and numbers.</param>
+/// <remarks>Many different bugs can break one rule, so the wording of the reason must match too. But a thrown exception with a known line
+/// is identified by that line alone, whoever called it.</remarks>
+/// <param name="Rule">The kind of failure, and the section of the lab's README that the reason links to. If the reason has no link, its
+/// wording stands in for the section.</param>
+/// <param name="Words">The kind of failure, and the reason without its names and numbers.</param>
 /// <param name="Code">The file name and line that threw or looped; empty if there is none.</param>
 internal sealed record BugKey(FailureSignature Rule, FailureSignature Words, string Code)
 {
@@ -23,8 +24,8 @@ internal sealed record BugKey(FailureSignature Rule, FailureSignature Words, str
             return new BugKey(anyReason, anyReason, line);
         }
 
-        // If a wrong state (the Cause) preceded the failure, it identifies the bug, whichever check failed later. Copy only the text,
-        // because FailureSignature would otherwise use the link to the handout instead of the wording.
+        // The Cause, if any, is an earlier wrong state inside a server. It identifies the bug, whichever check failed later. The copy has
+        // no link to the README, because FailureSignature.Of prefers a link to the wording.
         var words = new Violation((violation.Cause ?? violation).Text);
         return new BugKey(FailureSignature.Of(kind, violation), FailureSignature.Of(kind, words), line);
     }

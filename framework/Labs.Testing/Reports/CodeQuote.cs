@@ -15,8 +15,8 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
     public string Place(SourceLine line) => $"{pathFor(line.File)}:{line.Line}";
 
     /// <summary>Returns the line at which annotations and editors should point; null if no line is reliable enough.</summary>
-    /// <remarks>The <i>lead</i> is the fact that a report marks as the likely cause. Only some kinds of lead usually have a line inside the
-    /// buggy code, and <see cref="Ranking.TrustIn"/> knows which.</remarks>
+    /// <remarks>A diagnosis picks the facts that explain a failed run, and its <i>lead</i> is the fact that it marks as the likely cause.
+    /// <see cref="Trust.Line"/> means that a lead of this kind usually has its line inside the buggy code.</remarks>
     public SourceLine? LineOfBug(Diagnosis? diagnosis) =>
         diagnosis?.Lead is { } lead && Ranking.TrustIn(lead) == Trust.Line ? LineOf(lead) : null;
 
@@ -25,8 +25,9 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
     {
         if (evidence.Source is not { } line)
             return null;
-        // If the line begins with an access modifier, it is a whole one-line method. The decision was then made by its caller, so show the
-        // calling line instead, unless that line merely registers a handler.
+        // A line that begins with an access modifier is a whole one-line method. Its caller made the decision that matters, so show the
+        // calling line instead. But a calling line such as "node.Handle((Ping p) => OnPing(p))" only registers a handler, and would say
+        // less.
         bool isWholeMethod = Quote(line)?.Split(' ')[0] is "public" or "private" or "internal";
         if (!isWholeMethod || evidence.Caller is not { } caller || Quote(caller) is not { } call)
             return line;
@@ -42,7 +43,7 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
             return null;
         bool hasBraceLine = TextAt(line.Line - 1) == "{";
         string above = TextAt(line.Line - (hasBraceLine ? 2 : 1));
-        // A semicolon means that the condition has its statement on the same line, so it doesn't guard the next line.
+        // The line above guards this one if it begins with a condition, and has no statement of its own as in "if (done) return;".
         bool isGuard = Conditions.Any(start => above.StartsWith(start, StringComparison.Ordinal)) && !above.Contains(';');
         string condition = above.Split("//")[0].TrimEnd();
         // If more statements follow in the block, write "{ statement ... }". Otherwise the line would seem to be all that is guarded.
@@ -51,6 +52,6 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
         string quote = isGuard ? $"{condition.TrimEnd('{', ' ')} {guarded}" : text;
         return quote.Length > LengthMax ? $"{quote[..LengthMax]}..." : quote;
 
-        string TextAt(int number) => textOf(new CodePlace(line.File, number, ""))?.Trim() ?? "";
+        string TextAt(int number) => textOf(new CodePlace(line.File, number, Method: ""))?.Trim() ?? "";
     }
 }

@@ -5,11 +5,11 @@ namespace Labs.Testing;
 
 /// <summary>A signature of a failure that ignores its particular servers, keys, indexes and times, so that two runs can be said to fail in
 /// the same way.</summary>
-/// <remarks>For example, shrinking accepts a simpler run only if its failure has the same mark. The reasons "term 3 has leaders 0 and 2"
-/// and "term 7 has leaders 1, 2 and 4" would both become "term # has leaders #".</remarks>
+/// <remarks>For example, shrinking, which looks for a shorter run with the same failure, compares signatures. The reasons "term 3 has
+/// leaders 0 and 2" and "term 7 has leaders 1, 2 and 4" both become "term # has leaders #".</remarks>
 /// <param name="Kind">The kind of failure as a word, such as <c>safety</c>.</param>
-/// <param name="Rule">The section of the handout that the reason links to. Without a link, it is the reason with <c>#</c> in place of its
-/// names and numbers.</param>
+/// <param name="Rule">The section of the lab's README that the reason links to. Without a link, it is the reason with <c>#</c> in place of
+/// its names and numbers.</param>
 internal sealed partial record FailureSignature(string Kind, string Rule)
 {
     public static FailureSignature Of(Failure failure) => Of(FailureReport.KindName(failure.Kind), failure.Violation);
@@ -21,11 +21,11 @@ internal sealed partial record FailureSignature(string Kind, string Rule)
             : List().Replace(NameOrNumber().Replace(violation.WithoutLinks(), "#"), "#"));
     }
 
-    // Matches a node's address, text in double or single quotation marks (but not an apostrophe, as in "didn't"), or a number.
+    // Matches a node's address ("raft/2"), text in double or single quotation marks (but not an apostrophe, as in "didn't"), or a number.
     [GeneratedRegex("""\b[a-z]+/\d+\b|"[^"]*"|(?<!\w)'.*?'(?!\w)|-?\d+(?:[.,]\d+)*""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NameOrNumber();
 
-    // Matches a list of placeholders, such as "#, # and #", so that the length of a list doesn't affect the mark.
+    // Matches a list of placeholders, such as "#, # and #", so that the length of a list doesn't affect the signature.
     [GeneratedRegex("#(?:(?:,| and|, and) #)+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex List();
 }

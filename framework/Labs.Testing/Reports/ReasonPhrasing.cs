@@ -18,6 +18,7 @@ internal static class ReasonPhrasing
         // "server 0" is unambiguous only if the run has a single group of servers.
         string? group = trial.ServerGroup
             ?? NodeNames.FindOnlyServerGroup(trial.Run.Trace.Where(TracedEvents.IsAtNode).Select(e => e.Node));
+        // PhraseFormatter changes the notation, and Plain removes line breaks and control characters.
         var worded = PhraseFormatter.Reword(found, group).WithTexts(TraceText.Plain);
         return worded with { Text = WithUnwrittenLabel(worded) };
     }
@@ -28,6 +29,8 @@ internal static class ReasonPhrasing
 
     /// <summary>Returns the line of a report that says what went wrong: the kind of failure and the reason, beginning with the earlier
     /// wrong state if one is known.</summary>
+    /// <remarks>The forms are <c>KIND: FINDING</c>, <c>safety: CAUSE. After that: FINDING</c>, and <c>CAUSE. After that, KIND: FINDING</c>.
+    /// If the student simply hasn't written some code yet, the line names no kind.</remarks>
     public static string Headline(string kind, Violation found)
     {
         if (found.IsUnwritten())

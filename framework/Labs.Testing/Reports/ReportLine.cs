@@ -13,7 +13,7 @@ internal sealed record ReportLine(string Head, string Text, LineStyle Style = Li
     /// <summary>Whether the line must not be wrapped, so that it can be pasted or clicked.</summary>
     public bool StaysWhole => Style is LineStyle.Command or LineStyle.Link;
 
-    /// <summary>Creates a line with a label in its own column.</summary>
+    /// <summary>Creates a line with a label, such as <c>rule</c>, in a column that fits the longest label in use.</summary>
     public static ReportLine Labelled(string label, string text, LineStyle style = LineStyle.Plain) => new($"  {label,-7}  ", text, style);
 
     /// <summary>Wraps prose for a small terminal. The text must contain no path and no command, because these could be split.</summary>
