@@ -20,8 +20,9 @@ internal static partial class SectionLinks
         string anchor = link.Groups["anchor"].Value;
         try
         {
+            // AnchorOf gives a heading the same anchor as GitHub does, and returns null for any other line.
             int index = Array.FindIndex(File.ReadAllLines(Path.Combine(course, page)), line => HandoutLinks.AnchorOf(line) == anchor);
-            // If a course has removed the section, the page opens at its top.
+            // The index is -1 if a course has removed the section. The page then opens at its top.
             return $"{page}:{Math.Max(index, 0) + 1} #{anchor}";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -5,17 +5,17 @@ namespace Labs.Testing;
 /// <summary>Lays out the facts that explain a failure as a table in order of time, with a virtual time, a node and a sentence in each
 /// row.</summary>
 /// <remarks>
-/// <para>A fact's details and its source location go below its row. The <i>lead</i>, the fact that the diagnosis considers the likely
-/// cause, is marked with <c>&gt;</c>.</para>
+/// <para>The diagnosis has already chosen the facts from the run's trace. The <i>lead</i>, the fact that it considers the likely cause, is
+/// marked with <c>&gt;</c>. Below a row come the fact's details, its source location, the quoted code, and the code's callers.</para>
 /// <para>To keep the report short, a location is normally printed only the first time it occurs, and the code itself is quoted only for the
-/// most important facts.</para>
+/// most important facts. Long lines are wrapped later.</para>
 /// </remarks>
 /// <param name="code">Formats source locations, and fetches the code at them.</param>
 internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 {
     private readonly Evidence? _lead = diagnosis.Lead;
 
-    // The best known cause, even if it isn't reliable enough to be the lead; without a cause, the most relevant fact.
+    // The diagnosis's best guess at the cause, even if it is too unreliable to be the lead. Without a guess, the most relevant fact.
     private readonly Evidence? _mainFact = diagnosis.Cause ?? diagnosis.ShownRows.FirstOrDefault();
 
     /// <summary>Whether every fact also shows its event's number, its line of code, and that line's caller.</summary>
@@ -37,12 +37,13 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
             if (fact.Node.Length > 0)
                 head += $"{NameOf(fact).PadRight(nodeWidth + (2 * fact.Depth))}  ";
             string eventNumber = IsVerbose ? $" (event {fact.Event.Id})" : "";
+            // Facts can contain a student's text, so Plain reduces them to one line without control characters.
             string sentence = TraceText.Plain(fact.Text + fact.TextSuffix);
             lines.Add(new ReportLine(head, sentence + eventNumber, isLead ? LineStyle.Lead : LineStyle.Plain));
             string indent = new(' ', head.Length);
             lines.AddRange(fact.DetailLines.Select(text => new ReportLine(indent, TraceText.Plain(text))));
             bool isNewLocation = shownLocations.Add((fact.Source, fact.OuterCaller));
-            // A "blank turn" says only that the node's code ran, so it would be useless without its location.
+            // A fact with IsBlankTurn says only that the node's code ran, so it would be useless without its location.
             if (isNewLocation || fact.IsBlankTurn || ShouldQuoteCode(fact) || isLead)
                 lines.AddRange(CodeOf(fact).Select(text => new ReportLine(indent, TraceText.Plain(text), LineStyle.Code)));
         }
@@ -61,7 +62,8 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         yield return code.Place(line);
         if (ShouldQuoteCode(fact) && code.Quote(line) is { } quote)
             yield return $"| {quote}";
-        // Outer is set if one class sent a request on behalf of another, as a client stub does for a lock. It is the line in the lock.
+        // Caller is the direct caller. OuterCaller is set only if one class sent a request on behalf of another. For example, if a lock
+        // calls a client stub, the fact's own line is in the stub, and OuterCaller is the line in the lock.
         SourceLine?[] callers = [IsVerbose ? fact.Caller : null, fact.OuterCaller];
         foreach (var caller in callers.OfType<SourceLine>().Except([line]))
             yield return $"called from {code.Place(caller)}";

@@ -10,8 +10,8 @@ internal static partial class WordWrap
 {
     /// <summary>Breaks a text between its words. A word that is wider than a row stays whole.</summary>
     /// <param name="head">The columns before the text in the first row, which are never broken.</param>
-    /// <param name="indent">The number of spaces before each later row. If this is positive and a long word wouldn't fit, it is reduced,
-    /// but not below one.</param>
+    /// <param name="indent">The number of spaces before each later row. A row gets fewer if its first word wouldn't fit otherwise, but a
+    /// positive indent never drops to zero.</param>
     public static List<string> Rows(string head, string text, int indent, int width)
     {
         string[] words = BreakableSpace().Split(text);

@@ -2,6 +2,8 @@ namespace Labs.Testing;
 
 /// <summary>Lists the leader elections of a trial, and decides which of them restart the time limit of a wait.</summary>
 /// <remarks>
+/// <para>A scenario often waits a limited time for progress that needs a leader. As in Raft, servers elect one in numbered <i>terms</i>,
+/// and try again in a newer term after a random election timeout.</para>
 /// <para>Even with correct code, any election can fail by chance, because votes split or are lost. A fixed limit would sometimes fail such
 /// code. So a wait's limit starts again with each new attempt. Solutions with long election timeouts then get as many chances as those with
 /// short ones, while servers that stop trying, or that have a leader, get no more time.</para>
@@ -21,8 +23,8 @@ internal sealed class ElectionLog
     public void Add(Election election) => _elections.Add(election);
 
     /// <summary>Returns, oldest first, the elections that restart the limit of a wait that began at the given time.</summary>
-    /// <remarks>These are all elections except those that succeeded at the first attempt. A first attempt that is still undecided is
-    /// included, and drops out of the list if it finds a winner.</remarks>
+    /// <remarks>Every election counts, unless it is a first attempt that has found a winner. So a first attempt is listed while it is
+    /// undecided, and may later drop out of the list.</remarks>
     public List<Election> RestartsSince(TimeSpan start) =>
         [.. Since(start).Where(election => election.IsRepeat || !election.HasWinner).Take(RestartsMax)];
 
@@ -45,5 +47,6 @@ internal sealed class Election
     /// term, a candidate may just be resending its requests.</summary>
     public required bool FollowsFailure { get; init; }
 
+    /// <summary>Whether a new leader has appeared. It is set later, when the election is already in the log.</summary>
     public bool HasWinner { get; set; }
 }

@@ -51,8 +51,8 @@ public record Rule
     public string? OnlyStaged { get; init; }
 
     /// <summary>The last release of Labs that relaxed the rule's check; <see langword="null"/> if none did.</summary>
-    /// <remarks><c>--verify</c> reruns the trials of a stored grade. Trials that obeyed the rule are the same as before, but a trial that
-    /// broke it in an older release may pass today. For a scenario with such a trial, only the verdict is compared.</remarks>
+    /// <remarks><c>--verify</c> reruns the trials of a stored grade, and compares the results. A trial that broke the rule in an older
+    /// release may pass today, so for a scenario with such a trial, only the scenario's verdict is compared.</remarks>
     public string? LoosenedIn { get; init; }
 
     /// <summary>The default hints of a rule that the framework has generated from a lab's declaration of a service or protocol;
@@ -67,7 +67,7 @@ public record Rule
     /// <summary>The path of the hints, such as <c>labs/NAME/FAILURES.md#votes</c>.</summary>
     public string See => $"labs/{_lab}/{HintsFile}#{Hints}";
 
-    /// <summary>A sentence that says why a check's limit is not the stated one; empty if it is.</summary>
+    /// <summary>A sentence, with a leading space, that says why a check's limit differs from the README's; otherwise empty.</summary>
     private protected virtual string LimitRemark => "";
 
     /// <summary>Creates a rule about something that must never happen.</summary>
@@ -132,19 +132,21 @@ public record Rule
     public FailureException Broken(string seen) => new(Kind, Describe(seen));
 
     /// <summary>Ends the run with a failure that no fault excuses, such as a wrong answer to a client.</summary>
-    /// <remarks>Shrinking reruns a failed trial with some faults left out. A failed <see cref="Check(bool, string)"/> may have relied on
-    /// those faults, and then only makes the run inconclusive. A failure that is reported here counts regardless.</remarks>
+    /// <remarks>Shrinking simplifies a failed trial by rerunning it with some faults left out. If <see cref="Check(bool, string)"/> fails
+    /// in such a rerun, the run is only inconclusive, because the check may have relied on the missing faults. Use this method for a
+    /// failure that proves a bug whichever faults have happened.</remarks>
     /// <param name="seen">What was seen.</param>
     /// <param name="details">More information, in lines.</param>
     /// <returns>The exception to throw, which also ends the scenario.</returns>
     public FailureException Fail(World world, string seen, string details = "")
     {
         ArgumentNullException.ThrowIfNull(world);
+        // This records the verdict at once, unless the rule is exempt, as advice is. It does not throw, so the scenario is still running.
         world.Fail(Kind, Describe(seen), details);
         return Broken(seen);
     }
 
-    /// <summary>Returns what was seen, together with the rule and its hints.</summary>
+    /// <summary>Builds the content of a failure's message: what was seen, the rule's sentence, and the link to its hints.</summary>
     public Violation Describe(string seen) => new(seen, See, Id) { Demand = Sentence + LimitRemark };
 
     private static string WithLimit(string id, string sentence, string limit) => sentence.Contains("{}", StringComparison.Ordinal)

@@ -16,8 +16,8 @@ public sealed record TimeRule : Rule
     /// <summary>The time allowed. In a copy of the rule, it can differ from the time in the rule's sentence.</summary>
     public TimeSpan Limit { get; internal init; }
 
-    /// <summary>Whether a wait's time starts again when a leader election fails. This has no effect unless the lab's cluster calls
-    /// <c>ObserveElections</c>.</summary>
+    /// <summary>Whether a wait's time starts again when a leader election fails, which can happen by chance even to correct code.</summary>
+    /// <remarks>This has no effect unless the lab's cluster calls <c>ObserveElections</c>.</remarks>
     public bool AllowsForElections { get; init; }
 
     /// <summary>Why the wait's time last started again. It is set only in the copy that describes a timeout.</summary>
@@ -29,6 +29,7 @@ public sealed record TimeRule : Rule
     /// <summary>The time in the rule's sentence.</summary>
     internal TimeSpan StatedLimit { get; init; }
 
+    // A failure's message appends this to the rule's sentence.
     private protected override string LimitRemark =>
         Reason is null ? "" : $" Here the limit is {TraceText.Seconds(Limit + Grace)}, because {Reason}.";
 
@@ -50,8 +51,8 @@ public sealed record TimeRule : Rule
     public TimeRule Plus(TimeSpan time) => this with { Limit = Limit + time };
 
     /// <summary>Returns the limit, for a check that compares times itself instead of using a wait.</summary>
-    /// <remarks>Prefer this to reading <see cref="Limit"/>: it also reports the limit to Labs' own tests, which compare every limit that a
-    /// scenario applies with a stored list.</remarks>
+    /// <remarks>Prefer this to reading <see cref="Limit"/>. It also reports the limit to the tests of the framework itself, which compare
+    /// every limit that a scenario applies with a stored list.</remarks>
     public TimeSpan ApplyIn(World world)
     {
         ArgumentNullException.ThrowIfNull(world);
@@ -68,10 +69,11 @@ internal enum RestartCause
 {
     None,
 
-    /// <summary>An election has followed another one, in a newer term.</summary>
+    /// <summary>An election had no winner, and a new one has begun in a newer term (Raft's number for an election).</summary>
     FailedElection,
 
-    /// <summary>A server has kept sending requests without reaching a leader, but no newer term has shown that an election failed. The
-    /// requests may be pre-votes, or the heartbeats of a leader that reports a wrong status.</summary>
+    /// <summary>A server has kept sending requests without reaching a leader, but no newer term proves that an election failed.</summary>
+    /// <remarks>The requests may be pre-votes, which ask for support without beginning a term. They may also be the heartbeats of a leader
+    /// that wrongly reports that it doesn't lead.</remarks>
     NoLeader,
 }

@@ -3,15 +3,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Generates the parts of a search's plan that suit any service with clients: lost replies that force a retry, operations that
-/// race, requests that arrive again, slow links, and faults of clients.</summary>
+/// <summary>Generates the random test steps that suit any service with clients: lost replies that force a retry, operations that race,
+/// requests that arrive again, slow links, and faults of clients.</summary>
 /// <remarks>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once, and a <i>move</i> is one recipe for doing so. Most methods are
-/// moves that the search calls between steps. <see cref="DrawAt"/> instead acts in the middle of a step, at a <see cref="SearchPoint"/>.
-/// Its probabilities, the <i>style</i>, are themselves drawn from <see cref="ClientTuning"/>, and hold for one <i>round</i>, which lasts
-/// until the next style is drawn.</para>
-/// <para>A replay runs only the recorded steps, and never this code, so a move must change the world only by calling steps. The moves
-/// assume running clocks, so don't use them after <see cref="PlanSearch.StopClocks"/>.</para>
+/// <para>A <i>search</i> is a scenario that <i>draws</i> its steps: it chooses each at random, runs it at once, and records it in a
+/// <i>plan</i>. A <i>move</i> is one recipe for drawing steps. The search calls most moves between steps. It calls <see cref="DrawAt"/> in
+/// the middle of a step, at each <see cref="SearchPoint"/>, such as just before a message arrives.</para>
+/// <para>The probabilities at points, the <i>style</i>, are themselves picked from <see cref="ClientTuning"/>. A style holds for one
+/// <i>round</i>, which lasts until the next style is drawn.</para>
+/// <para>A replay runs only the plan, and never this code. So a move must change the world only through steps, such as those of
+/// <c>_faults</c> and <c>_messages</c>. A step does nothing if the lab doesn't allow its fault. Adding or reordering a random choice
+/// changes the plan of a seed. The moves assume running clocks, so don't use them after <see cref="PlanSearch.StopClocks"/>.</para>
 /// </remarks>
 /// <param name="servers">The nodes that answer the clients' operations.</param>
 internal sealed class ClientMoves<TClient>(
@@ -19,6 +21,7 @@ internal sealed class ClientMoves<TClient>(
     OperationCallbacks<TClient> operations)
     where TClient : NodeHandle
 {
+    // How far back EarlierRequestLike looks, counting the messages to all nodes.
     private const int RecentMessagesSearched = 500;
 
     private readonly HashSet<string> _redeliveredTypes = [];
@@ -32,8 +35,8 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>The client that will lose its next reply, and then be cut off until a step recovers it; null for none.</summary>
     public TClient? NextToBeCutOff { get; set; }
 
-    /// <summary>Draws a new style for <see cref="RandomFaults"/>, but takes the rate and the number of its faults from
-    /// <see cref="ClientTuning"/>.</summary>
+    /// <summary>Draws a new style for <see cref="RandomFaults"/>, which injects the general faults at points, such as crashes. Their rate
+    /// and their maximum number then come from <see cref="ClientTuning"/>, instead of the usual values.</summary>
     public void DrawFaultStyle()
     {
         _randomFaults.DrawStyle();
@@ -55,32 +58,36 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>Switches off new random faults and random moves at points, until the next style is drawn.</summary>
     public void DisableFaultsAtPoints() => (_randomFaults.Left, _percents, _slowLink) = (0, default, default);
 
-    /// <summary>Decides what happens just before a message arrives. Only the slow link affects idle ones, such as heartbeats.</summary>
+    /// <summary>Decides what happens just before a message arrives. Does nothing at other points.</summary>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
             return;
         DrawDelayOnSlowLink(message);
+        // An idle message only repeats an earlier one, as a heartbeat does.
         if (point.IsIdle)
             return;
 
-        // At most one of these moves happens at a point. ClientTuning explains which bugs each of them finds.
+        // At most one of these moves happens at a point.
         if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percents.LostAnswer)))
         {
             LoseAnswerAndCutOff(message.To);
         }
         else if (dice.Chance(_percents.Race) && _racesLeft > 0)
         {
+            // A race: Draw begins another operation at this very moment, to find state that changes during an await.
             _racesLeft--;
             Draw(operations.AnyReady());
         }
         else if (dice.Chance(_percents.EarlierRequest) && EarlierRequestLike(message) is { } earlier)
         {
+            // A copy of an old request arrives just before the new one, to find handlers that mistake the copy for a new request.
             _redeliveredTypes.Add(message.Type);
             _messages.Deliver(earlier);
         }
         else if (dice.Chance(_percents.ReplyToCopy))
         {
+            // If the message is a reply, this delays it and duplicates its request, so that the caller gets the reply to the copy first.
             _randomFaults.ReplyToCopy(message);
         }
     }
@@ -96,6 +103,7 @@ internal sealed class ClientMoves<TClient>(
     {
         if (operations.AnyReady() is not { } client)
             return;
+        // DrawAt loses the reply and cuts the client off, once that reply is about to arrive.
         NextToBeCutOff = client;
         Draw(client, isWrite: dice.Chance(ClientTuning.RetryOfWrite));
         if (dice.Chance(ClientTuning.OperationBeforeRetry))
@@ -105,9 +113,11 @@ internal sealed class ClientMoves<TClient>(
     }
 
     /// <summary>Draws a write by any ready client, and then reconnects the given client, awaits its retry, and lets it read.</summary>
+    /// <remarks><see cref="RandomFaults.Timeout"/> is the time after which a usual solution gives up on another node. If a wait of a few
+    /// such timeouts runs out, the plan simply goes on.</remarks>
     public void DrawEndOfRetry(TClient client)
     {
-        Draw(operations.AnyReady(), isWrite: true, 3 * _randomFaults.Timeout);
+        Draw(operations.AnyReady(), isWrite: true, within: 3 * _randomFaults.Timeout);
         NextToBeCutOff = null;
         _faults.Recover(client.Node);
         operations.Await(client, 3 * _randomFaults.Timeout);
@@ -118,6 +128,7 @@ internal sealed class ClientMoves<TClient>(
     public void DrawWait() => search.Time.Wait(
         dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_randomFaults.Timeout.Ticks * dice.Pick(ClientTuning.WaitPercents) / 100)));
 
+    /// <summary>Gives a random client an instant restart, a jump of its time of day, or any fault of its node, links or clock.</summary>
     public void DrawClientFault()
     {
         var node = dice.Pick(clients).Node;
@@ -137,13 +148,14 @@ internal sealed class ClientMoves<TClient>(
             _messages.Deliver(old);
     }
 
-    /// <summary>Gives each node with ongoing faults this chance of having them ended.</summary>
+    /// <summary>For each node that has ongoing faults, ends them with the given probability.</summary>
     public void DrawRecovery(int percent)
     {
         foreach (var node in _faults.InForce.Select(fault => fault.Node).Distinct().ToList().Where(_ => dice.Chance(percent)))
             _faults.Recover(node);
     }
 
+    // Begins a random operation, and waits at most `within` for its answer. Does nothing if the client is null or not ready.
     private void Draw(TClient? client, bool? isWrite = null, TimeSpan within = default) => operations.Draw(client, isWrite, within);
 
     private void DrawDelayOnSlowLink(SearchMessage message)
@@ -152,14 +164,15 @@ internal sealed class ClientMoves<TClient>(
         if (!isOnSlowLink || !dice.Chance(ClientTuning.LateOnSlowLink))
             return;
         _slowLink.MessagesLeft--;
+        // Hold, like Lose, acts on the message of the current point.
         _messages.Hold(dice.Between(_slowLink.DelayMax / 4, _slowLink.DelayMax));
     }
 
     private bool IsAnswerToClient(SearchMessage message) =>
         message.IsReply && servers.Contains(message.From) && clients.Any(client => client.Node == message.To);
 
-    // The cut keeps the client from retrying, so anything can happen to the service first. For the rest of the round, no further reply is
-    // lost by chance.
+    // The cut lasts until a later step recovers the client. It keeps the client from retrying, so anything can happen to the service first.
+    // For the rest of the round, no further reply is lost by chance.
     private void LoseAnswerAndCutOff(SimulatedNode client)
     {
         _percents.LostAnswer = 0;

@@ -1,11 +1,14 @@
 namespace Labs.Testing;
 
-/// <summary>Makes several nodes read exactly the same time in some trials of a search, to expose ids, names and random seeds that a
-/// submission derives from a clock.</summary>
-/// <remarks>Such values can collide on real machines, whose clocks nearly agree. But each simulated clock normally has its own offset, so
-/// they almost never would here. Two steps change that: one makes all clocks agree, and the other makes consecutive client operations begin
-/// at the same instant (a <i>tie</i>). They are steps of the plan, so that shrinking can remove them if a failure doesn't need
-/// them.</remarks>
+/// <summary>Makes several nodes read exactly the same time in some trials of a <i>search</i> (a scenario with random steps), to expose ids,
+/// names and random seeds that a submission derives from a clock.</summary>
+/// <remarks>
+/// <para>Such values can collide on real machines, whose clocks nearly agree. But each simulated clock normally has its own offset, so they
+/// almost never would here. Two steps change that: one makes all clocks agree, and the other makes consecutive client operations begin at
+/// the same instant (a <i>tie</i>).</para>
+/// <para>A trial records its steps as text, in a <i>plan</i>. Shrinking replays that plan with some steps left out, so it can remove these
+/// two if a failure doesn't need them. Plans are also saved, so a step's text must not change.</para>
+/// </remarks>
 internal sealed class ClockTies
 {
     // Of the trials with equal clocks, the share in which operations also tie. Equal clocks alone expose an id that is made in a
@@ -20,18 +23,21 @@ internal sealed class ClockTies
     public ClockTies(SearchContext search)
     {
         _search = search;
-        // Scenario usually does this before the nodes start, but not for a hand-written scenario whose name doesn't begin with Search_.
+        // Make the clocks agree now, if the plan will have that step. This can't wait for the step, because the nodes' constructors can
+        // already read the clock. Scenario.RunAsync has usually done it even earlier, but only if it knows that the scenario is a search.
         EqualClocks.Prepare(search.World);
-        int firstOwnForm = search.Run.Forms.Count;
-        // This step is only a marker. EqualClocks looks for it in the plan in advance, because constructors can already read the clock.
+        int earlierStepKindCount = search.Run.Forms.Count;
+        // Define returns an action that records the step in the plan and runs it. Passive steps are those that call no node. The first step
+        // does nothing: it is only the marker that Prepare looks for.
         _equalClocksStep = search.Steps.Passive.Define(EqualClocks.Step, static () => { });
         _tieOperationsStep = search.Steps.Passive.Define(
             "operations that follow each other begin at the same instant", () => _doOperationsTie = true);
-        // Both steps are settings, so a trial that repeats its recent steps many times must skip them.
-        search.Run.ExcludeFromRepeats(firstOwnForm);
+        // A stress test repeats its recent steps many times. Exclude the two kinds of step defined above, because they are only settings.
+        search.Run.ExcludeFromRepeats(earlierStepKindCount);
     }
 
     /// <summary>Decides at random whether a new plan begins with these steps, and runs them if so.</summary>
+    /// <remarks>A replay doesn't call this method.</remarks>
     public void Draw()
     {
         if (!EqualClocks.IsPlanned(_search.World))
@@ -45,7 +51,7 @@ internal sealed class ClockTies
     /// operation begins at the same instant.</summary>
     public void AfterOperationBegins()
     {
-        // Stopped clocks show the same time anyway.
+        // Some searches stop all clocks, which then show the same time anyway. Settle lets time pass until no new message is under way.
         if (_doOperationsTie && !_search.Time.AreClocksStopped)
             _search.Time.WaitUntil(TimeSpan.Zero, static () => false);
         else

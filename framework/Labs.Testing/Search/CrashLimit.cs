@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Lets a search crash a server only after a period without faults, for services that need time to recover before they can survive
-/// the next crash.</summary>
+/// <summary>Lets a randomized test crash a server only after a period without faults, for services that need time to recover before they
+/// can survive the next crash.</summary>
 /// <remarks>Faults of clocks don't interrupt that period, because <see cref="SearchFaults"/> never reports them here. Crashes and pauses of
 /// clients don't interrupt it either. The first period begins at the start of the trial.</remarks>
 /// <param name="recoveryTime">Returns the length of that period, which can grow during a trial.</param>
@@ -21,6 +21,7 @@ internal sealed class CrashLimit(SearchFaults faults, IReadOnlyList<SimulatedNod
             _lastDisturbance = node.World.Now;
     }
 
+    /// <summary>Whether a fault may begin now. Only crashes of servers are ever refused.</summary>
     public bool Allows(Harm harm, SimulatedNode node)
     {
         if (harm != Harm.Crash || !servers.Contains(node))

@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>Helpers for the random choices with which a search generates its steps.</summary>
+/// <summary>Helpers for the random choices with which a randomized test generates its steps.</summary>
 /// <remarks>All methods consume one seeded sequence of random numbers. A change in how many numbers a method takes shifts every later
 /// choice, so that the same seed generates different steps.</remarks>
 public sealed class Dice(Random random)

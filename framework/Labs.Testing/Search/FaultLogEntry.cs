@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Records when a fault or a client's call happened in a search, so that <see cref="PairCoverageMeter"/> can tell which
-/// combinations of faults and loads the trial has covered.</summary>
+/// <summary>Records when a fault or a client's call happened in a randomized test, so that <see cref="PairCoverageMeter"/> can tell
+/// which faults the trial has combined with each other, or with large inputs.</summary>
 /// <param name="Harm">The kind of fault, or <see cref="Harm.None"/> for a call.</param>
 /// <param name="Node">The node of the fault, or the node at which the call begins.</param>
 internal sealed record FaultLogEntry(Harm Harm, SimulatedNode Node, TimeSpan Start)

@@ -1,18 +1,21 @@
 namespace Labs.Testing;
 
-/// <summary>The tuning values with which <see cref="RandomFaults"/> chooses where a search injects faults, and for how long.</summary>
+/// <summary>The tuning values with which <see cref="RandomFaults"/> chooses where a <i>search</i> (a scenario with random steps) injects
+/// faults, and for how long.</summary>
 /// <remarks>
-/// <para>Values are probabilities in percent, unless the name says otherwise. From an array, one entry is picked at random. A <i>point</i>
-/// is a <see cref="SearchPoint"/>, and a <i>style</i> is a random choice of fault kinds and rates that holds for many steps.</para>
-/// <para>Changing a value changes the plans that seeds generate, and so how often the searches find each bug.</para>
+/// <para>A fault happens between two steps, or at a <i>point</i> within a step: just before a message arrives, or just after a node has
+/// acted, as by sending or saving. A <i>style</i> is a random choice of fault kinds and rates that holds for many steps.</para>
+/// <para>Values are probabilities in percent, unless the name says otherwise. From an array, one entry is picked at random. Changing a
+/// value changes the steps that seeds generate, and so how often the searches find each bug.</para>
 /// </remarks>
 internal static class FaultTuning
 {
-    // The share of idle points that are considered at all. These belong to heartbeats and polls: they are the majority, but a fault there
-    // changes little.
+    // The share of idle points at which a fault is considered at all. A point is idle if its message only repeats an earlier one, as a
+    // heartbeat or a poll does. Most points are idle, but a fault there changes little.
     public const int AtIdlePoint = 3;
 
-    // Multiplies the chance of a fault at the points of RandomFaults.Pivot, because most bugs need several faults of the same node.
+    // A factor for the chance of a fault at the points of the node that the search has singled out (RandomFaults.Pivot). Most bugs need
+    // several faults of the same node.
     public const int PivotFactor = 3;
 
     // The chance that a fault between two steps is of one of the style's kinds. Otherwise it may also be a drift or jump of a clock.
@@ -23,27 +26,29 @@ internal static class FaultTuning
     public const int HitsAnyNode = 10;
     public const int HitsSender = 40;
 
-    // The shape of a cut, as a decision tree. First, does it isolate the victim completely? If not, does it cut both directions? If it
-    // does, CutFromOneNode is the chance that it separates the victim from one node rather than from its group. If it doesn't,
-    // CutOfOwnMessages is the chance that it cuts the outgoing direction of a link rather than the incoming one.
+    // The shape of a cut, as a decision tree:
+    // 1. CutOfAllLinks: the victim is isolated completely.
+    // 2. Otherwise, CutOfBothDirections: the victim is separated from one node (CutFromOneNode), or else from the rest of its group.
+    // 3. Otherwise, one direction of one link is cut: the victim's outgoing one (CutOfOwnMessages), or else its incoming one.
     public const int CutOfAllLinks = 40;
     public const int CutOfBothDirections = 40;
     public const int CutFromOneNode = 50;
     public const int CutOfOwnMessages = 50;
 
-    // The chance that holding a message starts a RandomFaults.Ambush on its link, and the number of messages after which an ambush gives
-    // up. An ambush delivers held messages in the middle of other work, which finds state that changes during an await.
+    // An ambush holds the messages from A to B, and delivers them right after B's next request from a third node. This finds state that
+    // changes during an await. AmbushAfterHold is the chance that delaying a message starts an ambush on its link. AmbushedMax is the
+    // number of messages after which an ambush gives up.
     public const int AmbushAfterHold = 25;
     public const int AmbushedMax = 12;
 
-    // Some faults end after a random number of points, at most PointsUntilEndMax. This is the chance that the countdown starts at once, and
-    // not only when the other nodes have had time to react to the fault.
+    // Some faults end after a countdown of points, and so in the middle of other work. This is the chance that the countdown starts at
+    // once. Otherwise it starts only when the other nodes have had time to react to the fault.
     public const int EndsSoon = 40;
 
     // The chance that a node which stops for good also loses its messages in flight, and leaves its callers waiting.
     public const int SilentStop = 70;
 
-    // Not a probability: the handouts promise that no clock runs faster or slower by more than this.
+    // Not a probability: the labs' READMEs promise that no clock runs faster or slower by more than this.
     public const int DriftPercentMax = 10;
 
     // The chance of a fault at an average point, and the most faults at points in one style.
@@ -58,10 +63,13 @@ internal static class FaultTuning
     public static readonly int[] SameNodeAgain = [0, 20, 50];
     public static readonly int[] PointsOfSameNode = [2, 4, 8];
 
+    // The longest countdown of points until a fault ends (see EndsSoon).
     public static readonly int[] PointsUntilEndMax = [3, 10, 30, 100];
 
-    // A divisor: a short fault lasts up to about RandomFaults.Timeout divided by this number.
+    // A short fault lasts up to about RandomFaults.Timeout divided by this number. That timeout is the time after which a usual solution
+    // gives up on another node.
     public static readonly int[] ShortFaultsPerTimeout = [50, 10, 3];
 
+    // How far a node's time of day jumps; negative means backwards.
     public static readonly int[] JumpSeconds = [-3600, -15, -1, 1, 15, 3600];
 }

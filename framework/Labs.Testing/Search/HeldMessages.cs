@@ -2,10 +2,12 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Stores the messages that a search has intercepted and not yet delivered, oldest first, so that they can arrive late.</summary>
+/// <summary>Stores the messages that a <i>search</i> (a scenario with random steps) has taken from the network and not yet delivered,
+/// oldest first, so that they can arrive late.</summary>
 /// <remarks>
 /// <para>A message is held for one of two reasons (<see cref="Holding"/>). A <i>delayed</i> message is held by a fault, and arrives when
-/// that fault ends. A <i>waiting</i> message is held because the clocks are stopped, and is lost unless a step delivers it.</para>
+/// that fault ends. A <i>waiting</i> message belongs to a search that has stopped the nodes' clocks to control the order of events. No
+/// message arrives by itself there, so a waiting message is lost unless a step delivers it.</para>
 /// <para>To deliver a message early, call <see cref="Deliver"/> rather than <see cref="Release"/>. Otherwise the message's fault would stay
 /// in force, and release the message a second time when it ends.</para>
 /// </remarks>
@@ -19,7 +21,7 @@ internal sealed class HeldMessages(World world)
 
     public IReadOnlyList<SearchMessage> All => _held;
 
-    /// <summary>The latest released message that its receiver could still use; null if there is none.</summary>
+    /// <summary>The latest released message, ignoring replies for which the caller no longer waited; null if there is none.</summary>
     public SearchMessage? LastDelivered { get; private set; }
 
     /// <summary>Whether the receiver could still use a message: it is a request, or a reply for which the caller waits.</summary>
@@ -71,7 +73,7 @@ internal sealed class HeldMessages(World world)
     private void Lose(SearchMessage message)
     {
         Remove(message);
-        // The network needs to learn of the loss only if a caller is still waiting.
+        // The network needs to learn of the loss only if the call's sender still waits for a reply.
         if (message.IsAwaited)
             world.Network.Lose(message.Transit);
     }

@@ -3,9 +3,11 @@ namespace Labs.Testing;
 /// <summary>Generates the random keys and values for the client operations of one trial.</summary>
 /// <remarks>Most bugs need several operations on the same key, so keys come from a small pool, and the last key is often reused. Different
 /// bugs need different values: unique values show which operation was lost or repeated, while equal values expose servers that recognize
-/// duplicates by their content. So each trial first picks a <i>style</i> (swarm testing).</remarks>
+/// duplicates by their content. So each trial first picks a <i>style</i> (swarm testing). Adding or reordering a random choice changes the
+/// input that a seed generates.</remarks>
 internal sealed class KeyValueGenerator(Dice dice)
 {
+    // Writes add new keys to the pool only up to this size.
     private const int KeysMax = 6;
 
     private string[] _keys = ["k"];
@@ -25,6 +27,7 @@ internal sealed class KeyValueGenerator(Dice dice)
     /// <param name="mayRepeat">Whether values may repeat. If not, they are <c>[1]</c>, <c>[2]</c> and so on.</param>
     public void DrawStyle(bool mayRepeat)
     {
+        // Unusual keys come from a single group of edge-case strings that are easily confused, so that similar keys meet in one trial.
         _keys = dice.Chance(ClientTuning.UnusualKeys)
             ? [.. dice.Shuffled(dice.Pick(UnusualTexts.Groups)).Take(dice.Pick(ClientTuning.UnusualKeyCounts))]
             : ((string[])["k", "K", "m"])[..dice.Pick(ClientTuning.PlainKeyCounts)];
