@@ -3,30 +3,26 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 // A change must keep these rules:
-// - Replaying the recorded steps repeats the run. So steps are synchronous methods that run the event loop themselves, and add no events
-//   of their own.
-// - Shrinking can remove anything that the search has chosen. So the choice of the trial's last phase, and whatever makes a trial large,
-//   are steps too, and a replay doesn't derive them from the seed.
+// - Replaying the recorded steps repeats the run. So steps are synchronous methods that run the event loop themselves. An await would add
+//   an event to the simulation.
+// - Shrinking, which reruns a failed plan with steps left out, can undo any random choice. So choices such as the trial's last checks or
+//   its size are steps too, and a replay doesn't derive them from the seed.
 // - Even a shrunk or edited plan has only faults that the lab allows. So each step enforces the fault model itself.
 
 /// <summary>The base class of a <i>search</i>: a scenario that takes random steps, to find bugs that scripted scenarios miss.</summary>
 /// <remarks>
-/// <para>Each trial <i>draws</i> steps: it chooses them at random, and runs each at once. Then it repairs all faults and demands progress.
-/// The steps are recorded as text, such as <c>wait 1 s</c>, and form the trial's <i>plan</i>. A plan can be replayed, edited, and shrunk to
-/// the steps that a failure needs.</para>
-/// <para>The search treats the solution as a black box. It sees the types of messages, and <i>effects</i> such as sends and saves, but not
-/// their content. A <i>point</i> is a moment within a step, just before a message arrives or just after an effect. Further steps can happen
-/// there, so a fault can be aimed at what has just happened, such as a commit.</para>
-/// <para>A lab derives its own search. The constructor states the fault model (<see cref="Faults"/>) and defines the lab's
-/// <see cref="Steps"/>. <see cref="Draw"/> calls steps, and <see cref="FinishAsync"/> demands progress after the repair. The cluster's
-/// invariants run after every event, as in any scenario.</para>
+/// <para>A lab derives its own search, whose constructor states the allowed <see cref="Faults"/> and defines the lab's <see cref="Steps"/>.
+/// A trial then has two phases, and the cluster's invariants are checked throughout:</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> <i>draws</i> steps: it chooses them at random, and runs each at once. They are recorded as text, such as
+/// <c>wait 1 s</c>, and form the trial's <i>plan</i>. A trial that is given a saved plan replays that plan instead.</item>
+/// <item><see cref="FinishAsync"/> repairs all faults, and demands progress.</item>
+/// </list>
+/// <para>A step can be interrupted by other steps (<see cref="DrawAt"/>) at a <i>point</i>: just before a message arrives, or just after a
+/// node's <i>effect</i>, such as a send or a save. So a fault can be aimed at what has just happened, such as a commit. The search sees
+/// only the types of messages and the kinds of effects, and never their content.</para>
 /// <para>Code that draws may look at the world, but only steps may change it. That code doesn't run at all when a plan is replayed or
 /// shrunk, so whatever the checks need must be recorded by steps.</para>
-/// <para>A search runs in one of two modes. Usually the clocks run, and each message arrives unless a step loses or holds it. After
-/// <see cref="StopClocks"/>, the clocks stand still and messages wait, so that only steps fire timers and deliver messages.</para>
-/// <para>The same class also serves an <i>exhaustive search</i>, which draws nothing. It replays a small situation, a <i>start</i>
-/// (<see cref="DefineStart"/>), again and again, and each time adds other steps from those that <see cref="ListAt"/> offers at its
-/// points.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -39,9 +35,16 @@ public abstract class PlanSearch
     private const string StartStepPrefix = "start: ";
 
     private readonly Cluster _cluster;
+
+    // Runs each step, and records it in the plan.
     private readonly PlanRun _run;
+
+    // Turns the simulator's messages and effects into points.
     private readonly SearchInterceptor _interceptor;
-    private readonly ClockTies _ties;
+
+    // In some trials, makes all clocks agree and operations begin at the same instant, to expose ids that are derived from a clock.
+    private readonly ClockTies _clockTies;
+
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreachedSituations = [];
     private readonly Dictionary<string, bool> _wasReached = [];
@@ -53,15 +56,18 @@ public abstract class PlanSearch
     {
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
-        // Make shrinking remove whole steps, and not single faults or operations within a step.
+        // The DeviationFilter, if the run has one, records what happens and lets shrinking leave some of it out. Make it work on whole
+        // steps, and not on single faults or operations within a step.
         World.Kernel.DeviationFilter?.IsPlanned = true;
-        _run = new PlanRun(World, DrawAllAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
+        // A probed run reads the servers' state through their optional inspection methods, the probes. Only such a run measures coverage,
+        // because the conditions given to Sometimes may need the probes.
+        _run = new PlanRun(World, drawAt: DrawAllAt, checkCoverage: World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
 
         // The order matters: if a line of a saved plan matches several kinds of step, the kind that was defined first wins. Time, Faults,
-        // Messages and _ties define their usual steps here, before the lab does. Other steps, such as those of Scale and Endings, are
+        // Messages and _clockTies define their usual steps here, before the lab does. Other steps, such as those of Scale and Endings, are
         // defined when the lab asks for them.
         Time = new SearchTime(World, _run, _interceptor, Steps);
         Faults = new SearchFaults(World, _interceptor, Steps, Time);
@@ -70,7 +76,7 @@ public abstract class PlanSearch
         Parts = new SearchContext(cluster, _run, _interceptor, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
         Scale = new SearchScale(Parts);
         Endings = new SearchEndings(Parts);
-        _ties = new ClockTies(Parts);
+        _clockTies = new ClockTies(Parts);
     }
 
     /// <summary>The world that the nodes run in.</summary>
@@ -103,8 +109,8 @@ public abstract class PlanSearch
     /// <summary>The number of operations that are under way. A large trial repeats a step only as long as they don't pile up.</summary>
     protected virtual int PendingOperations => _operations.Count(operation => !operation.Done.IsCompleted);
 
-    /// <summary>Whether the plan begins with a step from <see cref="DefineStart"/>, as in an exhaustive search. Any input that the lab
-    /// derives from the seed should then be small.</summary>
+    /// <summary>Whether the trial replays a plan that begins with a step from <see cref="DefineStart"/>.</summary>
+    /// <remarks>Any input that the lab derives from the seed should then be small.</remarks>
     protected bool HasStart => PlanStep.In(World.Kernel.DeviationFilter?.Keys ?? []) is [var first, ..]
         && first.Text.StartsWith(StartStepPrefix, StringComparison.Ordinal);
 
@@ -113,8 +119,8 @@ public abstract class PlanSearch
 
     private protected SearchContext Parts { get; }
 
-    // The schedule that holds the plan to replay, or null if this trial draws its own plan. A schedule lists what may happen in a run, so
-    // one that allows all steps dictates no plan.
+    // The schedule that holds the plan to replay, or null if this trial draws its own plan. A schedule lists, in its Keys, the faults and
+    // steps that may happen in a run. If it allows all steps instead of listing some, it dictates no plan.
     private Schedule? ReplayedSchedule =>
         World.Kernel.DeviationFilter?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
 
@@ -125,7 +131,7 @@ public abstract class PlanSearch
         // Let the nodes' constructors run before the interceptor is installed, so that they reach no points before the first step.
         kernel.EventLoop.RunUntil(kernel.Now);
         kernel.Interceptor = _interceptor;
-        // Coverage is collected only in runs that read the submission's probes, because the conditions of Sometimes may need them.
+        // World.Search goes into the run's result. It shares the dictionary, which CheckCoverage updates during the plan.
         if (kernel.Checks.IsProbed)
             World.Search = new() { Situations = _wasReached };
         try
@@ -134,14 +140,17 @@ public abstract class PlanSearch
         }
         catch (FailureException failure) when (!kernel.Judge.CountsAsFailure(failure))
         {
-            // The failed check costs no points, as with an advisory rule. It cuts the plan short, but the final checks still run.
+            // Some checks cost no points, such as those of advisory rules, whose failure is only reported as a warning. Such a failure ends
+            // the plan early, but the final checks still run.
             kernel.Judge.KeepIfAdvice(failure.Violation);
         }
 
         _run.End();
         kernel.Interceptor = null;
+        // For coverage, the result also lists each kind of step, and whether it has occurred.
         if (kernel.Checks.IsProbed)
             World.UpdateSearch(notes => notes with { Steps = _run.Notes() });
+        // Calls FinishAsync, along with any further checks that the plan has selected.
         return Endings.RunAsync(Repair, FinishAsync);
     }
 
@@ -151,11 +160,11 @@ public abstract class PlanSearch
     /// <summary>Draws the steps at a point, if any. By default, <see cref="RandomFaults"/> decides.</summary>
     protected virtual void DrawAt(SearchPoint point) => RandomFaults.At(point);
 
-    /// <summary>Lists the steps that an exhaustive search tries at a point, by calling each of them. Here, a call only adds the step to the
-    /// list, and doesn't run it.</summary>
-    /// <remarks>By default, these are the losses, delays, duplicates, crashes and pauses that the model allows. They last for an instant,
-    /// or for one and a half times <see cref="RandomFaults.Timeout"/>. While the clocks stand still, the longer faults last
-    /// forever.</remarks>
+    /// <summary>Lists the steps that an exhaustive search (see <see cref="DefineStart"/>) tries at a point, by calling each of
+    /// them.</summary>
+    /// <remarks>During this method, calling a step only adds it to the list, and doesn't run it. By default, the list has the losses,
+    /// delays, duplicates, crashes and pauses that the fault model allows. Each lasts for an instant, or long enough to cause a
+    /// timeout.</remarks>
     protected virtual void ListAt(SearchPoint point)
     {
         ArgumentNullException.ThrowIfNull(point);
@@ -180,7 +189,7 @@ public abstract class PlanSearch
         }
     }
 
-    /// <summary>Ends the trial: calls <see cref="Repair"/>, demands the progress that the handout promises, and checks the
+    /// <summary>Ends the trial: calls <see cref="Repair"/>, demands the progress that the lab's README promises, and checks the
     /// history.</summary>
     protected abstract Task FinishAsync();
 
@@ -188,6 +197,7 @@ public abstract class PlanSearch
     /// lost.</summary>
     protected void Repair()
     {
+        // This only adds the line "all faults end" to the report. A further repair adds it again only if there are new faults.
         if (!_isRepaired || Faults.InForce.Any())
             World.FaultRecorder.RecordEndOfAllFaults();
         _isRepaired = true;
@@ -196,16 +206,20 @@ public abstract class PlanSearch
         Faults.Repair();
     }
 
-    /// <summary>Stops the clocks of all nodes and holds all messages, so that only steps move them. Call it in the constructor.</summary>
-    /// <remarks>No time is spent on heartbeats then. But clocks leave any bound on drift, so this is fair only for rules that the handout
-    /// says must not depend on clocks.</remarks>
+    /// <summary>Stops the clocks of all nodes, so that only steps fire timers and deliver messages. Call it in the constructor.</summary>
+    /// <remarks>Otherwise the clocks run, and each message arrives unless a step loses or holds it. With stopped clocks, no time is spent
+    /// on heartbeats. But the clocks can drift apart without bound, so this is fair only for rules that, by the lab's README, must not
+    /// depend on clocks.</remarks>
     protected void StopClocks() => Time.StopClocks();
 
-    /// <summary>Defines a small situation from which an exhaustive search starts.</summary>
+    /// <summary>Defines a small situation from which an <i>exhaustive search</i> starts.</summary>
+    /// <remarks>An exhaustive search draws nothing. It replays the situation again and again, and each time adds other steps from those
+    /// that <see cref="ListAt"/> offers at its points.</remarks>
     /// <param name="name">What happens in it, such as <c>two clients put the same key</c>.</param>
     /// <param name="steps">Calls its steps, without random choices.</param>
     protected void DefineStart(string name, Action steps) => _starts.Add(Steps.Define(StartStepPrefix + name, () =>
     {
+        // The plan records only the start itself, so let the trace show the steps that it calls.
         _run.TracesSubsteps = true;
         steps();
     }));
@@ -228,10 +242,11 @@ public abstract class PlanSearch
         _unreachedSituations.Add((situation, holds));
     }
 
-    /// <summary>Reaches a point that the lab defines, such as a call of the application. Call it while the node's code runs.</summary>
+    /// <summary>Offers the search a point that the lab defines, such as a call of <c>map</c>. Call it while the node's code runs.</summary>
     /// <param name="what">The point's name in plans, as in 'after the 2nd <c>map</c> of worker/0'.</param>
     protected void Reach(SimulatedNode node, string what)
     {
+        // The interceptor is installed when the plan begins, and removed when it ends.
         if (World.Kernel.Interceptor is not null && node is { IsRunning: true })
             _interceptor.ReachPoint(node, what, isIdle: false);
     }
@@ -250,6 +265,7 @@ public abstract class PlanSearch
         // The new operation's messages may equal those of an earlier one. Don't mistake them for heartbeats, which faults mostly skip.
         _interceptor.ResetRepeats(client.Node);
         _operations.RemoveAll(earlier => earlier.Done.IsCompleted);
+        // RunAsync runs the operation in parallel with the plan. Any exception that escapes fails the trial at once.
         _operations.Add((client, _cluster.RunAsync(async () =>
         {
             try
@@ -258,21 +274,23 @@ public abstract class PlanSearch
             }
             catch (NodeDownException)
             {
-                // The operation may have had its effect, or not.
+                // The client has crashed. The operation may have had its effect, or not.
             }
         })));
-        _ties.AfterOperationBegins();
+        _clockTies.AfterOperationBegins();
     }
 
     private void RunPlan()
     {
         if (ReplayedSchedule is { } schedule)
         {
-            new PlanReplay(World, _run, ListAt).Run(schedule, () => _starts.ForEach(start => start()));
+            // For an exhaustive search, the replay also lists the possible next steps: those of ListAt or, in an empty plan, the starts.
+            new PlanReplay(World, _run, ListAt).Run(schedule, listStarts: () => _starts.ForEach(start => start()));
             return;
         }
 
-        _ties.Draw();
+        _clockTies.Draw();
+        // Runs the lab's Draw. In a large trial, Scale inserts its own steps among the lab's.
         Scale.Draw(Draw);
         Endings.Draw();
     }
@@ -283,7 +301,7 @@ public abstract class PlanSearch
         DrawAt(point);
     }
 
-    // Evaluates the conditions given to Sometimes. A situation that has been reached is not checked again.
+    // Evaluates the conditions given to Sometimes, until each has held once. If a probe throws, EvaluateSafely returns false.
     private void CheckCoverage(SearchPoint? point)
     {
         for (int i = 0; i < _unreachedSituations.Count;)

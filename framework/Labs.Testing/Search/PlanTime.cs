@@ -4,9 +4,9 @@ namespace Labs.Testing;
 
 /// <summary>Keeps the random steps of a search (its <i>plan</i>) within the first half of the scenario's time limit, so that the second
 /// half is left for the checks of progress at the end.</summary>
-/// <remarks>Because the plan gets only half of the limit, giving it one more second means raising the limit by two. The waits at the end
-/// make their own additions to <see cref="Kernel.ExtraTime"/>, for example in <see cref="SearchScale.Grow"/>. All times are virtual, and in
-/// ticks.</remarks>
+/// <remarks><see cref="Kernel.TimeLimit"/> is the scenario's own limit plus <see cref="Kernel.ExtraTime"/>. Because the plan gets only half
+/// of that sum, giving the plan one more second means adding two. Other classes add extra time too, so only adjust it, and never reset it.
+/// All times are virtual, and in ticks.</remarks>
 internal static class PlanTime
 {
     /// <summary>Stands in for infinity: longer than any step of a plan, but small enough to add to a time without overflow.</summary>
@@ -17,14 +17,14 @@ internal static class PlanTime
     /// <summary>Runs the simulation for a number of ticks, but stops early if the plan's time runs out or the condition holds.</summary>
     public static void Wait(Kernel kernel, long ticks, Func<bool> mayEnd)
     {
-        // In a full-size run, a saved plan must run exactly as written, so the time limit must not cut a wait short. The plan is therefore
-        // given the time for the whole wait in advance, and gives back what it hasn't used.
+        // A full-size run replays a saved plan exactly as written, so the time limit must not cut a wait short. The plan is therefore
+        // granted the time for the whole wait in advance, and gives back what it hasn't used. Other runs are granted nothing.
         long start = kernel.Now;
-        long advanced = kernel.Options.IsFullSize ? ticks : 0;
-        Extend(kernel, advanced);
+        long grantedTicks = kernel.Options.IsFullSize ? ticks : 0;
+        GivePlanTime(kernel, grantedTicks);
         kernel.EventLoop.RunUntil(start + Math.Min(ticks, TicksLeft(kernel)), mayEnd);
-        long unused = ticks - (kernel.Now - start);
-        Extend(kernel, -Math.Min(advanced, unused));
+        long unusedTicks = ticks - (kernel.Now - start);
+        GivePlanTime(kernel, -Math.Min(grantedTicks, unusedTicks));
     }
 
     /// <summary>Runs a step of unknown length without charging it to the plan, which afterwards has as much time left as before.</summary>
@@ -35,10 +35,10 @@ internal static class PlanTime
         kernel.ExtraTime += LongerThanAnyStep;
         step();
         kernel.ExtraTime -= LongerThanAnyStep;
-        Extend(kernel, kernel.Now - start);
+        GivePlanTime(kernel, kernel.Now - start);
     }
 
     private static long TicksLeft(Kernel kernel) => Math.Max(0, (kernel.TimeLimit / LimitPerPlanTime) - kernel.Now);
 
-    private static void Extend(Kernel kernel, long ticks) => kernel.ExtraTime += LimitPerPlanTime * ticks;
+    private static void GivePlanTime(Kernel kernel, long ticks) => kernel.ExtraTime += LimitPerPlanTime * ticks;
 }

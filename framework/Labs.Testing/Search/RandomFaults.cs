@@ -3,19 +3,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Chooses the random faults of a search: when they happen, their kinds, their victims and their durations.</summary>
+/// <summary>Chooses when the faults of a search (a scenario with random steps) happen, and their kinds, victims and durations.</summary>
 /// <remarks>
-/// <para>Faults happen between steps (<see cref="HarmNode"/>), or in the middle of a step, at a <see cref="SearchPoint"/>
-/// (<see cref="At"/>). Bugs often need several related faults, so the choices are deliberately uneven. Each trial has a random
-/// <i>style</i>, as in swarm testing: some kinds of fault, some durations, and some kinds of point at which faults are likely. A lab can
-/// change the style at any time while it generates steps.</para>
-/// <para>To <i>draw</i> a fault is to choose it and inject it at once. A replay runs only the recorded steps, so this class must act only
-/// through the steps of <see cref="SearchFaults"/> and <see cref="SearchMessages"/>, which also enforce the lab's fault model. Adding,
-/// removing or reordering a random choice changes the plan that a seed generates.</para>
+/// <para>Faults happen between steps (<see cref="HarmNode"/>), or at a <i>point</i> within a step (<see cref="At"/>): just before a message
+/// arrives, or just after a node's action, such as a save. Bugs often need several related faults, so the choices are deliberately uneven.
+/// Each trial has a random <i>style</i>, as in swarm testing: some kinds of fault, some durations, and some kinds of point at which faults
+/// are likely. A lab can change the style at any time while it generates steps. The odds are in <see cref="FaultTuning"/>.</para>
+/// <para>To <i>draw</i> a fault is to choose it and inject it at once. A replay runs only the recorded steps (the <i>plan</i>), so this
+/// class must act only through the steps of <see cref="SearchFaults"/> and <see cref="SearchMessages"/>. A step does nothing if the lab's
+/// <i>fault model</i>, the faults that it allows each node, forbids it. A fault of a message counts as a fault of the node that made the
+/// call.</para>
+/// <para>Adding, removing or reordering a random choice changes the plan that a seed generates.</para>
 /// </remarks>
 public sealed class RandomFaults
 {
-    // The weight of a kind of point at which the chance of a fault is PerMille.
+    // A kind of point with this weight gets faults at exactly the rate PerMille. The rate is proportional to the weight.
     private const int NeutralWeight = 2;
     private const int PerMillePerPercent = 10;
 
@@ -35,9 +37,10 @@ public sealed class RandomFaults
     private readonly List<PlannedEnd> _plannedEnds = [];
     private IReadOnlyList<Length> _lengths = [Length.Moment];
 
-    // The link whose messages Ambush is holding; both null if there is none. Once the count is used up, the next message on that link is
-    // still held, but ends the ambush.
+    // The link whose messages Ambush is holding; both null if there is none.
     private (SimulatedNode? From, SimulatedNode? To) _ambush;
+
+    // Once this is 0, the next message on the link is still held, but ends the ambush.
     private int _ambushMessagesLeft;
 
     // Bugs hide in the recovery from a fault, so faults come in chains: at the next few points that involve the last victim, the chance of
@@ -49,8 +52,8 @@ public sealed class RandomFaults
     internal RandomFaults(World world, Dice dice, SearchFaults faults, SearchMessages messages, SearchTime time) =>
         (_world, _dice, _faults, _messages, _time) = (world, dice, faults, messages, time);
 
-    // The classes of a fault's duration. Short, Timeout and Long are below, around and above the Timeout property. An UntilPoint fault is
-    // ended by a step at a later point, and its duration is only a fallback.
+    // A range of durations, from which DrawDuration picks. Moment is zero. Short, Timeout and Long are below, around and above the Timeout
+    // property. An UntilPoint fault is ended by a step at a later point, and its duration is only a fallback.
     private enum Length
     {
         Moment,
@@ -80,6 +83,7 @@ public sealed class RandomFaults
     public void DrawStyle()
     {
         Harm[] allowed = [.. Kinds.Where(harm => _faults.Allowed.HasFlag(harm))];
+        // SomeOf returns a random subset that is never empty.
         Harms = allowed.Length == 0 ? [] : _dice.SomeOf(allowed);
         _lengths = _dice.SomeOf(
             Length.Moment, Length.Short, Length.Timeout, Length.Long, Length.UntilPoint, Length.UntilPoint, Length.Forever);
@@ -95,6 +99,7 @@ public sealed class RandomFaults
         ArgumentNullException.ThrowIfNull(point);
         if (point.Message is { IsLostOrHeld: false } message && message.To == _ambush.To)
             ContinueAmbush(message, point.IsIdle);
+        // An idle point belongs to a repeated message, such as a heartbeat. A fault there changes little, so most of them are skipped.
         if (point.IsIdle && !_dice.Chance(FaultTuning.AtIdlePoint))
             return;
         EndDueFault();
@@ -126,10 +131,9 @@ public sealed class RandomFaults
             InjectAtNode(harm, node, message: null);
     }
 
-    /// <summary>Holds the messages from one node to another, and delivers them right after the receiver's next new request from a third
-    /// node.</summary>
-    /// <remarks>The receiver thus learns something in the middle of handling that request, which finds state that changes during an
-    /// <c>await</c>.</remarks>
+    /// <summary>Makes messages reach a node while it is handling a request, to find state that changes during an <c>await</c>.</summary>
+    /// <remarks>The next messages on the given link are held. When a third node sends the receiver a request that is no mere repeat, that
+    /// request arrives, and the held messages follow at once. A new ambush replaces the previous one.</remarks>
     public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushMessagesLeft) = ((from, to), FaultTuning.AmbushedMax);
 
     /// <summary>Holds the reply at the current point and delivers its request again, so that the caller gets the reply to the duplicate
@@ -148,13 +152,14 @@ public sealed class RandomFaults
         var delay = _dice.Between(Timeout / 8, Timeout / 2);
         if (!_faults.Allows(Harm.Hold, reply.Caller, delay))
             return false;
+        // Hold applies to the current point's message, the reply. The request has already arrived, so Deliver duplicates it.
         _messages.Hold(delay);
         _messages.Deliver(request);
         return true;
     }
 
     /// <summary>Draws the duration of a fault, which may be <see cref="SearchFaults.Forever"/>.</summary>
-    public TimeSpan Duration() => DrawTimeOf(_dice.Pick(_lengths));
+    public TimeSpan Duration() => DrawDuration(_dice.Pick(_lengths));
 
     /// <summary>Picks an old message that could be delivered to a node now: an earlier request, or a held reply that the node still waits
     /// for.</summary>
@@ -190,9 +195,10 @@ public sealed class RandomFaults
 
     private static SimulatedNode OtherEnd(SearchMessage message, SimulatedNode node) => message.To == node ? message.From : message.To;
 
-    // Adapts a length to a search whose clocks stand still (PlanSearch.StopClocks). There, a node that stays down looks just like a node
-    // whose messages are held, so a crash lasts only a moment. Other faults last forever, unless they end at a point. The exception is a
-    // duplicate with a length below Long, which arrives at once.
+    // Adapts a length to a search that has stopped the nodes' clocks, so that only its steps fire timers and deliver messages.
+    // - A crash lasts only a moment, because a node that stays down would look just like a node whose messages are held.
+    // - A duplicate arrives at once if its length is below Long.
+    // - All other faults last forever, unless they end at a point.
     private static Length ForStoppedClocks(Harm harm, Length length) => (harm, length) switch
     {
         (Harm.Crash, _) => Length.Moment,
@@ -204,8 +210,8 @@ public sealed class RandomFaults
     private static bool Involves(SearchPoint point, SimulatedNode? node) =>
         node is not null && (point.Node == node || point.Message?.From == node);
 
-    // Each kind of point gets its random weight when the style first sees it. As a side effect, a point that involves the chain's node uses
-    // up one of the chain's points.
+    // Returns the chance of a fault at a point, in thousandths. Each kind of point gets a random weight when the style first sees it. As a
+    // side effect, a point that involves _chainNode counts down _chainPointsLeft.
     private int DrawPerMilleAt(SearchPoint point)
     {
         var kind = (point.What, point.Message is { IsReply: true });
@@ -242,7 +248,7 @@ public sealed class RandomFaults
             return;
         _ambush = default;
         // The request must arrive first, but messages that are delivered at its point would overtake it. So hold the request too, and
-        // deliver it ahead of them. If the fault model refuses that hold, they stay held.
+        // deliver it ahead of them. If the fault model forbids holding the request, the ambushed messages stay held.
         _messages.Hold(Timeout);
         if (message.IsHeld)
             ambushed.Prepend(message).ToList().ForEach(_messages.Deliver);
@@ -301,6 +307,7 @@ public sealed class RandomFaults
         return true;
     }
 
+    // CutOff isolates a node, Separate cuts both directions between two groups, and CutLink cuts one direction of one link.
     private void DrawCut(SimulatedNode node, SimulatedNode other, TimeSpan duration)
     {
         if (other == node || _dice.Chance(FaultTuning.CutOfAllLinks))
@@ -321,13 +328,13 @@ public sealed class RandomFaults
         var length = _dice.Pick(_lengths);
         if (_time.AreClocksStopped)
             length = ForStoppedClocks(harm, length);
-        var duration = DrawTimeOf(length);
+        var duration = DrawDuration(length);
         if (length == Length.Forever && !_faults.Allows(harm, node, duration))
-            duration = DrawTimeOf(Length.Long);
+            duration = DrawDuration(Length.Long);
         return _faults.Allows(harm, node, duration) ? (length, duration) : null;
     }
 
-    private TimeSpan DrawTimeOf(Length length) => length switch
+    private TimeSpan DrawDuration(Length length) => length switch
     {
         Length.Moment => TimeSpan.Zero,
         Length.Short => _dice.Between(
@@ -343,9 +350,10 @@ public sealed class RandomFaults
     // Arranges for a fault to end a random number of points later, and so in the middle of other work.
     private void PlanEndAtPoint(Func<bool> lasts, Action end)
     {
-        var earliest = _time.AreClocksStopped || _dice.Chance(FaultTuning.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
+        // Starting the countdown later gives the other nodes time to react to the fault.
+        var delay = _time.AreClocksStopped || _dice.Chance(FaultTuning.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
         int points = _dice.Between(1, _dice.Pick(FaultTuning.PointsUntilEndMax));
-        _plannedEnds.Add(new PlannedEnd(_world.Now + earliest, lasts, end) { PointsLeft = points });
+        _plannedEnds.Add(new PlannedEnd(_world.Now + delay, lasts, end) { PointsLeft = points });
     }
 
     // Counts the current point towards the planned ends, newest first, and carries out at most one of them.
@@ -367,7 +375,7 @@ public sealed class RandomFaults
         }
     }
 
-    // A countdown of points that starts at the time Earliest. At zero, End is called, unless Lasts says that the fault is already over.
+    // A countdown of points that starts at the time Earliest. At zero, End is called if the fault is still in force (Lasts).
     private sealed record PlannedEnd(TimeSpan Earliest, Func<bool> Lasts, Action End)
     {
         public int PointsLeft { get; set; }

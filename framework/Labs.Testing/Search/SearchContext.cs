@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Bundles the components of one <see cref="PlanSearch"/>, so that classes which need many of them take a single
-/// parameter.</summary>
+/// <summary>Bundles the components of one <see cref="PlanSearch"/> (a scenario with random steps), so that classes which need many of them
+/// take a single parameter.</summary>
 /// <param name="Pending">Returns the number of client operations that are in progress.</param>
 internal sealed record SearchContext(
     Cluster Cluster,
@@ -23,8 +23,9 @@ internal sealed record SearchContext(
     public bool HasBadLinks { get; set; }
 
     /// <summary>Repairs the links that the trial's last phase keeps cut, slow or lossy.</summary>
-    /// <remarks>Call it only in that phase. It removes the kernel's interceptor in order to end <see cref="LossyLinks"/>. During the plan,
-    /// it would remove the search's own interceptor instead.</remarks>
+    /// <remarks>The kernel has a single interceptor, the hook that sees each message. In the last phase, that can only be
+    /// <see cref="LossyLinks"/>, so removing it ends the losses. Don't call this method earlier, or it would remove the search's own
+    /// <see cref="Interceptor"/>.</remarks>
     public void RepairLinks()
     {
         World.Kernel.Interceptor = null;

@@ -2,15 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Lets a search inject faults in the middle of a step, by turning what the simulator reports into <i>points</i> at which
-/// <see cref="PlanRun"/> can run further steps.</summary>
+/// <summary>Lets a search (a scenario with random steps) inject faults in the middle of a step, by turning what the simulator reports into
+/// <i>points</i> at which <see cref="PlanRun"/> can run further steps.</summary>
 /// <remarks>
-/// <para>There is a point just before a message arrives, and just after an <i>effect</i> of a node, such as a send or a save. Points are
-/// numbered within their step, as in 'the 2nd save of raft/1'. Saved plans refer to them by these names, so a change in what is counted
-/// changes the meaning of those plans.</para>
+/// <para>There is a point just before a message arrives, and just after an <i>effect</i> of a node, such as a send or a save. For each
+/// message, the simulator calls <see cref="Sent"/> and then <see cref="AfterEffect"/> during the send, and <see cref="Admits"/> when the
+/// message is due.</para>
+/// <para>Points are numbered within their step, as in 'the 2nd save of raft/1'. Saved lists of steps (<i>plans</i>) refer to points by
+/// these names, so a change in what is counted changes the meaning of those plans.</para>
 /// <para>Most messages are heartbeats and polls, at which a fault changes little. So a message counts as <i>idle</i> if it repeats an
 /// earlier one: it has the same sender, receiver and content, and a reply also answers an equal request. The points of an idle message
-/// rarely get faults, and don't count as <see cref="EffectCount"/>.</para>
+/// rarely get faults, and don't add to <see cref="EffectCount"/>.</para>
 /// </remarks>
 internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 {
@@ -24,14 +26,15 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     // makes the earlier hashes stop matching.
     private readonly Dictionary<SimulatedNode, ulong> _resetCounts = [];
 
-    // Carries the verdict of Sent over to the AfterEffect call for the same send or reply.
+    // Whether Sent found the last message idle, for the AfterEffect call that follows.
     private bool _isLastSentIdle;
 
     /// <summary>A filter that sees each message before its point. It returns false if it has held or lost the message, which then gets no
     /// point.</summary>
     public Func<SearchMessage, bool> TryAdmit { get; set; } = _ => true;
 
-    /// <summary>Whether no message counts as idle. This is for stopped clocks, where steps cause all messages.</summary>
+    /// <summary>Whether no message counts as idle. Set it if the nodes' clocks are stopped, because steps then cause all
+    /// messages.</summary>
     public bool IsEveryMessageNew { get; set; }
 
     /// <summary>The number of effects so far, not counting idle ones.</summary>
@@ -59,15 +62,17 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
         // A message that nobody can use gets no point: its receiver is down, or the caller no longer waits for this reply.
         if (!message.To.IsRunning || (message.IsReply && !message.IsAwaited))
             return true;
+        // CountPoint returns the name with the next ordinal filled in. A reply is named after the type of its request.
         var name = run.CountPoint(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
         var searchMessage = new SearchMessage(message, name, run.StepNumber)
         {
+            // A saved plan may also count all types together, as in 'the 3rd request'. ReplayAt is set only while a plan is replayed.
             NameWithoutType = run.ReplayAt is null ? null : run.CountPoint(name with { What = PointName.AnyType, Ordinal = 0 }),
         };
         if (!TryAdmit(searchMessage))
             return false;
-        bool hasDoneSteps = run.RunStepsAt(new SearchPoint(name, message.IsIdle, searchMessage));
-        if (!hasDoneSteps)
+        bool hasRunSteps = run.RunStepsAt(new SearchPoint(name, message.IsIdle, searchMessage));
+        if (!hasRunSteps)
             return true;
         // The steps may have restarted the receiver, whose constructor must run first. So unless a step has lost or held the message, queue
         // it again. It then arrives without a second point.
@@ -87,6 +92,6 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     public void ReachPoint(SimulatedNode node, string what, bool isIdle)
     {
         EffectCount += isIdle ? 0 : 1;
-        run.RunStepsAt(new SearchPoint(run.CountPoint(new(what, node, null, IsReply: false)), isIdle, null));
+        run.RunStepsAt(new SearchPoint(run.CountPoint(new(what, node, From: null, IsReply: false)), isIdle, message: null));
     }
 }

@@ -2,7 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A search's view of a request or reply, which its steps can lose, hold, duplicate or deliver again.</summary>
+/// <summary>A request or reply that a search (a scenario with random steps) can lose, hold, duplicate or deliver again.</summary>
 /// <remarks>The search intercepts a message just before it would arrive, a moment called the message's <i>point</i>. The object outlives
 /// that moment, so that later steps can refer to the message. It shows the message's type but never its content, because a search must work
 /// with any solution's protocol.</remarks>
@@ -31,7 +31,7 @@ public sealed class SearchMessage
     /// <summary>Whether the search is holding back the message, or a duplicate of it.</summary>
     public bool IsHeld => Holding != Holding.None;
 
-    /// <summary>The number of the plan's step during which the search intercepted the message.</summary>
+    /// <summary>The number of the step during which the message was intercepted, in the trial's list of steps (its <i>plan</i>).</summary>
     public int Step { get; }
 
     /// <summary>The network's own object for the message, which is needed to deliver or lose it.</summary>
@@ -47,8 +47,8 @@ public sealed class SearchMessage
     internal Holding Holding { get; set; }
 
     /// <summary>Whether a step at the message's point has lost or held it, so that it doesn't arrive when the point is over.</summary>
-    /// <remarks>This is independent of <see cref="Holding"/>. A duplicated request is not taken, because it arrives as usual, but it counts
-    /// as held until its copy arrives.</remarks>
+    /// <remarks>This is independent of <see cref="IsHeld"/>. For a duplicated request, it is false, because the original arrives as usual.
+    /// But <see cref="IsHeld"/> is true until the copy arrives.</remarks>
     internal bool IsLostOrHeld { get; set; }
 
     internal bool IsNamed(PointName name) => name == Name || name == NameWithoutType;

@@ -5,11 +5,12 @@ namespace Labs.Testing;
 /// <summary>Defines the steps with which a search (a randomized test) loses, delays, duplicates and delivers single messages.</summary>
 /// <remarks>
 /// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. The delegates here are such steps. Plans are
-/// shrunk and edited, so a step must do nothing if it doesn't apply, or if the lab's fault model forbids it.</para>
-/// <para>The moment just before a message arrives is its <i>point</i>, where the search may insert steps. Such a step <i>takes</i> the
-/// message if it loses or holds it. A message that is not taken arrives when its point is over.</para>
-/// <para>A search may instead stop all clocks. A message then reaches its point only as part of an <see cref="Exchange"/>. Any other
-/// message is held until a step delivers it, and has no point.</para>
+/// minimized and edited, so a step must do nothing if it doesn't apply, or if the lab's fault model forbids it. The model counts a fault of
+/// a request or of its reply as a fault of the node that made the call.</para>
+/// <para>The moment just before a message arrives is its <i>point</i>, where the search may insert steps. The message arrives when its
+/// point is over, unless one of these steps has lost or held it.</para>
+/// <para>Some searches stop all clocks, to control who hears from whom. A message then reaches its point only as part of an
+/// <see cref="Exchange"/>. Any other message is held until a step delivers it, and has no point.</para>
 /// </remarks>
 public sealed class SearchMessages
 {
@@ -27,15 +28,19 @@ public sealed class SearchMessages
         _held = new HeldMessages(world);
         Exchanges = new StoppedClockExchange(world, run, time, _held);
         interceptor.TryAdmit = TryAdmit;
+        // Define returns the step's delegate. Each {} in its text stands for an argument, which a StepWord prints and parses. As and
+        // Passive only label a step for pictures and quizzes, and don't affect the run.
         Lose = steps.As(StepRole.Loss).Define("lose it", DoLose);
         Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, DoHold);
         Duplicate = steps.As(StepRole.Duplicate).Define("duplicate it and hold the copy {}", StepWord.Duration, DoDuplicate);
+        // Restrict holds the current exchange's remaining messages, except those that satisfy the condition.
         HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => Exchanges.Restrict(_ => false));
         HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Exchanges.Restrict(message => !message.IsReply));
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
-            DeliverHeld([], message => message.IsReply && message.To == node));
+            DeliverHeld(group: [], message => message.IsReply && message.To == node));
         DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>
             DeliverHeld(group, message => message.IsWithin(group)));
+        // The argument names an earlier message, as in 'the 1st Put from client/0 to server/0 of step 3'.
         _deliver = steps.Passive.Define("deliver {}", MessageWord.For(world), at => DoDeliver(at.Name, at.Step));
     }
 
@@ -67,15 +72,15 @@ public sealed class SearchMessages
     public Func<SearchMessage, bool> CanBeLate { get; set; } = _ => true;
 
     /// <summary>The messages that the search has intercepted, oldest first, including those that were then lost or held.</summary>
-    /// <remarks>Messages to a node that is down, and replies that nobody waits for, are not intercepted. If a step of
-    /// <see cref="SearchScale"/> loses many messages in a row, only the first of them is listed.</remarks>
+    /// <remarks>Messages to a node that is down, and replies that nobody waits for, are not intercepted. If a stress test
+    /// (<see cref="SearchScale"/>) loses many messages in a row, only the first of them is listed.</remarks>
     public IReadOnlyList<SearchMessage> All => _all;
 
     /// <summary>The messages that are being held, oldest first.</summary>
     public IReadOnlyList<SearchMessage> Held => _held.All;
 
-    /// <summary>The most recently released of the held messages, not counting replies that nobody was waiting for; <see langword="null"/>
-    /// if there is none.</summary>
+    /// <summary>The last held message that was delivered, not counting replies that nobody was waiting for; <see langword="null"/> if there
+    /// is none.</summary>
     public SearchMessage? LastDelivered => _held.LastDelivered;
 
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
@@ -126,18 +131,18 @@ public sealed class SearchMessages
     internal void LoseNow(SearchMessage message)
     {
         _world.Network.Lose(message.Transit);
-        DoInstantFault(Harm.Lose, message, () => { });
+        DoInstantFault(Harm.Lose, message, atEnd: () => { });
     }
 
-    // SearchFaults tracks faults as intervals. So that it also learns of a fault without a duration, begin one and end it at once. Ending
-    // the fault runs the effect.
-    private void DoInstantFault(Harm harm, SearchMessage message, Action effect)
+    // SearchFaults tracks faults as intervals, so register a fault without a duration by beginning one and ending it at once. With Forever,
+    // no timer is set for the end. Ending the fault runs the action.
+    private void DoInstantFault(Harm harm, SearchMessage message, Action atEnd)
     {
-        var end = _faults.RegisterFault(harm, message.Caller, SearchFaults.Forever, effect);
+        var end = _faults.RegisterFault(harm, message.Caller, SearchFaults.Forever, end: atEnd);
         end();
     }
 
-    // Returns whether the message may go on to its point.
+    // The interceptor calls this for each message that is due. False means that the exchange has held or lost it, so it gets no point.
     private bool TryAdmit(SearchMessage message)
     {
         _all.Add(message);
@@ -148,6 +153,7 @@ public sealed class SearchMessages
     {
         if (_run.Point?.Message is not { IsLostOrHeld: false } message || !_faults.Allows(Harm.Lose, message.Caller))
             return;
+        // Take keeps the message from arriving when its point is over.
         Exchanges.Take(message);
         LoseNow(message);
     }
@@ -160,7 +166,7 @@ public sealed class SearchMessages
         Delay(message, Harm.Hold, duration);
     }
 
-    // The request is held but not taken. So it arrives when its point is over, and again when the hold ends.
+    // Unlike DoHold, this doesn't call Take. So the request arrives when its point is over, and again when the delay ends.
     private void DoDuplicate(TimeSpan duration)
     {
         if (UntouchedMessage is { } message && MayArriveLate(message, Harm.Duplicate, duration))
@@ -169,9 +175,10 @@ public sealed class SearchMessages
 
     private void Delay(SearchMessage message, Harm harm, TimeSpan duration)
     {
-        // Make the caller's next messages, such as a retry, count as new activity, and not as idle repeats like heartbeats.
+        // The search mostly skips repeated messages, such as heartbeats. Make the caller's next messages, such as a retry, count as new.
         _interceptor.ResetRepeats(message.Caller);
-        var endFault = _faults.RegisterFault(harm, message.Caller, duration, () => _held.Release(message));
+        // The fault's end delivers the message, whether the duration is over, or a step ends the fault early through endFault.
+        var endFault = _faults.RegisterFault(harm, message.Caller, duration, end: () => _held.Release(message));
         _held.AddDelayed(message, endFault);
     }
 
@@ -179,8 +186,8 @@ public sealed class SearchMessages
     private bool MayArriveLate(SearchMessage message, Harm harm, TimeSpan duration) =>
         !(harm == Harm.Duplicate && message.IsReply) && CanBeLate(message) && _faults.Allows(harm, message.Caller, duration);
 
-    // Delivers the chosen held messages. While the clocks are stopped, the messages that they cause arrive only within the group, so an
-    // empty group holds them all.
+    // Delivers the chosen held messages, except replies that nobody waits for (IsUsable). While the clocks are stopped, the messages that
+    // they cause arrive only within the group, so an empty group holds them all.
     private void DeliverHeld(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
         Exchange(group, () => _held.FindAll(message => HeldMessages.IsUsable(message) && isChosen(message)).ForEach(DeliverOrDuplicate));
 
@@ -190,7 +197,7 @@ public sealed class SearchMessages
         if (message is null)
             _world.Tell("there is no such message");
         else
-            Exchange([], () => DeliverOrDuplicate(message));
+            Exchange(group: [], () => DeliverOrDuplicate(message));
     }
 
     private void DeliverOrDuplicate(SearchMessage message)

@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A moment at which a search can interrupt its current step to inject a fault: just before a message arrives, or just after a
-/// node has had an <i>effect</i>, an externally visible action such as sending or saving.</summary>
+/// <summary>A moment at which a search (a scenario with random steps) can interrupt its current step to inject a fault: just before a
+/// message arrives, or just after a node has had an <i>effect</i>, an externally visible action such as sending or saving.</summary>
 public sealed class SearchPoint
 {
     internal SearchPoint(PointName name, bool isIdle, SearchMessage? message) => (Name, IsIdle, Message) = (name, isIdle, message);
@@ -21,6 +21,7 @@ public sealed class SearchPoint
     /// <summary>Whether the point belongs to a message that only repeats an earlier one, as a heartbeat does.</summary>
     public bool IsIdle { get; }
 
+    /// <summary>The name by which a saved list of steps, a <i>plan</i>, refers to this point, as in 'the 2nd save of raft/1'.</summary>
     internal PointName Name { get; }
 
     /// <summary>Whether a name in a plan refers to this point. A message has two names: one counts the messages of its type, and the other

@@ -7,20 +7,25 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. Time may pass only inside a step, or a replay would
 /// differ. Some methods here are steps themselves, and the others are building blocks for a lab's steps.</para>
-/// <para><see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> run the simulation, and work in any search. The other methods
-/// are for a search that has stopped the nodes' clocks, so that its steps choose whose timer fires next. A <i>short wait</i>, a timer of up
-/// to 30 ms such as a disk's delay, counts as part of a node's work, so <see cref="Settle"/> fires it automatically.</para>
-/// <para>A step can be interrupted by another at a <see cref="SearchPoint"/>, where no time passes. At the point before a message, these
-/// methods run only the events that are ready at that instant. At the point after a node's effect, such as a save, they run none.</para>
+/// <para><see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> run the simulation, and work in any search. Most other
+/// methods are for a search that has stopped the nodes' clocks. Virtual time still passes then, but a node's timers fire only when a step
+/// moves that node's clock. The exception is a <i>short wait</i>, a timer of up to 30 ms such as a disk's delay. It counts as part of the
+/// node's work, so <see cref="Settle"/> fires it automatically.</para>
+/// <para>One step can interrupt another at a <i>point</i>: just before a message arrives, or just after a node's <i>effect</i>, such as a
+/// send or a save. No time passes there. Before a message, these methods run only the events that are ready at that instant. After an
+/// effect, they run none.</para>
 /// </remarks>
 public sealed class SearchTime
 {
+    // Bounds TimeOut for a node that keeps setting very short timers.
     private const int TimersMax = 2000;
+
+    // Each round of Settle lasts MessageDelayMax, so Settle's summary states the product of the two.
     private const int SettleRoundsMax = 60;
+
     private const int SleepMinutesMax = 120;
 
-    // A node that polls is always in a short wait. So Settle gives up once it has ended short waits this many times in a row without
-    // causing any activity.
+    // A node that polls is always in a short wait. So Settle stops ending short waits after this many rounds in a row without an effect.
     private const int QuietRoundsMax = 2;
 
     // A long timeout that is nearly over looks like a short wait, so this many short waits don't yet show that a solution uses any.
@@ -34,7 +39,7 @@ public sealed class SearchTime
     private readonly SearchInterceptor _interceptor;
     private readonly StepKinds _steps;
 
-    // For each stalled node, the last value of PlanRun.MainStepCount at which it is still stalled.
+    // For each stalled node, the last step in which it is still stalled. Steps are counted by MainStepCount, which omits those at points.
     private readonly Dictionary<SimulatedNode, int> _lastStalledStep = [];
 
     private readonly Action<TimeSpan> _wait;
@@ -48,7 +53,8 @@ public sealed class SearchTime
     internal SearchTime(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps)
     {
         (_world, _run, _interceptor, _steps) = (world, run, interceptor, steps);
-        _wait = steps.Passive.Define("wait {}", StepWord.Time, time => Pass(time, null));
+        // Define returns a delegate that records the step in the plan and runs it. A StepWord prints and parses the argument for each {}.
+        _wait = steps.Passive.Define("wait {}", StepWord.Time, time => Pass(time, isDone: null));
     }
 
     /// <summary>Whether the nodes' clocks are stopped, so that only steps fire their timers.</summary>
@@ -61,7 +67,7 @@ public sealed class SearchTime
     /// expensive to simulate.</summary>
     internal bool IsHurried { get; set; }
 
-    // At the point after an effect, the node's code is still on the stack, so no other event may run.
+    // _run.Point is null except at a point. After an effect, the node's code is still on the stack, so no other event may run.
     private bool IsAfterEffect => _run.Point is { Message: null };
 
     /// <summary>Lets time pass. This is the step <c>wait TIME</c>.</summary>
@@ -78,9 +84,10 @@ public sealed class SearchTime
         int quietRounds = 0;
         for (int round = 0; round < SettleRoundsMax && _run.Point is null; round++)
         {
-            int activity = _interceptor.EffectCount;
-            Pass(MessageDelayMax, null);
-            quietRounds = _interceptor.EffectCount == activity ? quietRounds + 1 : 0;
+            // A round is quiet if no node has an effect. EffectCount leaves out the sends of repeated messages.
+            int effectsBefore = _interceptor.EffectCount;
+            Pass(MessageDelayMax, isDone: null);
+            quietRounds = _interceptor.EffectCount == effectsBefore ? quietRounds + 1 : 0;
             if (quietRounds == 0)
                 continue;
             if (quietRounds > QuietRoundsMax)
@@ -92,11 +99,11 @@ public sealed class SearchTime
                 break;
         }
 
-        Pass(TimeSpan.Zero, null);
+        Pass(TimeSpan.Zero, isDone: null);
     }
 
-    /// <summary>Fires a node's timers one by one, until the node sends a request or the time is over. Call it inside a step, while the
-    /// clocks are stopped.</summary>
+    /// <summary>Fires a node's timers one by one, until the node sends a request, restarts, or has seen the given time pass. Call it inside
+    /// a step, while the clocks are stopped.</summary>
     /// <remarks>The other nodes' clocks don't move.</remarks>
     public void TimeOut(SimulatedNode node, TimeSpan atMost)
     {
@@ -106,10 +113,11 @@ public sealed class SearchTime
         {
             if (node.Clock.StoppedClock is not { TicksToNextTimer: not null } clock || node.IsPaused)
                 return;
-            ticksLeft -= clock.AdvanceToNextTimer(ticksLeft);
+            // This returns how far the clock has moved. It only queues the timer's event, which Pass then runs.
+            ticksLeft -= clock.AdvanceToNextTimer(limit: ticksLeft);
             if (IsAfterEffect)
                 return;
-            Pass(TimeSpan.Zero, null);
+            Pass(TimeSpan.Zero, isDone: null);
         }
     }
 
@@ -119,7 +127,7 @@ public sealed class SearchTime
     {
         ArgumentNullException.ThrowIfNull(node);
         if (AreClocksStopped && node.Clock.StoppedClock is { TicksToNextTimer: > 1 and long next } clock)
-            clock.AdvanceToNextTimer(next - 1);
+            clock.AdvanceToNextTimer(limit: next - 1);
     }
 
     /// <summary>Whether a node is in the middle of a wait of up to 30 ms, while the clocks stand still.</summary>
@@ -143,7 +151,7 @@ public sealed class SearchTime
     internal void StopClocks()
     {
         AreClocksStopped = true;
-        // Steps cause every message in this mode, so none may be dismissed as an idle heartbeat.
+        // Steps cause every message in this mode, so none may be dismissed as a mere repeat, as heartbeats are.
         _interceptor.IsEveryMessageNew = true;
         _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _lastStalledStep[node] = _run.MainStepCount + 1);
         _sleep = _steps.Define("{} sleeps for {} minutes", StepWord.OneOf(_world.Nodes), StepWord.Number(1, SleepMinutesMax), DoSleep);
@@ -174,7 +182,8 @@ public sealed class SearchTime
 
     private bool IsStalled(SimulatedNode node) => _lastStalledStep.TryGetValue(node, out int last) && _run.MainStepCount <= last;
 
-    // Moves the stopped clocks to the end of their short waits, and returns whether any has moved.
+    // Moves each stopped clock that is in a short wait to its next timer, or to the end of its short waits if that comes first. Returns
+    // whether any clock has moved.
     private bool EndShortWaits()
     {
         bool hasMovedClock = false;
@@ -182,7 +191,7 @@ public sealed class SearchTime
         {
             var node = _world.Nodes[i];
             if (node.Clock.StoppedClock is { ShortWaitsLeft: > 0 } clock && !IsStalled(node))
-                hasMovedClock |= clock.AdvanceToNextTimer(clock.ShortWaitsLeft) > 0;
+                hasMovedClock |= clock.AdvanceToNextTimer(limit: clock.ShortWaitsLeft) > 0;
         }
 
         _shortWaitsEnded += hasMovedClock ? 1 : 0;
@@ -190,7 +199,7 @@ public sealed class SearchTime
     }
 
     // Runs the simulation until the time is over or the condition (if any) holds. It ends earlier if IsHurried is set, or if the plan has
-    // used up its share of the trial's time limit.
+    // used up its half of the trial's time limit, which PlanTime.Wait enforces.
     private void Pass(TimeSpan time, Func<bool>? isDone)
     {
         if (!_run.IsInStep)
@@ -212,7 +221,7 @@ public sealed class SearchTime
         }
     }
 
-    /// <summary>Notes that a limit has made a step do less than its text says. Such a run must not count as a pass of a saved plan (see
-    /// <see cref="SavedPlanRunner"/>).</summary>
+    /// <summary>Notes in the run's result that a limit has made a step do less than its text says.</summary>
+    /// <remarks>If a saved plan passes in such a run, <see cref="SavedPlanRunner"/> runs it again with higher limits.</remarks>
     internal void NoteCutShort() => _world.UpdateSearch(notes => notes with { IsCutShort = true });
 }

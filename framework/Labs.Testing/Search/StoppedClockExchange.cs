@@ -2,14 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Decides which messages arrive in a search that has stopped all clocks, so that its steps control exactly who hears from
-/// whom.</summary>
+/// <summary>Decides which messages arrive in a search (a scenario with random steps) that has stopped all clocks, so that its steps control
+/// exactly who hears from whom.</summary>
 /// <remarks>
 /// <para>A step opens an <i>exchange</i> among a group of nodes, and only messages within that group arrive. For example, a step fires A's
 /// timer in an exchange between A and B. Then A's request to B and B's reply arrive, but A's request to C waits in
 /// <see cref="HeldMessages"/> until a later step delivers it. While the clocks run, an exchange holds nothing back.</para>
-/// <para>An admitted message first reaches its <i>point</i> (<see cref="SearchPoint"/>), the moment just before its arrival, where another
-/// step may interrupt the exchange and still lose or hold the message.</para>
+/// <para><see cref="TryAdmit"/> is called for each message that is due. An admitted message then reaches its <i>point</i>
+/// (<see cref="SearchPoint"/>), the moment just before its arrival. There, another step may interrupt the exchange, and still lose or hold
+/// the message.</para>
 /// </remarks>
 internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime time, HeldMessages held)
 {
@@ -25,10 +26,12 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
     /// <summary>Whether <see cref="Take"/> or <see cref="Restrict"/> has interfered since the last exchange began.</summary>
     public bool WasCutShort { get; private set; }
 
-    /// <inheritdoc cref="SearchMessages.Exchange"/>
+    /// <summary>Runs an exchange: calls an action, and lets the resulting messages within the group arrive until none is left.</summary>
+    /// <param name="begin">Causes the first messages, for example by firing a timer.</param>
+    /// <param name="until">A condition under which further messages are held even within the group.</param>
     public void Run(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
     {
-        // No time passes at a point, so no new exchange begins there. The interrupted exchange, if any, stays in force.
+        // A step that runs at a point begins no new exchange, because no time passes there. The interrupted exchange stays in force.
         if (run.Point is not null)
         {
             begin();
@@ -40,6 +43,7 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         WasCutShort = false;
         _tryJoinExchange = TryJoin;
         begin();
+        // Runs the simulation until the nodes are quiet, for a bounded time. This is where the messages arrive.
         time.Settle();
         _tryJoinExchange = outerExchange;
 
@@ -53,8 +57,8 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
     }
 
     /// <summary>Moves the stopped clocks of a group in lockstep, from timer to timer, while its nodes exchange messages.</summary>
-    /// <remarks>New messages from or to other nodes are lost instead of held. The list of held messages is bounded, and they would push out
-    /// the earlier ones.</remarks>
+    /// <remarks>New messages from or to other nodes are lost instead of held. The list of held messages is bounded, so holding them would
+    /// push out the earlier ones.</remarks>
     public void RunTogether(IReadOnlyList<SimulatedNode> group, TimeSpan duration, Func<bool> mayGoOn)
     {
         _runningGroup = group;
@@ -63,7 +67,7 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         {
             var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.StoppedClock).OfType<StoppedClock>().ToList();
             long ticks = Math.Max(1, clocks.Select(clock => clock.TicksToNextTimer ?? left).Append(left).Min());
-            Run(group, () => clocks.ForEach(clock => clock.AdvanceBy(ticks)));
+            Run(group, begin: () => clocks.ForEach(clock => clock.AdvanceBy(ticks)));
             left -= ticks;
         }
 

@@ -2,24 +2,26 @@ using Labs.Checking;
 
 namespace Labs.Testing;
 
-/// <summary>Generates and checks the random gets and puts of a search, for a key/value service with conditional puts: a put succeeds only
-/// if it names the key's current version.</summary>
+/// <summary>Generates and checks the random gets and puts of a search (a scenario with random steps), for a key/value service with
+/// conditional puts.</summary>
 /// <remarks>
-/// <para>Each operation is a step of the search's replayable plan. Shrinking removes steps, which changes the keys' versions. So a step
-/// names its version relative to the newest one that any client has seen, as in "the previous version". The only fixed version is 0.</para>
-/// <para><see cref="VersionedHistory"/> checks each result. <see cref="ClerkChecker"/> also checks that the clerk, the submission's client
-/// library, claims neither more nor less than it can know.</para>
-/// <para>A put must name either a version that the key has had, or one that it never reaches. That way, a late copy of a refused put can't
-/// succeed.</para>
+/// <para>A missing key has version 0. A put succeeds only if it names the key's current version, and then creates the next version.</para>
+/// <para>Each operation is a <i>step</i>: a line of text that is recorded, so that the trial can be replayed. A failed trial is minimized
+/// by removing steps, which changes the keys' versions. So a step names its version relative to the newest one that any client has seen, as
+/// in "the previous version". The only fixed version is 0.</para>
+/// <para>A put must name either a version that the key has had, or one that it never reaches. Otherwise a put could be refused as too
+/// early, and a late copy of its request could still succeed once the key has reached that version.</para>
 /// </remarks>
-/// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
+/// <typeparam name="TReply">The type that the lab's <i>clerk</i>, the submission's client library, returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public sealed class VersionedSteps<TReply, TResult>
 {
     private const int UnusualKeysPercent = 36;
+
+    // Of the puts that are meant to have a wrong version, the share that name the previous one. The others pick from Versions.
     private const int PreviousVersionPercent = 50;
 
-    // The empty value is the unusual one that solutions get wrong most often.
+    // The extra share of empty strings among the unusual values, because solutions get that value wrong most often.
     private const int EmptyValuePercent = 25;
 
     private static readonly PutVersion Newest = new("the newest version", newest => newest);
@@ -45,8 +47,13 @@ public sealed class VersionedSteps<TReply, TResult>
     private static readonly int[] WrongVersionPercents = [0, 15, 40];
 
     private readonly Dice _dice;
+
+    // The clients record each operation here, and the history checks its result.
     private readonly VersionedHistory _history;
-    private readonly ClerkChecker _rules;
+
+    // Also fails the trial if a clerk claims more or less than it can know from its messages, such as "maybe" after a single request.
+    private readonly ClerkChecker _clerkChecker;
+
     private readonly Action<VersionedClient<TReply, TResult>, string> _get;
     private readonly Action<VersionedClient<TReply, TResult>, string, string, PutVersion> _put;
     private (int Get, int EqualValue, int UnusualValue, int WrongVersion) _percent;
@@ -54,9 +61,10 @@ public sealed class VersionedSteps<TReply, TResult>
     private int _uniqueValueCount;
 
     /// <summary>Adds the steps for gets and puts to a search.</summary>
-    /// <param name="faults">The search's faults. If a request is duplicated during a put, a version mismatch may come from the second copy,
-    /// so it counts as "maybe executed".</param>
-    /// <param name="operate">Begins an operation of a client, as <see cref="PlanSearch.Operate"/> does.</param>
+    /// <param name="faults">The search's faults, which are watched for duplicates. If a request is duplicated during a put, a version
+    /// mismatch may come from the second copy, so the put counts as "maybe executed".</param>
+    /// <param name="operate">Begins an operation without waiting for its result, or does nothing if the client is busy or down. See
+    /// <see cref="PlanSearch.Operate"/>.</param>
     public VersionedSteps(
         StepKinds steps,
         SearchFaults faults,
@@ -67,13 +75,14 @@ public sealed class VersionedSteps<TReply, TResult>
     {
         ArgumentNullException.ThrowIfNull(steps);
         ArgumentNullException.ThrowIfNull(faults);
-        (_dice, _history, _rules) = (dice, history, new ClerkChecker(history));
+        (_dice, _history, _clerkChecker) = (dice, history, new ClerkChecker(history));
         var clientWord = StepWord.OneOf(clients);
         faults.Changed += (harm, _, begins) =>
         {
             if (harm == Harm.Duplicate && begins)
                 history.NoteDuplicate();
         };
+        // Define returns a delegate that records the step and runs it. A StepWord prints and parses the argument for each {}.
         _get = steps.Define("{} gets {}", clientWord, StepWord.Text, (client, key) => operate(client, () => GetAsync(client, key)));
         _put = steps.Define(
             "{} puts {} in {} with {}",
@@ -81,8 +90,9 @@ public sealed class VersionedSteps<TReply, TResult>
             StepWord.Text,
             StepWord.Text,
             StepWord.Choice("VERSION", Versions, version => version.Name),
-            (client, value, key, version) => operate(client, () => _rules.RunAndCheckAsync(
-                client, async () => client.Answers.OfPut(await client.PutAsync(key, value, version.From(history.NewestVersion(key)))))));
+            // OfPut converts the lab's own TResult into an OperationResult.
+            (client, value, key, version) => operate(client, () => _clerkChecker.RunAndCheckAsync(client, async () =>
+                client.Answers.OfPut(await client.PutAsync(key, value, version.From(history.NewestVersion(key)))))));
     }
 
     /// <summary>The number of operations that <see cref="Draw"/> has generated.</summary>
@@ -131,12 +141,13 @@ public sealed class VersionedSteps<TReply, TResult>
             await GetAsync(client, key);
     }
 
-    private Task GetAsync(VersionedClient<TReply, TResult> client, string key) => _rules.RunAndCheckAsync(client, async () =>
+    private Task GetAsync(VersionedClient<TReply, TResult> client, string key) => _clerkChecker.RunAndCheckAsync(client, async () =>
     {
         await client.GetAsync(key);
+        // Only a put has a status to report. The history has already recorded what the get returned.
         return OperationResult.Ok;
     });
 
-    // Name appears in saved plans, so it must not change. From calculates the put's version from the newest known one.
+    // Name appears in saved steps, so it must not change. From calculates the put's version from the newest known one.
     private sealed record PutVersion(string Name, Func<long, long> From);
 }

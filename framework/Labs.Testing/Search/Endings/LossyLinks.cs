@@ -8,6 +8,7 @@ internal sealed class LossyLinks(World world, SimulatedNode node, int percent) :
 {
     private readonly Dice _dice = new(world.RandomFor("lossy links"));
 
+    /// <summary>Called when a message is due. After false, the network does nothing more, so it must be told of the loss.</summary>
     public bool Admits(InFlightMessage message)
     {
         if ((message.From != node && message.To != node) || !_dice.Chance(percent))

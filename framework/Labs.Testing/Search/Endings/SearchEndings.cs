@@ -6,12 +6,16 @@ namespace Labs.Testing;
 /// test).</summary>
 /// <remarks>
 /// <para>After its random steps, every trial has the <i>usual end</i>: it repairs all faults, sends a new operation, and demands progress.
-/// That can hide a bug, because the new operation or a returning node may get a stuck system going again. An ending demands more, such
-/// as progress without a new operation, or while a minority stays down. A lab's search defines, in its constructor, the endings in which
-/// its handout promises progress.</para>
-/// <para>The choice of an ending is recorded as a step at the end of the trial's plan, so it is shrunk and replayed with the other steps.
-/// That step only selects a check. After the plan come the repair and the selected check, then the usual end, and last the check of
-/// <see cref="HealthyAgain"/>, if that was selected.</para>
+/// That can hide a bug, because the new operation or a returning node may get a stuck system going again. An ending demands more, such as
+/// progress without a new operation, or while a minority stays down. A lab's search defines, in its constructor, the endings in which its
+/// README (the <i>handout</i>) promises progress. A trial then runs in this order:</para>
+/// <list type="number">
+/// <item>The random steps, which are recorded as the trial's <i>plan</i>. The last of them only select endings, so that this choice is
+/// replayed, and can be minimized away, like any other step.</item>
+/// <item>At most one <i>early</i> ending: a repair of all faults, then the ending's own faults, if any, and its check.</item>
+/// <item>The usual end.</item>
+/// <item>The check of <see cref="HealthyAgain"/>, if that was selected.</item>
+/// </list>
 /// </remarks>
 public sealed class SearchEndings
 {
@@ -20,6 +24,7 @@ public sealed class SearchEndings
     // The share of the endings with bad links in which the links are slow. In the others, they are lossy.
     private const int SlowLinkPercent = 60;
 
+    // The share of the trials whose plan sets the clocks back after its other faults.
     private const int ClocksGoBackPercent = 15;
     private const int SecondsBack = 3600;
 
@@ -29,7 +34,7 @@ public sealed class SearchEndings
     private readonly SearchContext _search;
     private readonly Dice _dice;
 
-    // The endings that come before the usual end; a trial gets at most one. Draw picks an ending's parameters, and calls its step.
+    // The early endings that the lab has defined. Draw picks an ending's parameters, and calls its step.
     private readonly List<(int Percent, Action Draw)> _earlyEndings = [];
 
     // Percent is 0 and Draw is null unless the lab has defined this ending.
@@ -57,6 +62,7 @@ public sealed class SearchEndings
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
     /// forgotten is freed. It must not begin an operation.</param>
     public void Quiet(int percent, Func<Task> check) =>
+        // Define returns the step: a delegate that records the text in the plan, and runs the action. Passive labels it as calling no node.
         _earlyEndings.Add((percent, _search.Steps.Passive.Define(
             "at the end, no new operation begins", () => _checkBeforeUsualEnd = check)));
 
@@ -72,6 +78,7 @@ public sealed class SearchEndings
         Func<IReadOnlyList<SimulatedNode>, bool> canSpare,
         Func<IReadOnlyList<SimulatedNode>, Task> check)
     {
+        // Each {} stands for an argument of the step, which a StepWord prints and parses.
         var step = _search.Steps.Passive.Define(
             "at the end, these nodes stay {}: {}",
             StepWord.Choice("HOW", Absences, absence => absence.Text),
@@ -169,15 +176,15 @@ public sealed class SearchEndings
             _search.Faults.Jump(node, -SecondsBack);
     }
 
-    // Some failed checks don't count against the submission, and are at most reported as advice (a warning). The trial must then still go
-    // on to its usual end, which has the final reads.
+    // Some failed checks cost no points (CountsAsFailure is false), such as those of advisory rules. KeepIfAdvice saves such a failure as a
+    // warning for the report. The trial must then still go on to its usual end, which has the final reads.
     private async Task RunWithChecksAsync(Action repair, Func<Task> finish)
     {
         var kernel = _search.World.Kernel;
         if (_checkBeforeUsualEnd is not null)
         {
             repair();
-            // Lets the cluster end this ending's faults if one of its waits exceeds a limit that is only advice.
+            // The cluster may call this to end the remaining faults, if one of its waits exceeds a limit that is only advisory.
             _search.Cluster.EndingRepair = RepairAll;
             try
             {
@@ -204,6 +211,7 @@ public sealed class SearchEndings
 
         void RepairAll()
         {
+            // The failed check may have left its wait open. Tell the simulator that the scenario no longer waits for anything.
             kernel.Progress.WaitingFor = null;
             _search.RepairLinks();
             repair();
@@ -213,11 +221,12 @@ public sealed class SearchEndings
     private async Task CheckWithoutNodesAsync(IReadOnlyList<SimulatedNode> away, Harm harm, Func<IReadOnlyList<SimulatedNode>, Task> check)
     {
         var faults = _search.Faults;
-        var fault = harm switch { Harm.Cut => faults.CutOff, Harm.Crash => faults.Crash, _ => faults.Pause };
+        var injectFault = harm switch { Harm.Cut => faults.CutOff, Harm.Crash => faults.Crash, _ => faults.Pause };
         // Wait even if the time is zero, so that the nodes that the repair has restarted run their constructors first.
         await _search.Cluster.PassAsync(RecoveryTime());
         _search.World.Tell($"{string.Join(", ", away.Select(node => node.Address))} must stay away, and the others must work");
-        _search.Run.RunUnrecorded(() => away.ToList().ForEach(node => fault(node, SearchFaults.Forever)));
+        // The faults are steps, but the plan is over, so they must not be recorded. They last until the usual end's repair.
+        _search.Run.RunUnrecorded(() => away.ToList().ForEach(node => injectFault(node, SearchFaults.Forever)));
         await check(away);
     }
 
@@ -228,10 +237,11 @@ public sealed class SearchEndings
         var network = _search.World.Network;
         foreach (var other in _search.World.Nodes.Where(other => other != node))
         {
-            network.SetLatency(node, other, time, time);
-            network.SetLatency(other, node, time, time);
+            network.SetLatency(node, other, least: time, most: time);
+            network.SetLatency(other, node, least: time, most: time);
         }
 
+        // While this is set, LivelockWatch repairs the links if the nodes do too much work without progress, instead of failing the trial.
         _search.HasBadLinks = true;
         await check(node);
         _search.HasBadLinks = false;
@@ -244,6 +254,7 @@ public sealed class SearchEndings
     {
         if (!PermitsBadLinks(Harm.Lose, TimeSpan.Zero))
             return;
+        // The interceptor sees each message before it arrives. The search has removed its own interceptor at the end of the plan.
         _search.World.Kernel.Interceptor = new LossyLinks(_search.World, node, percent);
         _search.HasBadLinks = true;
         await check(node);
