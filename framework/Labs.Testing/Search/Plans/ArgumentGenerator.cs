@@ -2,10 +2,15 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Generates (<i>draws</i>) random arguments for a step, so that a lab only has to declare their types.</summary>
-/// <remarks>Each argument is described by a <i>word</i> (<see cref="StepWord{T}"/>), which calls back into this class for times, numbers,
-/// strings and lists. Uniformly random values would rarely interact, so the distributions favor small numbers, the ends of ranges, and
-/// recently used keys.</remarks>
+/// <summary>Generates (<i>draws</i>) random arguments for a step of a randomized test, so that a lab only has to declare their
+/// types.</summary>
+/// <remarks>
+/// <para>Each parameter is described by a <i>word</i> (<see cref="StepWord{T}"/>). The word's <c>TryDraw</c> calls back into this class for
+/// a time, a number, a string or a list. Uniformly random values would rarely interact, so the distributions favor small numbers, the ends
+/// of ranges, and recently used keys. A <i>key</i> selects a part of the service's state, as an account's name does.</para>
+/// <para>Adding, removing or reordering a random choice, or changing a constant here, changes the steps that a seed produces. Record such a
+/// change in <see cref="Release.SamePlansSince"/>.</para>
+/// </remarks>
 /// <param name="timeout">The time after which a typical solution gives up on another node. It sets the scale of random times.</param>
 /// <param name="text">Generates a string. Its argument is null if the string is not a key, and otherwise the number of string keys that the
 /// step already has.</param>
@@ -43,8 +48,9 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
         {
             if (!words[i].TryDraw(this, out values[i]))
                 return null;
+            // String keys come from the "text" callback, which decides by itself when to reuse a key.
             if (words[i] is { IsKey: true, HasTexts: false })
-                values[i] = Recent(words[i], values[i]);
+                values[i] = ChooseKey(words[i], values[i]);
         }
 
         return values;
@@ -54,7 +60,7 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
 
     /// <summary>Generates a time between 1 ms and a few timeouts, in which each order of magnitude is about equally likely.</summary>
     public TimeSpan Time() =>
-        dice.Magnitude(1, Math.Max(1, (int)(TimeoutsMax * timeout.Ticks / TimeSpan.TicksPerMillisecond))).Milliseconds();
+        dice.Magnitude(min: 1, max: Math.Max(1, (int)(TimeoutsMax * timeout.Ticks / TimeSpan.TicksPerMillisecond))).Milliseconds();
 
     /// <summary>Generates the length of a fault, which may also be zero or endless.</summary>
     public TimeSpan Duration() => dice.Chance(ZeroOrForeverPercent) ? dice.OneOf(TimeSpan.Zero, SearchFaults.Forever) : Time();
@@ -83,7 +89,7 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
     }
 
     // Returns the key to use: usually one of the word's newest keys, and otherwise the key that was just drawn, which is then remembered.
-    private object? Recent(IStepParameter word, object? drawn)
+    private object? ChooseKey(IStepParameter word, object? drawn)
     {
         if (!_earlierKeys.TryGetValue(word, out var keys))
             _earlierKeys.Add(word, keys = []);

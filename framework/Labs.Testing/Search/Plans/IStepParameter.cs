@@ -1,8 +1,8 @@
 namespace Labs.Testing;
 
 /// <summary>The untyped view of a <see cref="StepWord{T}"/>, so that one step can have parameters of different types.</summary>
-/// <remarks>A search saves its steps as sentences, such as <c>crash raft/1 for 250 ms</c>. A <i>word</i> is one parameter of such a
-/// sentence. It formats, parses and generates that parameter's values.</remarks>
+/// <remarks>A <i>search</i> is a test with random steps. It saves them in a <i>plan</i>, as sentences such as <c>crash raft/1 for 250
+/// ms</c>. A <i>word</i> is one parameter of such a sentence. It formats, parses and generates that parameter's values.</remarks>
 internal interface IStepParameter
 {
     /// <summary>The placeholder that stands for the word in the list of all steps, such as <c>NODE</c>.</summary>

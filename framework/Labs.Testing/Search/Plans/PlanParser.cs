@@ -4,9 +4,11 @@ namespace Labs.Testing;
 
 /// <summary>Turns the text of a saved plan into steps that can be run, and reports the mistakes of someone who has edited it.</summary>
 /// <remarks>
-/// <para>A step may name a message or a node's effect, as in <c>after the 2nd save of raft/1: crash raft/1 for 250 ms</c>. With a
-/// misspelled name, it would silently never happen. But the valid names are known only after the run, so there are two passes:
-/// <see cref="Parse"/> before the plan runs, and <see cref="CheckNames"/> afterwards.</para>
+/// <para>A <i>plan</i> is the list of steps of a randomized test (a <i>search</i>). A step may begin with a <i>point</i>, the moment at
+/// which it interrupts another step: <c>after the 2nd save of raft/1: crash raft/1 for 250 ms</c>. A point names a message's type or a
+/// node's <i>effect</i>, here <c>save</c>.</para>
+/// <para>With a misspelled name, the step would silently never happen. But the valid names are known only after the run, so there are two
+/// passes: <see cref="Parse"/> before the plan runs, and <see cref="CheckNames"/> afterwards.</para>
 /// <para>An invalid step is not the submission's fault, so it makes the run inconclusive. Its number is noted in the run's result.</para>
 /// </remarks>
 /// <param name="forms">The kinds of step that the search has defined.</param>
@@ -14,7 +16,7 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepDefinition> form
 {
     private readonly StepReader _reader = new(forms, world.Nodes);
 
-    /// <summary>Parses the steps of a schedule, in the plan's order.</summary>
+    /// <summary>Parses the steps among a schedule's keys, in order. The schedule must have a list of keys.</summary>
     /// <exception cref="InconclusiveException">A step can't be parsed.</exception>
     public List<ParsedStep> Parse(Schedule schedule)
     {
@@ -28,7 +30,8 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepDefinition> form
     /// <exception cref="InconclusiveException">A name is wrong.</exception>
     public void CheckNames(ParsedStep step, IReadOnlySet<string> pointKinds)
     {
-        // Names occur in the step's arguments (see MessageWord) and in its point. Only the name of a message has a sender, From.
+        // Names occur in the step's point, and in arguments that refer to an earlier message. "What" is the message type or the effect.
+        // Only a message has a sender, From.
         var messages = step.Call.Values.OfType<(PointName Name, int Step)>().Select(message => message.Name);
         foreach (var name in step.Point is { } point ? messages.Prepend(point) : messages)
         {
@@ -58,8 +61,9 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepDefinition> form
         }
     }
 
-    // A plan with the key PlanStep.OtherNames was saved from another solution, whose message types may have other names. Replace each type
-    // that no node handles with the wildcard. The step's text is rewritten too, so that a plan shrunk from this run works without that key.
+    // The key PlanStep.OtherNames marks a plan that was saved from another solution, whose message types may have other names. So replace
+    // each type that no node handles with the wildcard AnyType. The step's text is rewritten too, so that a plan saved from this run works
+    // without that key.
     private ParsedStep WithKnownTypes(ParsedStep step)
     {
         var point = step.Point is { } name ? KnownOrAnyType(name) : step.Point;

@@ -2,11 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Tests a lab's search for its author: the random steps of a trial (its <i>plan</i>) must give the same run after a round trip
-/// through a <see cref="PlanFile"/>.</summary>
-/// <remarks>Otherwise a failure can't be shrunk or replayed, and the search's bug would look like the student's. The check compares the
-/// trace hashes of the two runs. Rare kinds of step may not occur with the given seeds, so each of those is then tried in a plan of its
-/// own.</remarks>
+/// <summary>Checks, for a lab's author, that the random steps of a trial (its <i>plan</i>) give the same run after they have been saved and
+/// read back.</summary>
+/// <remarks>
+/// <para>Otherwise a failure can't be minimized or replayed, and a bug in the test would look like the student's. For each seed, the check
+/// runs the trial, writes its plan as a <see cref="PlanFile"/>, replays that text, and compares the trace hashes of the two runs.</para>
+/// <para>Rare kinds of step may not occur with the given seeds. Each of those is then checked in a plan that has only an example of that
+/// step.</para>
+/// </remarks>
+/// <param name="scenario">A <i>search</i>, which is a scenario with random steps.</param>
 /// <param name="subject">A correct solution.</param>
 internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
 {
@@ -25,13 +29,14 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
     /// <returns>A description of the first problem; <see langword="null"/> if there is none.</returns>
     public string? Run(IReadOnlyList<ulong> seeds)
     {
-        // Check removes entries from _notYetSeen, so the second pass needs a copy of them.
+        // Schedule.Everything lets the seed generate its plan, and makes the run record it. Check removes entries from _notYetSeen, so the
+        // second pass needs a copy of them.
         return seeds.Select(seed => Check(new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything))).FirstOrDefault(IsProblem)
             ?? _notYetSeen.Values.Where(step => step.Example is not null).ToList().Select(CheckExample).FirstOrDefault(IsProblem);
 
         string? CheckExample(StepNote step)
         {
-            string? problem = Check(new Attempt(seeds[0], scenario.Servers, new Schedule([new PlanStep(1, step.Example!).Key])));
+            string? problem = Check(new Attempt(seeds[0], scenario.Servers, new Schedule([new PlanStep(Number: 1, step.Example!).Key])));
             // If the example ran but its kind has still not been seen, the text was parsed as another kind of step.
             return problem is null && _notYetSeen.ContainsKey(step.Sentence)
                 ? $"'{step.Example}' is not read as the step '{step.Sentence}'; reword one of the two"
@@ -44,10 +49,12 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
     private string? Check(Attempt attempt)
     {
         var original = Run(attempt);
-        // WrongStep is the number of a step that can't be parsed. A generated plan is not parsed, so this is an example's only step.
+        // WrongStep is the number of a step that can't be parsed, or 0. A generated plan is not parsed, so only the one-step plan of
+        // CheckExample can fail here.
         if (original.Search is { WrongStep: > 0 })
             return $"the step '{PlanStep.In(attempt.Schedule.Keys!)[0].Text}' can't be read: {original.Inconclusive}";
         Note(original.Search?.Steps ?? []);
+        // The deviations are the steps, faults and delays that happened. A schedule with exactly their keys should repeat the run.
         var recorded = attempt with { Schedule = new Schedule([.. original.Deviations.Select(deviation => deviation.Key)]) };
         string plan = $"the plan of seed {Seeds.Format(attempt.Seed)}";
         try
@@ -65,9 +72,8 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
         }
     }
 
-    // A trial stops growing once the solution has proved slow. The load cutoff (SlowSince in a result) is the number of events after which
-    // that happened. A replay gets the cutoff of the original run, so that both do the same work. Probing.Always makes the run list its
-    // kinds of step.
+    // A trial reduces its load once the solution has proved slow. The load cutoff (SlowSince in a result) is the number of events after
+    // which that happened. A replay gets the cutoff of the original run, so that both do the same work.
     private RunResult Run(Attempt attempt, long? loadCutoff = null) => TrialRunner.Run(
         scenario,
         subject,
@@ -76,8 +82,10 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
         {
             Schedule = attempt.Schedule,
             Servers = attempt.Servers,
+            // Only a probed run reports its kinds of step, in Search.Steps.
             Probing = Probing.Always,
             LoadCutoff = loadCutoff,
+            // Like the original run, the replay may end a long step early to limit the work.
             MayCutPlanShort = true,
         }).Run;
 

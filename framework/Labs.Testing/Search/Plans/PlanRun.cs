@@ -4,16 +4,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs and records the steps of one trial of a search, so that the trial can be saved, shrunk and replayed as a list of steps,
-/// its <i>plan</i>.</summary>
+/// <summary>Runs the steps of one trial of a randomized test (a <i>search</i>), and records them as a <i>plan</i> that can be saved,
+/// minimized and replayed.</summary>
 /// <remarks>
-/// <para>The steps are either <i>drawn</i> (chosen at random while the trial runs), and come through <see cref="RunStep"/>, or come from a
-/// saved plan through <see cref="RunReplayed"/>. Drawing may look at the world, but every change must be a step. That is why the recorded
-/// steps alone give the same run again.</para>
-/// <para>A step happens in one of three ways. A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous one. A <i>step at a
-/// point</i>, such as <c>lose it</c>, interrupts a main step just before a message arrives, or just after a node's effect, such as a save
-/// (<see cref="RunStepsAt"/>). A <i>part</i> is a step that another step calls. It is not recorded, because replaying the outer step calls
-/// it again.</para>
+/// <para>Steps are either <i>drawn</i> (chosen at random while the trial runs) and come through <see cref="RunStep"/>, or are read from a
+/// saved plan and come through <see cref="RunReplayed"/>. Both paths meet in <see cref="RecordAndDo"/>. Drawing may look at the world, but
+/// every change must be a step. That is why the recorded steps alone give the same run again.</para>
+/// <para>A step happens in one of three ways:</para>
+/// <list type="bullet">
+/// <item>A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous main step.</item>
+/// <item>A <i>step at a point</i>, such as a crash, interrupts a main step. A <i>point</i> is the moment just before a message arrives, or
+/// just after a node's effect, such as a save.</item>
+/// <item>A <i>substep</i> is called by another step. It is not recorded, because replaying the outer step calls it again.</item>
+/// </list>
 /// </remarks>
 /// <param name="drawAt">Lets the search inject random steps at a point. It is not called in a replay.</param>
 /// <param name="checkCoverage">Notes which interesting situations the trial reaches. It gets each point before any step happens there, and
@@ -22,22 +25,26 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 {
     private readonly Kernel _kernel = world.Kernel;
 
-    // The simulated node on which the scenario's own code runs.
+    // The simulated node on which the scenario's own code runs, and a synchronization context for that code.
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _testerContext = new((Incarnation)world.Tester);
 
+    // How often each point has been reached in the current main step.
     private readonly Dictionary<PointName, int> _pointCountsOfStep = [];
+
     private readonly HashSet<StepDefinition> _occurredForms = new(ReferenceEqualityComparer.Instance);
 
-    // Not null only during CollectStepTexts. Call then adds a step's text to this list instead of running the step.
+    // Not null only during CollectStepTexts. RunStep then adds a step's text to this list instead of running the step.
     private List<string>? _listedSteps;
 
-    // The nesting depth of the running steps: 1 in a recorded step, and more in its parts. At a point, it begins at 0 again, so that the
+    // The nesting depth of the running steps: 1 in a recorded step, and more in its substeps. At a point, it begins at 0 again, so that the
     // steps there are recorded.
     private int _depth;
 
     // The number of main steps and steps at points so far. A drawn step gets its number in the plan from it.
     private int _recordedCount;
+
+    // False only during WithoutDrawing.
     private bool _drawsAtPoints = true;
 
     /// <summary>The plan's number for the main step that is running, or ran last. A shrunk or edited plan can have gaps in its
@@ -54,14 +61,14 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Whether the plan is over, and the trial is in its last phase.</summary>
     public bool HasPlanEnded { get; private set; }
 
-    /// <summary>Whether the trace also shows the parts that the current main step calls directly. Each main step resets it to
+    /// <summary>Whether the trace also shows the substeps that the current main step calls directly. Each main step resets it to
     /// false.</summary>
     public bool TracesSubsteps { get; set; }
 
     /// <summary>Runs the steps that a saved plan has at a point; null if the plan is drawn.</summary>
     public Action<SearchPoint>? ReplayAt { get; set; }
 
-    /// <summary>The kinds of step that the search has defined, in the order of their definition.</summary>
+    /// <summary>The kinds of step (<i>forms</i>) that the search has defined, in the order of their definition.</summary>
     public List<StepDefinition> Forms { get; } = [];
 
     /// <summary>The hooks through which a large trial (a stress test) repeats main steps, or makes their strings long.</summary>
@@ -74,7 +81,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <paramref name="firstForm"/> entries.</summary>
     public void ExcludeFromRepeats(int firstForm) => Repeatable.Exclude(Forms.Skip(firstForm));
 
-    /// <summary>Runs a part of a step without drawing steps at its points, and without checking coverage there.</summary>
+    /// <summary>Runs code within a step, without drawing steps or checking coverage at the points that it reaches.</summary>
     public void WithoutDrawing(Action part)
     {
         bool drewAtPoints = _drawsAtPoints;
@@ -91,7 +98,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     }
 
     /// <summary>Runs steps after the end of the plan, without listing them as steps in the plan or the trace.</summary>
-    /// <remarks>It treats them as the parts of an imaginary outer step.</remarks>
+    /// <remarks>It treats them as substeps of an imaginary outer step.</remarks>
     public void RunUnrecorded(Action steps)
     {
         TracesSubsteps = false;
@@ -100,13 +107,15 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _depth--;
     }
 
-    /// <summary>Runs a step that the search's code has called, and records it unless it is a part of another step.</summary>
+    /// <summary>Runs a step that the search's code has called, and records it unless it is a substep.</summary>
     public void RunStep(StepCall call)
     {
+        // While a plan is drawn, the hook Around wraps each repeatable step. It may add stress-test steps before or after that step, or
+        // throw to end a plan that has done too much work.
         if (_listedSteps is not null)
             _listedSteps.Add(TextWithPoint(call));
         else if (IsInStep)
-            DoPart(call);
+            DoSubstep(call);
         else if (Repeatable.Around is { } around && IsRepeatable(call))
             around(call, () => DoDrawn(call));
         else
@@ -126,6 +135,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     {
         var (outerPoint, outerDepth, recordedBefore) = (Point, _depth, _recordedCount);
         (Point, _depth) = (point, 0);
+        // Until Leave, the simulator attributes the running code to the tester.
         var interruptedCode = _kernel.EventLoop.Enter(_tester, _testerContext);
         try
         {
@@ -164,6 +174,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private static string ReplaceLoneSurrogates(string text) =>
         text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
 
+    // Whether a large trial may repeat this step or change its strings. Steps at points never qualify.
     private bool IsRepeatable(StepCall call) => Point is null && Repeatable.Includes(call.Form);
 
     private void CheckCoverage(SearchPoint? point)
@@ -172,7 +183,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             checkCoverage?.Invoke(point);
     }
 
-    private void DoPart(StepCall call)
+    private void DoSubstep(StepCall call)
     {
         bool isCalledByMainStep = _depth == 1 && Point is null;
         if (TracesSubsteps && isCalledByMainStep && _kernel.IsTraced)
@@ -182,10 +193,13 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private void DoDrawn(StepCall call)
     {
+        // A drawn step may have copied a string that a large trial has lengthened, and that would be too long for a line of the plan.
         call = Repeatable.CutLongTexts(call);
+        // This check is for a lab's author. It reports an argument that couldn't be parsed back from a saved plan.
         if (_kernel.Options.ChecksSteps && !call.IsReadable)
             world.UpdateSearch(notes => notes with { HasUnreadableStep = true });
         _recordedCount++;
+        // A run keeps its plan only if it has a DeviationFilter. Otherwise only the trace needs the text.
         bool needsText = _kernel.DeviationFilter is not null || _kernel.IsTraced;
         RecordAndDo(call, _recordedCount, needsText ? TextWithPoint(call) : null);
     }
@@ -202,12 +216,13 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
         if (call.HasTexts)
             call = call.WithTexts(static (text, _) => ReplaceLoneSurrogates(text));
+        // Apply any pending change, such as making the strings long, and remember the step for a later "repeat the last step".
         if (IsRepeatable(call))
             call = Repeatable.ChangeAndRemember(call);
 
         Perform(call);
         if (!IsInStep && Point is null)
-            CheckCoverage(null);
+            CheckCoverage(point: null);
     }
 
     private void BeginMainStep(int number)
@@ -226,8 +241,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsStepPrefix}: {call}";
 
-    // Adds a step to the run's deviations, from which the plan is saved and shrunk. If the run keeps no deviations, the step only appears
-    // in the trace.
+    // Adds a step to the run's deviations, the list of its faults, delays and steps, from which the plan is saved. That also traces the
+    // step. If the run keeps no such list, the step is only traced (Tell).
     private void Record(int number, string text, StepRole role)
     {
         string traceText = _kernel.IsTraced ? $"step {number}: {text}" : "";
@@ -238,7 +253,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         }
 
         deviations.Record(new Deviation(new PlanStep(number, text).Key, traceText, world.Now) { Role = role });
-        // Make the trace name a main step as the cause of the events that follow from it.
+        // LatestEvent is the trace event of the step just recorded. For a main step, make it the cause of the events that follow.
         if (Point is null)
             _kernel.Trace.Causes.BeginSegment(deviations.LatestEvent);
     }

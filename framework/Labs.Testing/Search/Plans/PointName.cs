@@ -4,8 +4,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Names a <i>point</i>, a moment within a search's step at which a fault can be injected, so that a saved plan can refer to that
-/// moment.</summary>
+/// <summary>Names a <i>point</i>, a moment within a step of a randomized test at which a fault can be injected, so that the test's saved
+/// steps (its <i>plan</i>) can refer to that moment.</summary>
 /// <remarks>
 /// <para>There is a point just after an <i>effect</i> of a node, such as 'the 2nd save of raft/1', and just before a message arrives, such
 /// as 'the 1st reply to Put from server/0 to client/1'. Points are counted within their step, so a name usually still fits after other
@@ -34,7 +34,7 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
     /// <exception cref="FormatException">The text has the right form, but names a node that doesn't exist.</exception>
     public static PointName? Read(string text, IReadOnlyList<SimulatedNode> nodes)
     {
-        if (Form().Match(text) is not { Success: true, Groups: var parts })
+        if (NamePattern().Match(text) is not { Success: true, Groups: var parts })
             return null;
         int ordinal = int.Parse(parts["ordinal"].Value, CultureInfo.InvariantCulture);
         return new(parts["what"].Value, FindNode("node"), parts["from"].Success ? FindNode("from") : null, parts["reply"].Success, ordinal);
@@ -61,5 +61,5 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
         @"\Athe (?<ordinal>[1-9][0-9]{0,6})(?:st|nd|rd|th) (?:(?<reply>reply to )?(?<what>\S+) from (?<from>.+) to|(?<what>.+) of) (?<node>.+)\z",
         RegexOptions.None,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Form();
+    private static partial Regex NamePattern();
 }

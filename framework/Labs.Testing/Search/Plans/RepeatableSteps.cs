@@ -2,17 +2,19 @@ namespace Labs.Testing;
 
 /// <summary>Lets a large trial (a stress test) repeat a lab's steps or lengthen their strings, without knowing what the steps do.</summary>
 /// <remarks>
-/// <para>To support plan steps such as "repeat the last step 500 times" and "in the next step, each text has 9000 letters", this class
-/// remembers the latest steps and holds a pending change for the next step. A step's <i>texts</i> are its string arguments.</para>
-/// <para>A step is <i>repeatable</i> if it runs at the top level of the plan, rather than inside or in the middle of another step, and its
-/// kind has not been excluded.</para>
+/// <para>A <i>plan</i> is the list of a trial's random steps. A large trial adds steps such as "repeat the last step 500 times" and "in the
+/// next step, each text has 9000 letters". For those, this class remembers the latest steps, and holds a pending change for the next step.
+/// A step's <i>texts</i> are its string arguments, and its <i>form</i> is its kind.</para>
+/// <para>A step is <i>repeatable</i> if it runs at the top level of the plan, and its kind has not been excluded. The caller checks
+/// that.</para>
 /// </remarks>
 internal sealed class RepeatableSteps
 {
+    // The step that repeats others can name up to this many steps.
     private const int RecentMax = 3;
 
-    // A lab may generate a step that reuses a text from an earlier operation. If that text was lengthened, it would be too long for a line
-    // of the plan, so it is truncated to this length.
+    // A lab may generate a step that reuses a text from an earlier operation. A lengthened text could be too long for a line of a plan file
+    // (PlanFile.LineLengthMax), so it is truncated to this length.
     private const int GeneratedTextLengthMax = 1000;
 
     private readonly HashSet<StepDefinition> _excludedForms = new(ReferenceEqualityComparer.Instance);

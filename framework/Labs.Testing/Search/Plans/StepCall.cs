@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>One concrete step of a search's plan: a kind of step together with its arguments.</summary>
+/// <summary>One concrete step of a randomized test: a kind of step (its <i>form</i>) together with its arguments.</summary>
 /// <remarks>For example, the form <c>{} puts {} in {}</c> and three values make the step <c>client/0 puts "x" in "k"</c>. Each value has a
 /// <i>word</i> in the form, which prints and parses it. The step's <i>texts</i> are the free-form strings within its values, here "x" and
 /// "k". Stress tests lengthen or vary them through <see cref="WithTexts"/>.</remarks>
@@ -17,8 +17,7 @@ internal readonly record struct StepCall(StepDefinition Form, object?[] Values)
 
     public bool HasTexts => TextCount > 0;
 
-    /// <summary>Whether each argument can be parsed after it has been printed. If not, a saved plan with this step can't be
-    /// replayed.</summary>
+    /// <summary>Whether each argument can be parsed after it has been printed. If not, this step can't be saved and replayed.</summary>
     public bool IsReadable => Form.Words.Zip(Values, (word, value) => word.TryRead(word.Write(value), out _)).All(isRead => isRead);
 
     /// <summary>Returns a copy of the step in which each text is replaced.</summary>
@@ -32,7 +31,7 @@ internal readonly record struct StepCall(StepDefinition Form, object?[] Values)
         return this with { Values = values };
     }
 
-    /// <summary>Runs the step's action, without recording the step in the plan.</summary>
+    /// <summary>Runs the step's action, without adding the step to the trial's list of steps, its plan.</summary>
     public void Perform() => Form.Perform(Values);
 
     public override string ToString() => Form.Write(Values);

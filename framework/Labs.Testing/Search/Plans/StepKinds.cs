@@ -2,15 +2,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Lets a search define its kinds of step: the actions from which it builds a random test case, called a <i>plan</i>.</summary>
+/// <summary>Lets a randomized test (a <i>search</i>) define its kinds of step, from which it builds a random test case, called a
+/// <i>plan</i>.</summary>
 /// <remarks>
 /// <para>A plan is saved as text, so each kind of step pairs its action with a sentence. The sentence has <c>{}</c> for each value, and a
 /// <see cref="StepWord{T}"/> prints and parses that value. For example, <c>Define("offer {}", StepWord.Number(1, 99), Offer)</c> returns a
 /// delegate. Calling it with 7 records the line <c>offer 7</c> in the plan and runs <c>Offer(7)</c>. If a step calls another step, only the
 /// outer step is recorded.</para>
-/// <para>Shrinking a failed plan can remove any step, and students edit plans. So an action must be safe to run in every state: if the
-/// fault model forbids it at that moment, it must do nothing. An action must not use the search's random numbers either, because a replay
-/// would get different numbers.</para>
+/// <para>Any step can be removed when a failed plan is minimized, and students edit plans. So an action must be safe to run in every state:
+/// if its fault is not allowed at that moment, it must do nothing. An action must not use the search's random numbers either, because a
+/// replay would get different numbers.</para>
 /// </remarks>
 public sealed class StepKinds
 {
@@ -71,6 +72,7 @@ public sealed class StepKinds
         return values => _run.RunStep(new(form, values));
     }
 
+    // Registers the kind of step with the run, so that a replay can parse its sentence.
     private StepDefinition Add(string sentence, IStepParameter[] words, Action<object?[]> perform)
     {
         var form = new StepDefinition(sentence, words, perform) { Role = _role };

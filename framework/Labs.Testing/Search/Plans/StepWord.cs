@@ -4,12 +4,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Provides ready-made <i>words</i> for the arguments of a search's steps: times, strings, numbers, nodes and lists.</summary>
-/// <remarks>A search saves its steps as lines of text, which form a <i>plan</i>. A word (<see cref="StepWord{T}"/>) prints one argument in
+/// <summary>Provides ready-made <i>words</i> for the arguments of a randomized test's steps: times, strings, numbers, nodes and
+/// lists.</summary>
+/// <remarks>
+/// <para>Such a test saves its steps as lines of text, which form a <i>plan</i>. A word (<see cref="StepWord{T}"/>) prints one argument in
 /// such a line, parses it back, and can generate random values for it. For example, <c>crash raft/0 for 250 ms</c> uses a word for nodes
-/// and <see cref="Duration"/>. Plans are stored in files, so a text that parses today must keep its meaning.</remarks>
+/// and <see cref="Duration"/>.</para>
+/// <para>A word's <c>Read</c> must accept everything that its <c>Write</c> produces. It returns <c>(IsRight, Value)</c>, so <c>default</c>
+/// means that the text is invalid. Plans are stored in files, so a text that parses today must keep its meaning.</para>
+/// </remarks>
 public static partial class StepWord
 {
+    // The longest time that parses. It must not be less than the longest generated time (LargeTrial.SecondsAsleepMax).
     private const int SecondsMax = 10_000;
 
     /// <summary>A length of time, as in <c>250 ms</c> or <c>1.5 s</c>.</summary>
@@ -18,15 +24,15 @@ public static partial class StepWord
 
     /// <summary>The length of a fault: <c>for a moment</c> (zero), <c>for 250 ms</c>, or <c>forever</c>.</summary>
     public static StepWord<TimeSpan> Duration { get; } = new(
-        "DURATION",
-        time => time == TimeSpan.Zero ? "for a moment" : time == SearchFaults.Forever ? "forever" : $"for {Write(time)}",
-        text => text switch
+        Name: "DURATION",
+        Write: time => time == TimeSpan.Zero ? "for a moment" : time == SearchFaults.Forever ? "forever" : $"for {Write(time)}",
+        Read: text => text switch
         {
             "for a moment" => (true, TimeSpan.Zero),
             "forever" => (true, SearchFaults.Forever),
             _ => text.StartsWith("for ", StringComparison.Ordinal) ? ReadTime(text[4..]) : default,
         },
-        () => "'for a moment', 'for 250 ms' or 'forever'")
+        Expected: () => "'for a moment', 'for 250 ms' or 'forever'")
     {
         Examples = ["for 250 ms"],
         Draw = dice => dice.Duration(),
@@ -41,17 +47,18 @@ public static partial class StepWord
         () => "a text in quotation marks")
     {
         Examples = ["\"k\""],
+        // Through this hook, stress tests lengthen or vary the string, and the generator replaces the example with a random string.
         ChangeTexts = (text, change) => change(text),
     };
 
-    /// <summary>A string that selects a part of a declared service's state, such as the name of an account. See
-    /// <see cref="StepWord{T}.IsKey"/>.</summary>
+    /// <summary>A string that selects a part of a service's state, such as the name of an account. A trial uses only a few keys, so that
+    /// its operations interact.</summary>
     public static StepWord<string> Key { get; } = Text with { Name = "\"KEY\"", IsKey = true };
 
     /// <summary>The number of the client that calls an operation of a declared service. Use it if the service's model must know who calls,
     /// as for a lock.</summary>
     /// <remarks>The number is the <c>Id</c> of the client's node, and stays the same after a crash. Labs fills it in when the operation
-    /// runs. So a plan only says <c>itself</c>, and a staged scenario can pass any number.</remarks>
+    /// runs. So a plan only says <c>itself</c>, and a scenario with fixed steps can pass any number.</remarks>
     public static StepWord<int> Caller { get; } =
         new("CALLER", _ => "itself", text => (text == "itself", 0), () => "'itself'") { Examples = ["itself"], IsCaller = true };
 
@@ -99,8 +106,9 @@ public static partial class StepWord
             values => values.Count == 0 ? none : string.Join(", ", values.Select(word.Write)),
             text =>
             {
-                var read = text == none ? [] : ItemsOf(text, word).Select(word.Read).ToList();
-                return (read.TrueForAll(one => one.IsRight) && read.Distinct().Count() == read.Count, read.ConvertAll(one => one.Value));
+                var items = text == none ? [] : ItemsOf(text, word).Select(word.Read).ToList();
+                return (items.TrueForAll(item => item.IsRight) && items.Distinct().Count() == items.Count,
+                    items.ConvertAll(item => item.Value));
             },
             () => $"'{none}', or a list with commas and without repetitions, each {word.Expected()}")
         {
@@ -145,7 +153,6 @@ public static partial class StepWord
         ? string.Create(CultureInfo.InvariantCulture, $"{(decimal)time.Ticks / TimeSpan.TicksPerSecond:0.#######} s")
         : string.Create(CultureInfo.InvariantCulture, $"{(decimal)time.Ticks / TimeSpan.TicksPerMillisecond:0.####} ms");
 
-    // Returns whether the text is a valid time, and that time. Here, as in the other parsers, "default" means invalid.
     private static (bool, TimeSpan) ReadTime(string text)
     {
         if (TimePattern().Match(text) is not { Success: true } match)

@@ -1,9 +1,10 @@
 namespace Labs.Testing;
 
-/// <summary>Describes one argument of a search's step, such as a server or a time: how to print it, parse it, and generate it.</summary>
-/// <remarks>A search saves its steps as lines of text, such as <c>wait 250 ms</c>, and replays them by parsing those lines. So
-/// <paramref name="Read"/> must accept everything that <paramref name="Write"/> produces. <see cref="StepWord"/> has ready-made words for
-/// the common types.</remarks>
+/// <summary>A <i>word</i> describes one argument of a step, such as a server or a time: how to print it, parse it, and generate
+/// it.</summary>
+/// <remarks>A <i>search</i> is a test with random steps. It saves them as lines of text, such as <c>wait 250 ms</c>, and replays this
+/// <i>plan</i> by parsing the lines. So <paramref name="Read"/> must accept everything that <paramref name="Write"/> produces.
+/// <see cref="StepWord"/> has ready-made words for the common types.</remarks>
 /// <param name="Name">The placeholder that stands for the argument when the kinds of step are listed, such as <c>NODE</c>.</param>
 /// <param name="Write">Formats a value.</param>
 /// <param name="Read">Parses a text. If the text is invalid, <c>IsRight</c> is false and the value is ignored.</param>
@@ -14,9 +15,9 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
     : IStepParameter
 {
     /// <summary>Some valid texts.</summary>
-    /// <remarks>If no trial has generated a kind of step, <c>labs soak</c> tests it with the first example. If there are several examples,
-    /// the error for a misspelled value suggests the closest. A word without a generator of its own also takes its random values from
-    /// them.</remarks>
+    /// <remarks>A word without a generator of its own takes its random values from them. If there are several, the error for a misspelled
+    /// value suggests the closest. The first example serves to test a kind of step that no trial has generated (<c>labs
+    /// soak</c>).</remarks>
     public IEnumerable<string> Examples { get; init; } = [];
 
     /// <summary>Applies a function to each free-form string within a value, and returns the new value; <see langword="null"/> if the type
@@ -40,8 +41,7 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
     /// states the value itself.</summary>
     internal ResultSource? Source { get; init; }
 
-    /// <summary>Generates a random value. If it is null, a random example is used instead, with newly generated strings in place of its
-    /// own.</summary>
+    /// <summary>Generates a random value; null if the values are to be derived from <see cref="Examples"/>.</summary>
     internal Func<ArgumentGenerator, T>? Draw { get; init; }
 
     // The rest implements IStepParameter, the untyped view that lets a step keep words of different types in one array.
@@ -58,6 +58,7 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
     bool IStepParameter.TryDraw(ArgumentGenerator dice, out object? value)
     {
         value = null;
+        // Without a generator, pick a valid example and replace each string in it with a newly generated one.
         if (Draw is not null)
             value = Draw(dice);
         else if (Examples.Select(Read).Where(example => example.IsRight).ToList() is [_, ..] examples)

@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>The ways in which a search can turn a trial into a stress test, called a <i>large</i> trial.</summary>
+/// <summary>The ways in which a randomized test can turn a trial into a stress test, called a <i>large</i> trial.</summary>
 /// <remarks>A lab passes a combination to <see cref="SearchScale.Allow"/>, which picks one of them for each large trial.</remarks>
 [Flags]
 public enum Dimensions

@@ -3,19 +3,23 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Defines the steps that turn a trial of a search into a stress test (a <i>large</i> trial): many repetitions, many lost
-/// messages, long strings, or a long time.</summary>
+/// <summary>Defines the steps that turn a trial of a randomized test (a <i>search</i>) into a stress test, called a <i>large</i>
+/// trial.</summary>
 /// <remarks>
-/// <para>Each is a single line of the trial's plan, such as "repeat the last step 500 times, with new values", so a large trial can be
-/// replayed and shrunk like any other. The steps work for every lab, because they know only the types of the arguments of the lab's steps.
-/// The sentences are stored in plan files, so they must keep their meaning. <see cref="LargeTrial"/> places most of the steps.</para>
-/// <para>A long step must stop early once <see cref="WorkCap.MayGrow"/> is false. A step that leaves the solution more to catch up on calls
-/// <see cref="SearchScale.Grow"/>, which extends the later timeouts.</para>
-/// <para>Some searches stop the nodes' clocks, so that only steps fire timers. The steps that let time pass handle that mode
-/// separately.</para>
+/// <para>They add many repetitions, many lost messages, long strings, or a long time. Each is a single line of the trial's list of steps
+/// (its <i>plan</i>), such as "repeat the last step 500 times, with new values". So a large trial can be replayed and minimized like any
+/// other. The sentences are stored in plan files, so they must keep their meaning.</para>
+/// <para>Rules for a new step:</para>
+/// <list type="bullet">
+/// <item>A long step must stop early once <see cref="WorkCap.MayGrow"/> is false, which means that the trial has done too much work.</item>
+/// <item>If it leaves the solution more to catch up on, it must call <see cref="SearchScale.Grow"/>, which extends the later
+/// timeouts.</item>
+/// <item>Some searches stop the nodes' clocks, so that only steps fire timers. A step that lets time pass must handle that mode too.</item>
+/// </list>
 /// </remarks>
 internal sealed class LargeSteps
 {
+    // The largest numbers that these steps accept. Lowering one could make a saved plan unreadable.
     public const int RepetitionsMax = 3000;
     public const int LossesMax = 3000;
     public const int LettersMax = 100_000;
@@ -33,6 +37,8 @@ internal sealed class LargeSteps
         var (steps, firstForm) = (search.Steps, search.Run.Forms.Count);
         var repeater = new StepRepeater(search, scale, cap);
         var losses = new LossesInRow(search, cap);
+        // Define takes a sentence, a StepWord that prints and parses each {}, and an action. It returns a delegate that records the step in
+        // the plan and runs the action. As and Passive only label a step for reports.
         Repeat = steps.Define(
             "repeat the last {} {} times, with {}",
             StepWord.Choice("STEPS", [1, 2, 3], count => count == 1 ? "step" : $"{count} steps"),
@@ -64,8 +70,8 @@ internal sealed class LargeSteps
         // The steps defined above must not themselves be repeated or lengthened.
         search.Run.ExcludeFromRepeats(firstForm);
 
-        // Drop the messages of a run of losses before the search's usual filter sees them. They then get no injection point, and don't
-        // appear in the search's list of messages.
+        // TryAdmit sees each arriving message before a fault can be injected there. Drop the messages of a run of losses first, so that
+        // they get no other fault, and don't appear in the search's list of messages.
         var usualHandling = search.Interceptor.TryAdmit;
         search.Interceptor.TryAdmit = message => !losses.TryLose(message) && usualHandling(message);
     }
@@ -113,21 +119,24 @@ internal sealed class LargeSteps
     private static string Filler(int letters) =>
         new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(i => i % 50 == 0 ? (char)('0' + (i / 50 % 7)) : '.')]);
 
-    // Runs a long step without injecting random faults. The step passes thousands of injection points, and faults at those would make the
-    // plan too long to read. If the step is itself called at an injection point, where no time can pass, it does nothing.
+    // Runs a long step without injecting random faults. The step passes thousands of injection points (arrivals of messages, saves, ...),
+    // and faults at those would make the plan too long to read. It does nothing if it is itself called at such a point (Run.Point), where
+    // no time can pass.
     private void RunWithoutFaults(Dimensions dimension, Action step)
     {
+        // RunLongStep exempts the step from the plan's time limit, and makes the trial large if the step causes much work.
         if (_search.Run.Point is null)
             _search.Run.WithoutDrawing(() => _cap.RunLongStep(dimension, step));
     }
 
-    // The first string is usually the stored value, and is padded at its end. The others are usually keys. They are padded at the front, so
-    // that two long keys differ only at their ends.
+    // Schedules padding for the next step that has strings. Its first string is usually the stored value, and is padded at the end. The
+    // others are usually keys. They are padded at the front, so that two long keys differ only at their ends.
     private void DoLengthen(bool isEachText, int letters) => _search.Run.Repeatable.ChangeNext(call =>
     {
+        // Switch to the rules for large trials, which lift budgets such as a maximum number of messages, and limit the work instead.
         _cap.MakeLarge(Dimensions.Lengths);
-        // Extend the later timeouts, because a solution may send a long value in small pieces.
-        _scale.Grow(letters / 100);
+        // A solution may send a long value in small pieces. So extend the later timeouts as if each 100 letters were an item to process.
+        _scale.Grow(units: letters / 100);
         return call.WithTexts((text, textIndex) => textIndex switch
         {
             StepCall.FirstText => text + Filler(letters - text.Length),
@@ -165,6 +174,7 @@ internal sealed class LargeSteps
         else if (_search.Run.Point is null)
             _cap.RunLongStep(Dimensions.Durations, RunGroup);
 
+        // Moves the group's clocks in lockstep. Meanwhile, messages from or to other nodes are lost.
         void RunGroup() => _search.Messages.Exchanges.RunTogether(group, time, () => _cap.MayGrow);
     }
 }

@@ -7,11 +7,13 @@ namespace Labs.Testing;
 /// <summary>Decides where and by how much one stress-test trial grows, by inserting <see cref="LargeSteps"/> among the steps that the lab
 /// generates.</summary>
 /// <remarks>
-/// <para>The trial grows in a single dimension, and usually gets one large step. The lab's steps are generated one at a time, so the place
-/// can't be chosen in advance. Instead, each step has a chance of being chosen, which is higher where a bug is more likely to show. Losses
-/// begin at a random message instead.</para>
-/// <para>This class runs only while a plan is generated (<i>drawn</i>), and not in a replay, so it must change the world only through
-/// <paramref name="steps"/>.</para>
+/// <para>The trial grows in a single <i>dimension</i>: repetitions, lost messages, long strings, or a long time. It usually gets one large
+/// step. The lab's steps are generated one at a time, so the place can't be chosen in advance. Instead, each step has a chance of being
+/// chosen, which is higher where a bug is more likely to show. Losses begin at a random message instead.</para>
+/// <para>This class runs only while the steps are generated (<i>drawn</i>), and not when they are replayed. So it must change the world
+/// only through <paramref name="steps"/>, whose delegates record a step and run it at once.</para>
+/// <para>Adding, removing or reordering a use of <paramref name="dice"/>, or changing a percentage, changes the steps that a seed produces.
+/// Record such a change in <see cref="Release.SamePlansSince"/>.</para>
 /// </remarks>
 /// <param name="repetitionsMax">The lab's limit on how often steps are repeated.</param>
 internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
@@ -30,9 +32,9 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     // chance.
     private const int NearMaxPercent = 20;
 
-    // These weights scale the chance that a step is chosen; UsualWeight stands for _usualPercent. Steps with string arguments are the
-    // clients' operations, and those with two (a key and a value) are writes, which are most worth enlarging. A long time is most useful
-    // while an operation is pending.
+    // A step is chosen with the chance _usualPercent * weight / UsualWeight. Steps with string arguments are the clients' operations. Those
+    // with two strings (a key and a value) are writes, which are most worth enlarging. A long time is most useful while an operation is
+    // pending.
     private const int UsualWeight = 4;
     private const int WeightWithoutText = 1;
     private const int WeightOfWrite = 12;
@@ -42,13 +44,14 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     private const int LengthenedStepsMax = 3;
     private const int SecondsMin = 5;
 
-    // Simulating hours is cheap only if no node is running.
+    // Simulating hours is cheap only if no node is running. Both times must stay within StepWord.SecondsMax, or a saved step couldn't be
+    // parsed.
     private const int SecondsAsleepMax = 7200;
     private const int SecondsAwakeMax = 300;
 
     // These initializers consume random numbers, so reordering them would change every large trial.
     private readonly int _usualPercent = dice.OneOf(5, 15, 50);
-    private readonly int _letters = DrawOftenNearMax(dice, 100, LettersMax);
+    private readonly int _letters = DrawOftenNearMax(dice, min: 100, max: LettersMax);
     private readonly bool _isEachTextLong = dice.Chance(EachTextPercent);
 
     private int _largeStepsLeft = dimension == Dimensions.Lengths ? LengthenedStepsMax : 1;
@@ -67,6 +70,7 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     /// it.</summary>
     public void WrapStep(StepCall call, Action perform)
     {
+        // TextCount is the number of the step's arguments that contain strings.
         bool isChosen = DrawIsChosen(call.TextCount switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
         if (isChosen && dimension == Dimensions.Lengths && call.HasTexts)
         {
@@ -79,7 +83,7 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
             steps.AwaitLosses();
         _mustAwaitLosses = false;
 
-        // The chance of a long time depends on whether an operation is pending after the step, so the choice is made again.
+        // The chance of a long time depends on whether a client's operation is pending after the step, so the choice is made again.
         if (dimension == Dimensions.Durations)
             isChosen = DrawIsChosen(search.Pending() > 0 ? WeightOfTimeInOperation : WeightOfOtherTime);
         if (isChosen)
@@ -94,7 +98,8 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
         if (!mayBegin || !dice.Chance(LossPercentAtMessage))
             return;
         (_largeStepsLeft, _mustAwaitLosses) = (0, true);
-        steps.Lose(dice.Magnitude(4, LossesMax));
+        // Lose this message and a log-uniform number of further ones on its link.
+        steps.Lose(dice.Magnitude(min: 4, max: LossesMax));
     }
 
     /// <summary>Adds the trial's repetition or long time right now, unless the trial already has it. Does nothing in other
@@ -110,8 +115,10 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
             return;
         }
 
+        // A value that is listed twice is twice as likely.
         var change = dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        // If the lab's limit is below RepetitionsMin, the drawn count exceeds it, but the step itself still stops at the limit.
+        // Repeat the last one to three steps. If the lab's limit is below RepetitionsMin, the drawn count exceeds it, but the step itself
+        // still stops at the limit.
         steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(RepetitionsMin, Math.Max(RepetitionsMin, repetitionsMax)), change);
     }
 
@@ -132,6 +139,8 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     private void DrawLongTime()
     {
         var (nodes, areClocksStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
+        // Some tests stop all clocks, so that only steps fire timers. Only then does RunClocks exist. It runs some nodes' clocks for a
+        // time.
         if (areClocksStopped && dice.Chance(StoppedClocksRunPercent))
         {
             steps.RunClocks!(dice.SomeOf(nodes), dice.Magnitude(SecondsMin, SecondsAwakeMax).Seconds());
@@ -146,7 +155,7 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
         steps.LetTimePass(seconds.Seconds(), [.. sleepers]);
     }
 
-    // Chooses the nodes that are paused during a long time: all, one or none. If the search has stopped the clocks, time passes only for
+    // Chooses the nodes that are paused during a long time: all, one or none. If the test has stopped the clocks, time passes only for
     // the sleepers, so there must be at least one.
     private IReadOnlyList<SimulatedNode> DrawSleepers()
     {
