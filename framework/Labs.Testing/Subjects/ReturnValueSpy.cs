@@ -16,11 +16,14 @@ namespace Labs.Testing;
 internal sealed class ReturnValueSpy
 {
     private readonly World _world;
+
+    // The invocations that returned a task or threw. All others are examined as soon as they return.
     private readonly List<Invocation> _examinedAtEnd = [];
 
     public ReturnValueSpy(World world)
     {
         _world = world;
+        // This check runs even if the run ends early. If it fails, its failure replaces an outcome that proves no bug, such as a timeout.
         world.AtAnyEnd(() => _examinedAtEnd.ForEach(Examine));
     }
 
@@ -32,7 +35,7 @@ internal sealed class ReturnValueSpy
     /// <param name="code">The function. It may return a task.</param>
     public TResult Run<TContract, TResult>(string place, TContract target, Func<TContract, TResult> code)
     {
-        // These functions also run just to show a node's state in a report's picture. That must not change the run, so it is not examined.
+        // IsObserving means that the function runs only to show a node's state in a report. That must not change the run, so don't spy.
         if (_world.Kernel.Checks.IsObserving)
             return code(target);
 
@@ -60,10 +63,12 @@ internal sealed class ReturnValueSpy
     {
         foreach (var answer in invocation.Answers)
         {
-            if (ContractNulls.FindForbiddenNull(answer.Method, answer.Value) is not { } found)
+            // The interface's nullable annotations decide what is forbidden. The result is a phrase, as in "a value whose Leader is null".
+            if (ContractNulls.FindForbiddenNull(answer.Method, answer.Value) is not { } phrase)
                 continue;
             HasFoundNull = true;
-            _world.Fail(FailureKind.Safety, $"in {invocation.Place}, {answer.Name} returned {found}, which the contract doesn't allow");
+            // Fail doesn't throw, and only the first failure of a run counts.
+            _world.Fail(FailureKind.Safety, $"in {invocation.Place}, {answer.Name} returned {phrase}, which the contract doesn't allow");
         }
 
         if (invocation.Task?.Exception is not { } error)
@@ -92,6 +97,7 @@ internal sealed class ReturnValueSpy
             object? result = Value is Task { IsCompletedSuccessfully: true } task ? ContractNulls.ResultOf(task) : Value;
             try
             {
+                // Formats the value by its content, on one line, and cuts the middle out of a long text.
                 return Shortening.InMiddle(ContentText.Of(result));
             }
             catch (Exception)

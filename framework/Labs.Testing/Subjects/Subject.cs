@@ -15,17 +15,18 @@ namespace Labs.Testing;
 /// <para>Before it is loaded, the compiled code is instrumented, or <i>woven</i>: rewritten to count its calls and loop iterations, and to
 /// check the depth of its stack. This lets the simulation stop an endless loop or recursion.</para>
 /// <para>A lab may build on a <i>lower</i> lab, as a key/value service builds on Raft. The service doesn't reference the student's Raft,
-/// but gets its Raft object from the tests. So the tests can swap either part for its reference solution, and can swap Raft for a fake,
-/// which is called its <i>model</i>.</para>
+/// but gets its Raft object from the tests. So either part can be swapped for its reference solution. Raft can also be swapped for a fake
+/// that the tests provide, which is called its <i>model</i>.</para>
 /// </remarks>
 public sealed class Subject
 {
     private readonly Assembly[] _assemblies = [];
-    private readonly ConcurrentDictionary<Type, Type> _classes = new();
+    private readonly ConcurrentDictionary<Type, Type> _classesByContract = new();
 
     private Subject(Assembly[] assemblies) => _assemblies = assemblies;
 
-    /// <summary>Creates a submission whose code runs in real processes. <see cref="Create{TContract}"/> then returns proxies.</summary>
+    /// <summary>Creates a submission whose code runs in real processes, so that <see cref="Create{TContract}"/> returns proxies.</summary>
+    /// <remarks>No assemblies are loaded, so <see cref="Name"/> and <see cref="WithModels"/> can't be used.</remarks>
     internal Subject(IStandIns standIns) => StandIns = standIns;
 
     /// <summary>A submission without classes, for code that inspects a lab's tests without running them.</summary>
@@ -34,7 +35,8 @@ public sealed class Subject
     /// <summary>The simple name of the submission's assembly, as in <c>Labs.Raft</c>.</summary>
     public string Name => _assemblies[0].GetName().Name ?? "";
 
-    /// <summary>The lower labs for which the suite must use its model, and not the student's classes.</summary>
+    /// <summary>The names of the lower labs, such as <c>raft</c>, for which the tests must use a model instead of the student's
+    /// classes.</summary>
     public IReadOnlyList<string> Models { get; private init; } = [];
 
     /// <summary>The assemblies that the student has written, without the reference solutions of lower labs.</summary>
@@ -51,6 +53,7 @@ public sealed class Subject
     {
         ArgumentNullException.ThrowIfNull(images);
         ArgumentOutOfRangeException.ThrowIfZero(images.Count, nameof(images));
+        // Each submission gets its own load context, which also weaves the images unless they are all woven already.
         var assemblies = new SubjectLoadContext(images, weave).LoadAll();
         return new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
     }
@@ -59,7 +62,7 @@ public sealed class Subject
     /// <param name="references">The paths of the assemblies that the submission references, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
     public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references) =>
-        Weave(images, references, []);
+        Weave(images, references, libraries: []);
 
     /// <summary>Weaves a submission in advance, in a process that can't open all of its references.</summary>
     /// <param name="references">The paths of the referenced assemblies that this process can open.</param>
@@ -68,8 +71,8 @@ public sealed class Subject
     public static IReadOnlyList<SubmissionAssembly> Weave(
         IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references, IEnumerable<byte[]> libraries)
     {
-        var others = libraries.Select(bytes => new SubmissionAssembly(bytes, null));
-        using var resolver = new SubjectReferences([.. others, .. images], references);
+        var libraryImages = libraries.Select(bytes => new SubmissionAssembly(bytes, Symbols: null));
+        using var resolver = new SubjectReferences([.. libraryImages, .. images], references);
         return [.. images.Select(image => Weaver.Weave(image, resolver))];
     }
 
@@ -101,17 +104,19 @@ public sealed class Subject
         if (StandIns is not null)
             return (TContract)StandIns.Create(typeof(TContract), arguments);
         // The class is cached, because finding it takes longer than creating an object.
-        var implementation = _classes.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
+        var implementation =
+            _classesByContract.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
         var constructor = SubjectClass.FindConstructor(implementation, typeof(TContract), arguments);
         // Each object gets its own copy of an array. Nodes that shared an array could use it to communicate outside the network.
         object[] ownArguments = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
         object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, ownArguments, culture: null);
-        if (SourceMarks.Kernel?.FieldRecorder is { } fields)
+        // The simulator on this thread has a FieldRecorder only if the run records the fields of the student's objects for a report.
+        if (SourceMarks.Kernel?.FieldRecorder is { } recorder)
         {
-            // This run records the fields of the student's objects for a report, so register the new object. Register the arguments too,
-            // because the tests may pass on an object that they got from the student's code, such as a state machine.
+            // The recorder starts from the objects that are added here. Add the arguments too, because the tests may pass on an object that
+            // they got from the student's code, such as a state machine.
             foreach (object given in ownArguments.Prepend(created))
-                fields.AddObject(given);
+                recorder.AddObject(given);
         }
 
         return (TContract)created;

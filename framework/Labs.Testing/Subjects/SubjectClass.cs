@@ -86,8 +86,8 @@ internal static class SubjectClass
         var declared = argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly == contract.Assembly)
             ?? argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly != typeof(object).Assembly)
             ?? argument;
-        // Students can't reference this assembly, so the mistake is the lab author's. For example, the author may have passed the event log
-        // of a callback (an upcall) instead of the log's Record delegate.
+        // Students can't reference Labs.Testing, so an argument of such a type is the lab author's mistake. The message names one such
+        // mistake: for a callback from the student's code (an upcall), passing the log of its calls instead of the log's Record delegate.
         if (declared.Assembly == typeof(Subject).Assembly)
             throw new SubjectException($"The suite passes {TypeName.WithArticle(declared)} to Subject.Create, but students can't use that type; for an upcall, pass its Record.");
         // Types such as string or Func<int> suggest no usable parameter name, so the parameter is numbered.

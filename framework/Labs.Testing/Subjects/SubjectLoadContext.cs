@@ -26,6 +26,8 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
     /// are.</summary>
     /// <param name="weave">Whether to instrument assemblies that are not woven yet. If false, only their line endings are made independent
     /// of the operating system.</param>
+    /// <remarks>The name of the context, which is the same for all submissions, is how <see cref="TypeOrigin"/> recognizes their
+    /// types.</remarks>
     public SubjectLoadContext(IReadOnlyList<SubmissionAssembly> images, bool weave)
         : base(TypeOrigin.SubmissionContext)
     {
@@ -34,7 +36,7 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
         if (_names.Distinct().Count() < _names.Length)
             throw new SubjectException($"Two assemblies of the submission have the same name ({string.Join(", ", _names)}).");
 
-        var references = References();
+        var references = ReferencePaths();
         _images = images.All(image => image.IsWoven) ? images
             : weave ? Subject.Weave(images, references)
             : WithUnixLineEnds(images, references);
@@ -42,13 +44,15 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
 
     public Assembly[] LoadAll() => [.. Enumerable.Range(0, _names.Length).Select(LoadOwn)];
 
+    // The runtime calls this when the submission's code first needs an assembly that it references.
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         int ownIndex = Array.IndexOf(_names, assemblyName.Name);
         return ownIndex < 0 ? FindInHost(assemblyName) : LoadOwn(ownIndex);
     }
 
-    private IEnumerable<string> References()
+    // Lists the files in which weaving looks for the assemblies that the submission references. Empty paths and duplicates are harmless.
+    private IEnumerable<string> ReferencePaths()
     {
         foreach (var assembly in _host.Assemblies.Concat(Default.Assemblies))
             yield return assembly.Location;

@@ -36,10 +36,13 @@ internal static class CecilExtensions
     }
 
     /// <summary>Inserts code before an instruction, so that the code also runs when a branch jumps to that instruction.</summary>
-    /// <remarks>Branches, exception handlers and line information all point to <see cref="Instruction"/> objects. Instead of updating them,
-    /// this method swaps the contents of the existing object and <c>added[0]</c>, and moves the latter to the end. So afterwards,
-    /// <paramref name="instruction"/> usually holds the first added opcode, and no longer its original one. The array must not be empty,
-    /// and its instructions must not be reused.</remarks>
+    /// <remarks>
+    /// <para>Branches, exception handlers and line information all point to <see cref="Instruction"/> objects. Instead of updating them,
+    /// this method overwrites the existing object with the first added instruction. The object <c>added[0]</c> receives the original
+    /// instruction, and is placed after the other added ones.</para>
+    /// <para>So afterwards, <paramref name="instruction"/> usually no longer holds its original opcode. The array must not be empty, and
+    /// its instructions must not be reused.</para>
+    /// </remarks>
     public static void InsertBefore(this MethodBody body, Instruction instruction, Instruction[] added)
     {
         // A prefix, such as "constrained.", must stay directly before its instruction, so insert before the prefix.

@@ -12,9 +12,9 @@ namespace Labs.Testing;
 /// <i>entry</i>, and an inserted call to <see cref="SourceMarks"/> is a <i>mark</i>. In the assembly <c>Kv</c>, the entry
 /// <c>Task Put(string key)</c> is rewritten to begin like this:</para>
 /// <code>
-/// if (SourceMarks.BeginsStep(this, "Put"))             // MarkFieldStep
+/// if (SourceMarks.BeginsStep(this, "Put"))             // MarkFieldStep: attributes changes of fields to this call
 ///     SourceMarks.StepArgument(key);
-/// bool isEvent = SourceMarks.BeginsEntry("Kv:Put");    // MarkEntry
+/// bool isEvent = SourceMarks.BeginsEntry("Kv:Put");    // MarkEntry: records the trace event Put(key: "a")
 /// if (isEvent)
 /// {
 ///     SourceMarks.Argument("key", key);
@@ -22,13 +22,14 @@ namespace Labs.Testing;
 /// }
 /// </code>
 /// <para>The submission's own calls of <c>Put</c> should stay out of the trace, but a method can't see who calls it. So each such call is
-/// preceded by <c>SourceMarks.CallsContract("Put")</c>, which makes <c>isEvent</c> false.</para>
+/// preceded by <c>SourceMarks.CallsContract("Put")</c>, which makes the following <c>BeginsEntry</c> return false.</para>
 /// </remarks>
 internal sealed class EntryWeaver(ModuleDefinition module)
 {
-    // Types in the System namespace whose values are never shown: they can't be boxed, or they may hold the student's own code.
+    // System types whose values are never shown. Spans can't be boxed, and the others may hold the student's own code.
     private static readonly string[] OpaqueTypes = ["Object", "Func", "Action", "Predicate", "Lazy", "Span", "ReadOnlySpan"];
 
+    // The methods of the contract types that this module implements, as name and number of parameters: "Put/1".
     private readonly HashSet<string> _contractSignatures =
         [.. module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf)];
 
@@ -38,11 +39,12 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     public void Weave()
     {
         var methods = module.MethodsWithBody().ToList();
-        // MarkEntry must come first, because it also marks the returns, which relies on the original IL offsets.
+        // MarkEntry must come first. It also marks the returns, and finding their lines relies on the original IL offsets.
         foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
-        // Both kinds of mark go at the very start of the method, so the one inserted last runs first. BeginsStep must run before
-        // BeginsEntry, or field changes from before the call would be attributed to the call's event.
+        // Both MarkEntry and MarkFieldStep insert at the very start of the method, so the code inserted last runs first. BeginsStep must
+        // run before BeginsEntry, or field changes from before the call would be attributed to the call's event.
+        // BeginsStep takes 'this' as an object, but in a struct, 'this' is an address. So structs are skipped.
         foreach (var method in methods.Where(method => IsEntry(method) && !method.DeclaringType.IsValueType))
             MarkFieldStep(method);
         foreach (var method in methods)
@@ -66,6 +68,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     // enumerating a lazy IEnumerable would run the student's code.
     private static bool IsPlainData(TypeReference type)
     {
+        // Reject ref, out and in parameters, and types that depend on a type parameter, which could stand for anything.
         if (type.IsByReference || type.IsRequiredModifier || type.ContainsGenericParameter)
             return false;
         if (type is GenericInstanceType generic && !generic.GenericArguments.All(IsPlainData))
@@ -79,12 +82,12 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         return type.Namespace == "System" && !OpaqueTypes.Contains(name);
     }
 
-    // Matches only by name and number of parameters, as in "Put/1". In IL, a method that implements an interface is always virtual.
+    // Matches only by signature, whatever class declares the method. In IL, an instance method that implements an interface is virtual.
     private bool IsEntry(MethodDefinition? method) =>
         method is { IsVirtual: true, IsGetter: false } && _contractSignatures.Contains(SignatureOf(method));
 
     // Whether an instruction calls an entry of this assembly directly, or calls a method (not a getter) through a contract type.
-    private bool CallsContract(Instruction call)
+    private bool IsContractCall(Instruction call)
     {
         if (call is not { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference { HasThis: true } callee })
             return false;
@@ -96,21 +99,24 @@ internal sealed class EntryWeaver(ModuleDefinition module)
 
     private void MarkCallsBySubmission(MethodBody body)
     {
-        foreach (var call in body.Instructions.Where(CallsContract).ToList())
+        foreach (var call in body.Instructions.Where(IsContractCall).ToList())
         {
+            // A short branch might not reach across the inserted code, so make all branches long.
             body.SimplifyMacros();
             var callee = (MethodReference)call.Operand;
             // The callee may be in another lab's solution, as when Raft calls a state machine. Such a call is worth an event only if it
-            // delivers something (returns void) or executes a command (returns bytes). "Kv:Put" hides the call only if the callee is in the
-            // assembly Kv, whereas "Put" hides it in any assembly.
+            // delivers something (returns void) or executes a command (returns ReadOnlyMemory<byte>). The form of the name decides:
+            // - "Kv:Put" hides the call only if the callee is in this assembly, Kv.
+            // - "Put" hides the call wherever the callee is.
             bool isShownAcrossLabs = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
             var name = isShownAcrossLabs ? LoadNameWithAssembly(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
+            // InsertBefore also makes branches to the call go through the mark.
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
 
-    // A traced run records the changes to the student's fields in stretches of execution called steps. A call of an entry usually starts a
-    // step.
+    // For a report, a traced run can divide a node's execution into steps, and compare the student's fields before and after each step. A
+    // call of an entry usually starts a step, and BeginsStep returns whether it did.
     private void MarkFieldStep(MethodDefinition method)
     {
         var originalStart = method.Body.Instructions[0];
@@ -134,8 +140,10 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     private void MarkEntry(MethodDefinition method)
     {
         var isEvent = method.Body.AddVariable(module.TypeSystem.Boolean);
-        var result = method.ReturnType;
-        if (ReturnWeaver.IsTask(result) || (result.MetadataType != MetadataType.Void && IsPlainData(result)))
+        var returnType = method.ReturnType;
+        // MarkExits adds a mark before each return, so that the trace also shows the result. The mark for a value runs only if isEvent is
+        // true, whereas the mark for a task always runs.
+        if (ReturnWeaver.IsTask(returnType) || (returnType.MetadataType != MetadataType.Void && IsPlainData(returnType)))
             new ReturnWeaver(module).MarkExits(method, NameOf(method), isEvent);
 
         var originalStart = method.Body.Instructions[0];

@@ -11,10 +11,11 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A tracked access gets a <i>mark</i>, which is a call to <see cref="FieldMarks"/>, just before it. For example, <c>_term = 5</c> is
 /// preceded by <c>FieldMarks.Writes(this, "_term", file, line)</c>, and <c>_log[i]</c> by <c>FieldMarks.ReadsItem(_log, i)</c>.</para>
-/// <para>Earlier passes make the code count its calls and loop iterations, to stop endless loops. This pass must not change that count, so
-/// it runs after them and adds no branches.</para>
-/// <para>Grading doesn't need the marks, but runs the same instrumented code. A second copy of the assembly without the marks would define
-/// different types from those that the student's own tests (<c>my-tests</c>) reference.</para>
+/// <para>The marks only feed reports: an access without a mark still works, but isn't reported. A mark must leave the stack as the original
+/// instruction expects it. Earlier passes make the code count its calls and loop iterations, to stop endless loops. This pass must not
+/// change that count, so it runs after them and adds no branches.</para>
+/// <para>The marks are always added, even for grading, where they do nothing. Keeping a second, unmarked assembly wouldn't work: the
+/// student's own tests can reference the types of only one of the two.</para>
 /// </remarks>
 internal sealed class FieldWeaver(ModuleDefinition module)
 {
@@ -26,10 +27,10 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     private static readonly string[] LookupMethods = ["get_Item", "TryGetValue", "GetValueOrDefault", "ContainsKey"];
 
     // These methods take a key only in a dictionary or a set. In a list, their argument is a value to search for.
-    private static readonly string[] KeyedLookupMethods = ["Contains", "TryAdd", "Remove"];
+    private static readonly string[] DictionaryOrSetLookups = ["Contains", "TryAdd", "Remove"];
 
     // A method whose name starts with one of these changes its collection. For example, "Remove" also covers RemoveAt and RemoveRange.
-    private static readonly string[] Changes =
+    private static readonly string[] MutatingPrefixes =
         ["set_Item", "Add", "TryAdd", "Insert", "Remove", "Clear", "Enqueue", "Dequeue", "TryDequeue", "Push", "Pop", "TryPop", "Sort"];
 
     private readonly MethodReference _reads = module.ImportMethod(typeof(FieldMarks), nameof(FieldMarks.Reads));
@@ -61,17 +62,19 @@ internal sealed class FieldWeaver(ModuleDefinition module)
 
         if (sites.Count == 0)
             return;
+        // A short branch might not reach across the inserted code, so all branches are long while it is added. InsertBefore keeps branches
+        // and exception handlers valid by overwriting the Instruction object. That is why all sites were collected first.
         body.SimplifyMacros();
         foreach (var (instruction, site, line) in sites)
-            body.InsertBefore(instruction, Marks(body, site, line));
+            body.InsertBefore(instruction, BuildMarkCode(body, site, line));
         body.OptimizeMacros();
     }
 
     // Pairs each instruction with the last visible sequence point (source position) at or before it.
     private static IEnumerable<(Instruction Instruction, SequencePoint Line)> WithLines(MethodDefinition method)
     {
-        // Cecil matches sequence points to instructions by offset, but the instructions that earlier passes added have none. So renumber
-        // them all. Only the order matters, and a sequence point takes its offset from its instruction.
+        // Cecil matches sequence points to instructions by offset, but the instructions that earlier passes added have no offsets. Any
+        // distinct, ascending numbers will do, because a sequence point reads its offset from its instruction.
         foreach (var (index, instruction) in method.Body.Instructions.Index())
             instruction.Offset = index;
         var points = method.DebugInformation.GetSequencePointMapping();
@@ -96,7 +99,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
             (Code.Ldfld or Code.Ldflda, FieldReference field) when IsTracked(field) =>
                 new Site([], UseKind.ReadsField) { Field = field.Name },
             (Code.Stfld, FieldReference field) when IsTracked(field) =>
-                new Site([Filled(field.FieldType, field)], UseKind.WritesField) { Field = field.Name },
+                new Site([WithTypeArguments(field.FieldType, field)], UseKind.WritesField) { Field = field.Name },
             (Code.Call or Code.Callvirt, MethodReference called) => PropertySite(called) ?? CollectionSite(called, instruction.OpCode),
             _ => ArraySite(instruction),
         };
@@ -108,14 +111,15 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     {
         if (OwnClassOf(called) is not { } owner || called.Resolve() is not { HasThis: true } accessor || !IsGenerated(accessor))
             return null;
-        string backing = $"<{accessor.Name.Split('_', 2)[^1]}>k__BackingField";
-        if (owner.Fields.FirstOrDefault(field => field.Name == backing) is not { } field || !IsTracked(field))
+        string backingField = $"<{accessor.Name.Split('_', 2)[^1]}>k__BackingField";
+        if (owner.Fields.FirstOrDefault(field => field.Name == backingField) is not { } field || !IsTracked(field))
             return null;
-        return new Site(ArgumentsOf(called), accessor.IsGetter ? UseKind.ReadsField : UseKind.WritesField) { Field = backing };
+        return new Site(ArgumentsOf(called), accessor.IsGetter ? UseKind.ReadsField : UseKind.WritesField) { Field = backingField };
     }
 
     private static Site? CollectionSite(MethodReference called, OpCode opCode)
     {
+        // Only the types of System.Collections.Generic are tracked. A submission references them through these two assemblies.
         var type = called.DeclaringType.GetElementType();
         bool isOfBaseLibrary = type.Scope is AssemblyNameReference { Name: "System.Collections" or "System.Runtime" };
         if (!isOfBaseLibrary || type.Namespace != "System.Collections.Generic")
@@ -131,13 +135,14 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         List<UseKind> uses = [];
         if (called.Name == "get_Count")
             uses.Add(UseKind.ReadsCount);
-        if (LookupMethods.Contains(called.Name) || (hasKeys && KeyedLookupMethods.Contains(called.Name)))
+        if (LookupMethods.Contains(called.Name) || (hasKeys && DictionaryOrSetLookups.Contains(called.Name)))
             uses.Add(UseKind.ReadsItem);
-        if (Changes.Any(prefix => called.Name.StartsWith(prefix, StringComparison.Ordinal)))
+        if (MutatingPrefixes.Any(prefix => called.Name.StartsWith(prefix, StringComparison.Ordinal)))
             uses.Add(UseKind.WritesItems);
         return uses.Count == 0 ? null : new Site(ArgumentsOf(called), [.. uses]);
     }
 
+    // Elements of rarer types, such as short, char, uint and double, have opcodes of their own that are not listed, and get no marks.
     private Site? ArraySite(Instruction instruction)
     {
         var types = module.TypeSystem;
@@ -158,20 +163,21 @@ internal sealed class FieldWeaver(ModuleDefinition module)
 
     // A mark needs the accessed object, but the instruction's other operands are above it on the stack. So spill the operands into locals,
     // duplicate the object for each mark, and reload the operands.
-    private Instruction[] Marks(MethodBody body, Site site, SequencePoint line)
+    private Instruction[] BuildMarkCode(MethodBody body, Site site, SequencePoint line)
     {
         var operands = Array.ConvertAll(site.Operands, body.AddVariable);
         return
         [
             .. operands.Reverse().Select(operand => Instruction.Create(OpCodes.Stloc, operand)),
-            .. site.Uses.SelectMany(use => Mark(use, site, operands, line).Prepend(Instruction.Create(OpCodes.Dup))),
+            .. site.Uses.SelectMany(use => BuildMarkCall(use, site, operands, line).Prepend(Instruction.Create(OpCodes.Dup))),
             .. operands.Select(operand => Instruction.Create(OpCodes.Ldloc, operand)),
         ];
     }
 
-    // Returns the rest of one mark, whose first argument, the object, is already on the stack. The default case is ReadsItem.
-    private Instruction[] Mark(UseKind use, Site site, VariableDefinition[] operands, SequencePoint line)
+    // Returns IL that pushes a mark's remaining arguments and calls it. The first argument, the object, is already on the stack.
+    private Instruction[] BuildMarkCall(UseKind use, Site site, VariableDefinition[] operands, SequencePoint line)
     {
+        // NameInSource turns "<Term>k__BackingField" into "Term".
         var name = Instruction.Create(OpCodes.Ldstr, InstanceField.NameInSource(site.Field));
         Instruction[] place = [Instruction.Create(OpCodes.Ldstr, line.Document.Url), Instruction.Create(OpCodes.Ldc_I4, line.StartLine)];
         return use switch
@@ -180,6 +186,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
             UseKind.WritesField => [name, .. place, Call(_writes)],
             UseKind.ReadsCount => [Call(_readsCount)],
             UseKind.WritesItems => [.. place, Call(_writesItems)],
+            // UseKind.ReadsItem: FieldMarks.ReadsItem<TKey>(collection, key)
             _ =>
             [
                 Instruction.Create(OpCodes.Ldloc, operands[0]),
@@ -190,17 +197,22 @@ internal sealed class FieldWeaver(ModuleDefinition module)
 
     private static Instruction Call(MethodReference mark) => Instruction.Create(OpCodes.Call, mark);
 
-    // Only fields of the submission's own classes are tracked. A struct, or the read-only part of a record, counts as a single value of the
-    // field or item that holds it. The fields of a compiler-generated state machine are really local variables.
+    // Fields of the submission's own classes are tracked, except:
+    // - A field of type INode, which holds the simulator's node, and none of the student's data.
+    // - The fields of an async method's or iterator's state machine, which are really local variables.
+    // - The read-only fields of a record. Like the fields of a struct, they are treated as one value, and not tracked one by one.
     private static bool IsTracked(FieldReference field)
     {
         if (OwnClassOf(field) is not { } owner || field.FieldType.FullName == typeof(INode).FullName)
             return false;
+        // The compiler generates <Clone>$ for each record class, to implement "with".
         bool isRecord = owner.Methods.Any(method => method.Name == "<Clone>$");
         bool isStateMachine = owner.Name.StartsWith('<') && owner.Methods.Any(method => method.Name == "MoveNext");
         return !isStateMachine && !(isRecord && field.Resolve() is { IsInitOnly: true });
     }
 
+    // Returns the class that declares a member; null for a struct, an array, or another module's type. In Cecil, only a type of this module
+    // is a TypeDefinition. GetElementType strips the type arguments.
     private static TypeDefinition? OwnClassOf(MemberReference member) =>
         !member.DeclaringType.IsArray && member.DeclaringType.GetElementType() is TypeDefinition { IsValueType: false } own ? own : null;
 
@@ -209,22 +221,23 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         && method.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "CompilerGeneratedAttribute");
 
     private static TypeReference[] ArgumentsOf(MethodReference called) =>
-        [.. called.Parameters.Select(parameter => Filled(parameter.ParameterType, called))];
+        [.. called.Parameters.Select(parameter => WithTypeArguments(parameter.ParameterType, called))];
 
     /// <summary>Replaces the type parameters in a member's signature with the type arguments at this use of the member.</summary>
     /// <remarks>Cecil gives the parameter of <c>List&lt;int&gt;.Add</c> the type <c>T</c>, but a local that holds it must be an
     /// <c>int</c>.</remarks>
-    private static TypeReference Filled(TypeReference type, MemberReference member) => type switch
+    private static TypeReference WithTypeArguments(TypeReference type, MemberReference member) => type switch
     {
         GenericParameter { Type: GenericParameterType.Type } parameter when member.DeclaringType is GenericInstanceType owner =>
             owner.GenericArguments[parameter.Position],
         GenericParameter { Type: GenericParameterType.Method } parameter when member is GenericInstanceMethod method =>
             method.GenericArguments[parameter.Position],
         GenericInstanceType generic =>
-            generic.ElementType.MakeGenericInstanceType([.. generic.GenericArguments.Select(argument => Filled(argument, member))]),
-        ByReferenceType reference => Filled(reference.ElementType, member).MakeByReferenceType(),
-        ArrayType { ContainsGenericParameter: true } array => Filled(array.ElementType, member).MakeArrayType(array.Rank),
-        IModifierType modified => Filled(modified.ElementType, member),
+            generic.ElementType.MakeGenericInstanceType(
+                [.. generic.GenericArguments.Select(argument => WithTypeArguments(argument, member))]),
+        ByReferenceType reference => WithTypeArguments(reference.ElementType, member).MakeByReferenceType(),
+        ArrayType { ContainsGenericParameter: true } array => WithTypeArguments(array.ElementType, member).MakeArrayType(array.Rank),
+        IModifierType modified => WithTypeArguments(modified.ElementType, member),
         _ => type,
     };
 

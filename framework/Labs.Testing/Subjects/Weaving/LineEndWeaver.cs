@@ -7,9 +7,12 @@ namespace Labs.Testing;
 
 /// <summary>Rewrites a submission so that it ends lines with LF on every system, and a seed gives the same run on Windows as
 /// elsewhere.</summary>
-/// <remarks>The content of a message helps to decide whether the simulator drops or delays it, so a CR LF would change the run. This pass
-/// redirects members such as <c>Environment.NewLine</c> to their replacements in <see cref="UnixLineEnds"/>. A replacement must have the
-/// same effect on the stack as the instruction that it replaces.</remarks>
+/// <remarks>
+/// <para>The content of a message helps to decide whether the simulator drops or delays it, so a CR LF would change the run. This pass
+/// redirects members such as <c>Environment.NewLine</c> to their replacements in <see cref="UnixLineEnds"/>.</para>
+/// <para>A replacement must have the same effect on the stack as the instruction that it replaces. Each overload that the submission may
+/// call needs its own replacement, or weaving throws.</para>
+/// </remarks>
 internal sealed class LineEndWeaver(ModuleDefinition module)
 {
     private const string JsonNodes = "System.Text.Json.Nodes";
@@ -46,7 +49,7 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
     {
         // "new JsonWriterOptions()" compiles to initobj, because the type is a struct.
         if (instruction is { OpCode.Code: Code.Initobj, Operand: TypeReference { FullName: "System.Text.Json.JsonWriterOptions" } })
-            return Find(nameof(UnixLineEnds.Initialize));
+            return ImportReplacement(nameof(UnixLineEnds.Initialize));
         if (instruction.Operand is not MethodReference method)
             return null;
         string? name = (method.DeclaringType.FullName, method.Name, instruction.OpCode.Code) switch
@@ -55,11 +58,12 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
             ("System.String", "ReplaceLineEndings", _) when !method.HasParameters => nameof(UnixLineEnds.ReplaceLineEndings),
             ("System.Text.StringBuilder", "AppendLine", _) => nameof(UnixLineEnds.AppendLine),
             ("System.Text.Json.JsonSerializerOptions", ".ctor", Code.Newobj) => nameof(UnixLineEnds.CreateOptions),
+            // Some of .NET's exceptions, such as ArgumentOutOfRangeException, have a message of two lines.
             ("System.Exception", "get_Message", Code.Callvirt) => nameof(UnixLineEnds.Message),
             ("System.Object", "ToString", Code.Callvirt) when _usesJsonNodes => nameof(UnixLineEnds.TextOf),
             _ => null,
         };
-        return name is null ? null : Find(name, method);
+        return name is null ? null : ImportReplacement(name, method);
     }
 
     // In $"{json}", it is .NET that calls ToString, so there is no call to replace. Instead, convert the node to a string first, and turn
@@ -71,13 +75,13 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
             return false;
         instruction.Operand = new GenericInstanceMethod(append.ElementMethod) { GenericArguments = { module.TypeSystem.String } };
         body.SimplifyMacros();
-        body.CallBefore(instruction, Find(nameof(UnixLineEnds.InsertedTextOf)));
+        body.CallBefore(instruction, ImportReplacement(nameof(UnixLineEnds.InsertedTextOf)));
         body.OptimizeMacros();
         return true;
     }
 
     /// <summary>Imports a method of <see cref="UnixLineEnds"/>, choosing the overload whose parameters match the replaced method.</summary>
-    private MethodReference Find(string name, MethodReference? replaced = null)
+    private MethodReference ImportReplacement(string name, MethodReference? replaced = null)
     {
         // The replacement of an instance method takes the instance as an extra first parameter.
         int instanceParameters = replaced is { HasThis: true, Name: not ".ctor" } ? 1 : 0;

@@ -18,8 +18,8 @@ internal sealed class LoopWeaver(ModuleDefinition module)
     public void Weave(MethodBody body)
     {
         var original = body.Instructions.ToArray();
-        // The instructions that earlier passes added have no offsets, so renumber them all. Only the order matters, and a sequence point
-        // (source position) takes its offset from its instruction.
+        // Offsets tell which branches go backward, but the instructions that earlier passes added have no offsets. So renumber all
+        // instructions. The sequence points (source positions) follow, because each reads its offset from its instruction.
         for (int i = 0; i < original.Length; i++)
             original[i].Offset = i;
 
@@ -54,6 +54,7 @@ internal sealed class LoopWeaver(ModuleDefinition module)
     {
         if (branch.OpCode.FlowControl != FlowControl.Cond_Branch)
         {
+            // InsertBefore also makes jumps to this branch go through the tick.
             body.InsertBefore(branch, tick);
             return;
         }
@@ -68,15 +69,15 @@ internal sealed class LoopWeaver(ModuleDefinition module)
             branch.Operand = tick[0];
     }
 
-    // "first" is the first line of the loop; null if the loop has no line information.
-    private Instruction[] Tick(SequencePoint? first)
+    // Returns the IL for one tick. loopStart is the loop's first line; null if the loop has no line information.
+    private Instruction[] Tick(SequencePoint? loopStart)
     {
-        if (first is null)
+        if (loopStart is null)
             return [Instruction.Create(OpCodes.Call, _tick)];
         return
         [
-            Instruction.Create(OpCodes.Ldstr, first.Document.Url),
-            Instruction.Create(OpCodes.Ldc_I4, first.StartLine),
+            Instruction.Create(OpCodes.Ldstr, loopStart.Document.Url),
+            Instruction.Create(OpCodes.Ldc_I4, loopStart.StartLine),
             Instruction.Create(OpCodes.Call, _tickAt),
         ];
     }

@@ -22,7 +22,7 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
         if (!method.HasBody || !method.DebugInformation.HasSequencePoints || method is { IsConstructor: true, IsStatic: true })
             yield break;
         var points = method.DebugInformation.SequencePoints;
-        string owner = NameOf(method.DebugInformation.StateMachineKickOffMethod ?? method);
+        string containingMethod = NameOf(method.DebugInformation.StateMachineKickOffMethod ?? method);
         SequencePoint? point = null;
         int next = 0;
         foreach (var instruction in method.Body.Instructions)
@@ -32,13 +32,14 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
             for (; next < points.Count && points[next].Offset <= instruction.Offset; next++)
                 point = points[next].IsHidden ? point : points[next];
             if (point is not null && instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldsfld)
-                yield return new MarkSite(method.Body, instruction, point, owner);
+                yield return new MarkSite(method.Body, instruction, point, containingMethod);
         }
     }
 
     /// <summary>Inserts code before and after the site.</summary>
-    /// <remarks>Inserting before an instruction overwrites it with the first inserted instruction. So "after" must go in first, and
-    /// <see cref="Instruction"/> and <see cref="Callee"/> may no longer describe the site once this method returns.</remarks>
+    /// <remarks>To keep branches valid, <c>InsertBefore</c> overwrites the site's <see cref="Instruction"/> object with the first inserted
+    /// instruction. So <paramref name="after"/> must go in first. Once this method returns, <see cref="Instruction"/> and <see
+    /// cref="Callee"/> may no longer describe the site.</remarks>
     public void Surround(Instruction[] before, Instruction[] after)
     {
         Body.InsertAfter(Instruction, after);
@@ -48,7 +49,8 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
 
     /// <summary>Returns the IL for <c>SourceMarks.mark(..., file, line, method)</c>. Any earlier arguments must already be on the
     /// stack.</summary>
-    /// <param name="method">The last argument; null for a mark whose parameters end with the line.</param>
+    /// <param name="mark">The name of a method of <see cref="SourceMarks"/>, which must have no overloads.</param>
+    /// <param name="method">A method's name, to pass as the last argument; null for a mark whose parameters end with the line.</param>
     public Instruction[] MarkCallWithLine(string mark, string? method = null) =>
     [
         Instruction.Create(OpCodes.Ldstr, Point.Document.Url),

@@ -6,10 +6,13 @@ using Mono.Cecil.Rocks;
 namespace Labs.Testing;
 
 /// <summary>Instruments the ends of a submission's methods, so that a report can name the line that returned a result.</summary>
-/// <remarks>The instrumentation consists of <i>marks</i>, which are calls to <see cref="SourceMarks"/>. The compiler often merges all
-/// returns of a method into one exit, so the position of the mark doesn't tell which return statement ran. Instead, every statement stores
-/// its line number in a new local variable, and the mark reads that variable. The JIT compiler removes nearly all of these
-/// stores.</remarks>
+/// <remarks>
+/// <para>The instrumentation consists of <i>marks</i>, which are calls to <see cref="SourceMarks"/>. The compiler often merges all returns
+/// of a method into one exit, so the position of the mark doesn't tell which return statement ran. Instead, every statement stores its line
+/// number in a new local variable, and the mark reads that variable. The JIT compiler removes nearly all of these stores.</para>
+/// <para><c>InsertBefore</c> makes branches to an instruction go through the inserted code too. To do so, it overwrites the <see
+/// cref="Instruction"/> object with the first inserted instruction, and moves the original to another object.</para>
+/// </remarks>
 internal sealed class ReturnWeaver(ModuleDefinition module)
 {
     /// <summary>Whether a type is <see cref="Task"/> or <see cref="Task{TResult}"/>.</summary>
@@ -19,9 +22,11 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     public static bool IsBytes(TypeReference type) => type.FullName == "System.ReadOnlyMemory`1<System.Byte>";
 
     /// <summary>Marks the place at which each async method completes its task.</summary>
-    /// <remarks>In C#: <c>SourceMarks.Completes(file, line, ""); builder.SetResult(result); SourceMarks.Completed();</c></remarks>
+    /// <remarks>In C#: <c>SourceMarks.Completes(file, line, ""); builder.SetResult(result); SourceMarks.Completed();</c> The empty method
+    /// name means that the report doesn't also name the line that called the method.</remarks>
     public void MarkAsyncMethods()
     {
+        // Only a state machine's MoveNext has a kickoff method, which is the method that the student wrote.
         foreach (var method in module.MethodsWithBody().Where(method => method.DebugInformation.StateMachineKickOffMethod is not null))
         {
             var body = method.Body;
@@ -38,7 +43,8 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
 
     /// <summary>Marks each return of a method that implements one of a lab's interfaces.</summary>
     /// <remarks>In C#, <c>return result;</c> is preceded by <c>if (isEvent) SourceMarks.Exits(result, hasResult, file, line, name);</c>.
-    /// For a task, there is no <c>if</c>. The result is on top of the stack, so each mark duplicates it.</remarks>
+    /// For a task, there is no <c>if</c>. <c>hasResult</c> is false only for a plain <c>Task</c>. The result is on top of the stack, so
+    /// each mark duplicates it.</remarks>
     /// <param name="method">The method, which must return a value or a task.</param>
     /// <param name="name">The method's name in trace events.</param>
     /// <param name="isEvent">The local variable that says whether the current call is shown in the trace. That is usually false if the

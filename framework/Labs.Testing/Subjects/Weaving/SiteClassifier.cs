@@ -6,12 +6,16 @@ namespace Labs.Testing;
 
 /// <summary>Recognizes the instructions of a submission that cause something visible in a trace, such as a message, a save or a reply, so
 /// that <see cref="SourceMarkWeaver"/> can make them report their source lines.</summary>
-/// <remarks>A <i>site</i> is a call, a <c>new</c>, or a read of a static field. A <i>contract</i> is a type from a lab's API assembly,
-/// through which the submission talks to the tests or to another lab's solution. The rules are heuristics over names and types. They only
-/// decide which lines a report can show.</remarks>
+/// <remarks>
+/// <para>A <i>site</i> is a call, a <c>new</c>, or a read of a static field. A <i>contract</i> is a type from a lab's API assembly, through
+/// which the submission talks to the tests or to another lab's solution. A <i>reply</i> is an object that a request handler returns. It is
+/// sent only after the handler has returned, so a trace shows the line that created it.</para>
+/// <para>The rules are heuristics over names and types. They only decide which lines a report can show, and never change a run.</para>
+/// </remarks>
 /// <param name="sites">All sites of the module, before any instrumentation. They reveal which types are used as replies.</param>
 internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
 {
+    // The simulator's network (IPeer, IFifoLinks) and storage (IPersister, ISharedFolder).
     private static readonly string[] InterfacesWithEffects =
         [typeof(IPeer).FullName!, typeof(IFifoLinks).FullName!, typeof(IPersister).FullName!, typeof(ISharedFolder).FullName!];
 
@@ -23,7 +27,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     {
         if (MakesReply(site))
             return SiteEffect.MakesReply;
-        if (Acts(site))
+        if (IsActing(site))
             return SiteEffect.Acts;
         if (CallsContractMethod(site))
             return SiteEffect.AsksContract;
@@ -35,6 +39,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     {
         if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
             return false;
+        // A type's Scope is the module or assembly that declares it.
         bool isOwn = method.DeclaringType.Scope == module;
         return isOwn
             ? OutermostClassOf(method.DeclaringType) != OutermostClassOf(site.Body.Method.DeclaringType)
@@ -45,23 +50,23 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     // class.
     private static string OutermostClassOf(TypeReference type) => type.GetElementType().FullName.Split('/')[0];
 
-    private bool Acts(MarkSite site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
+    private bool IsActing(MarkSite site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
     {
         "System.Console" or "System.IO.TextWriter" => method.Name is "Write" or "WriteLine",
         "System.TimeProvider" => method.Name is nameof(TimeProvider.CreateTimer),
         "System.Threading.ITimer" => method.Name is nameof(ITimer.Change),
-        "System.IDisposable" => IsAfterTimerField(site.Instruction),
+        "System.IDisposable" => IsCalledOnTimerField(site.Instruction),
         var type when type == typeof(INode).FullName => method.Name is nameof(INode.Log) or nameof(INode.Handle),
         var type when InterfacesWithEffects.Contains(type) =>
             !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != nameof(IPersister.Load),
         // In some labs, a server reports to its application, for example a delivery, by invoking an Action.
         var type when type.StartsWith("System.Action", StringComparison.Ordinal) => method.Name == nameof(Action.Invoke),
-        _ => IsCallback(site, method),
+        _ => CallsVoidContractMethod(site, method),
     };
 
     // Only disposing of a timer is an effect, but the call names just IDisposable. So check whether the receiver was loaded from a timer
     // field, skipping the instructions that '?.' puts between the load and the call.
-    private static bool IsAfterTimerField(Instruction call)
+    private static bool IsCalledOnTimerField(Instruction call)
     {
         var earlier = call.Previous;
         while (earlier?.OpCode.Code is Code.Dup or Code.Pop or Code.Br or Code.Br_S or Code.Brtrue or Code.Brtrue_S or Code.Ret)
@@ -70,13 +75,13 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     }
 
     // A contract's void method returns nothing, so a call of it is assumed to have an effect.
-    private bool IsCallback(MarkSite site, MethodReference method) =>
+    private bool CallsVoidContractMethod(MarkSite site, MethodReference method) =>
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
         && method.DeclaringType.Scope != module && EntryWeaver.IsContractType(method.DeclaringType);
 
     /// <summary>Whether the site calls a method, other than a getter, through one of a contract's interfaces.</summary>
-    /// <remarks>The tests may implement that method. They may then act on the caller's behalf, and their result may appear in the
-    /// trace.</remarks>
+    /// <remarks>The tests may implement that method, and may then send requests on the caller's behalf. The method's result may appear in
+    /// the trace too.</remarks>
     public bool CallsContractMethod(MarkSite site) => site.Instruction is { OpCode.Code: Code.Callvirt, Operand: MethodReference method }
         && method.DeclaringType.Scope != module && EntryWeaver.IsContractType(method.DeclaringType)
         && !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.DeclaringType.Resolve() is { IsInterface: true };
@@ -95,19 +100,23 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
 
     private bool IsReply(TypeReference type) => _replyTypes.Contains(type.GetElementType().FullName);
 
-    // A state machine returns its result as bytes, so an object that it serializes is treated as a reply too.
+    // A replicated state machine, such as a store on top of Raft, returns each command's result as bytes. So an object that is serialized
+    // is treated as a reply too. IsBytes matches ReadOnlyMemory<byte>.
     private static bool Serializes(MethodReference method) => ReturnWeaver.IsBytes(method.ReturnType)
         || method.ReturnType.FullName == "System.Byte[]" || method.Name.StartsWith("Serialize", StringComparison.Ordinal);
 
-    private static bool IsHandle(MethodReference method) =>
+    private static bool RegistersHandler(MethodReference method) =>
         method.Name == nameof(INode.Handle) && method.DeclaringType.FullName == typeof(INode).FullName;
 
-    // A reply type is the T in Handle<TRequest, T>, in IRequest<T>, or in a call such as Serialize<T>. Structs are left out, because the
-    // line that creates a reply is remembered by the object's identity.
+    // A reply type is the T in one of these:
+    // - node.Handle<TRequest, T>(handler), which registers a request handler.
+    // - IRequest<T>, which a request's type implements.
+    // - A call such as Serialize<T>, if T is declared in this module (a TypeDefinition).
+    // Structs are left out, because the line that creates a reply is remembered by the object's identity.
     private static HashSet<string> ReplyTypesIn(ModuleDefinition module, MarkSite[] sites)
     {
         var genericCalls = sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().ToList();
-        var handled = genericCalls.Where(IsHandle).Select(handle => handle.GenericArguments[1]);
+        var handled = genericCalls.Where(RegistersHandler).Select(handle => handle.GenericArguments[1]);
         var serialized = genericCalls.Where(Serializes).Select(call => call.GenericArguments[0]).Where(type => type is TypeDefinition);
         var requested = module.GetTypes().SelectMany(type => type.Interfaces).Select(implemented => implemented.InterfaceType)
             .OfType<GenericInstanceType>().Where(type => type.ElementType.FullName == typeof(IRequest<>).FullName)
@@ -122,15 +131,15 @@ internal enum SiteEffect
 {
     None,
 
-    /// <summary>It makes a reply, as in <c>new VoteReply(term)</c>.</summary>
+    /// <summary>The site creates a reply, as in <c>new VoteReply(term)</c>.</summary>
     MakesReply,
 
-    /// <summary>It sends, saves, prints, sets a timer or calls back, as in <c>node.Log(text)</c>.</summary>
+    /// <summary>The site sends, saves, prints, sets a timer or calls back, as in <c>node.Log(text)</c>.</summary>
     Acts,
 
-    /// <summary>It calls one of a lab's interfaces for a result, which comes from the tests or from another lab's solution.</summary>
+    /// <summary>The site calls one of a lab's interfaces for a result, which comes from the tests or from another lab's solution.</summary>
     AsksContract,
 
-    /// <summary>It completes a task, as in <c>source.SetResult(value)</c>.</summary>
+    /// <summary>The site completes a task, as in <c>source.SetResult(value)</c>.</summary>
     CompletesTask,
 }

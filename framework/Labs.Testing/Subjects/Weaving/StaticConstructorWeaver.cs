@@ -7,9 +7,16 @@ namespace Labs.Testing;
 
 /// <summary>Instruments a submission's static constructors with calls to <see cref="StaticConstructorGuard"/>, so that they can't carry
 /// data from one trial to the next.</summary>
-/// <remarks>A static constructor runs once per process, but a process runs many trials. That opens two leaks. If two types read each
-/// other's static fields during initialization, the values depend on which type was used first. And if a static constructor throws, the
-/// runtime rethrows the same exception object in every later trial.</remarks>
+/// <remarks>
+/// <para>A static constructor runs once per process, but a process runs many trials. That opens two leaks:</para>
+/// <list type="bullet">
+/// <item>If two types read each other's static fields during initialization, the values depend on which type was used first. So the guard's
+/// <c>Read&lt;T&gt;</c> throws if the static constructor of <c>T</c> has triggered that of another type, which now reads from
+/// <c>T</c>.</item>
+/// <item>If a static constructor throws, the runtime rethrows the same exception object in every later trial. So the guard's <c>Replace</c>
+/// substitutes an exception that keeps only the text.</item>
+/// </list>
+/// </remarks>
 internal sealed class StaticConstructorWeaver(ModuleDefinition module)
 {
     private readonly MethodReference _begin = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.Begin));
@@ -20,7 +27,7 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
 
     /// <summary>Precedes each read of the submission's static readonly fields with a check that detects cyclic initialization.</summary>
     /// <remarks>Students may not declare mutable static fields. The fields of .NET and of compiler-generated types need no check, because
-    /// they are always initialized in time.</remarks>
+    /// they are always initialized in time. In Cecil, only a type of this module is a <see cref="TypeDefinition"/>.</remarks>
     public void CheckReads(MethodBody body)
     {
         foreach (var instruction in body.Instructions.ToArray())
@@ -37,7 +44,8 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
 
     /// <summary>Wraps the body of a static constructor, so that the guard knows when it runs, and can replace its exception with a new one
     /// that holds none of the student's objects.</summary>
-    /// <remarks>In C#: <c>Begin&lt;T&gt;(); try { body } catch (Exception e) { throw Replace(e); } End();</c></remarks>
+    /// <remarks>In C#: <c>Begin&lt;T&gt;(); try { body } catch (Exception e) { throw Replace(e); } End();</c> <c>Begin</c> pushes the type
+    /// on the guard's stack of running constructors. Both <c>End</c> and <c>Replace</c> pop it.</remarks>
     public void Guard(MethodBody body)
     {
         var processor = body.GetILProcessor();
@@ -58,6 +66,7 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
             HandlerStart = handlerStart,
             HandlerEnd = end,
         });
+        // Begin is inserted last, so that it lies outside the try block. For a generic class, its argument must be C<T>, not the open C<>.
         var type = body.Method.DeclaringType;
         TypeReference self = type.HasGenericParameters ? type.MakeGenericInstanceType([.. type.GenericParameters]) : type;
         var begin = new GenericInstanceMethod(_begin) { GenericArguments = { self } };

@@ -12,6 +12,7 @@ namespace Labs.Testing;
 /// original.</remarks>
 internal static class UnoptimizedWeaver
 {
+    // Default | DisableOptimizations turns the optimizer off. The last flag makes the JIT compiler find statements in the IL, not the PDB.
     private const DebuggableAttribute.DebuggingModes Modes = DebuggableAttribute.DebuggingModes.Default
         | DebuggableAttribute.DebuggingModes.DisableOptimizations
         | DebuggableAttribute.DebuggingModes.IgnoreSymbolStoreSequencePoints;
@@ -36,6 +37,7 @@ internal static class UnoptimizedWeaver
     private static void SeparateStatements(MethodDefinition method)
     {
         var starts = method.DebugInformation.GetSequencePointMapping().Keys;
+        // A short branch might not reach across the nops, so make all branches long. InsertBefore gives each nop its statement's line.
         method.Body.SimplifyMacros();
         foreach (var start in starts)
             method.Body.InsertBefore(start, [Instruction.Create(OpCodes.Nop)]);

@@ -12,7 +12,7 @@ namespace Labs.Testing;
 /// <c>GetResult</c>. A task doesn't reveal what it stands for, so calls that create tasks, such as <c>Task.Delay</c>, are marked
 /// too.</para>
 /// <para>Marks must leave the stack as the original code expects it. So a mark that needs the value on top of the stack takes a copy, made
-/// by <see cref="Dup"/>.</para>
+/// by <see cref="Dup"/>. <see cref="MarkSite.MarkCallWithLine"/> then pushes the file and the line, and calls the mark.</para>
 /// </remarks>
 internal static class WaitMarks
 {
@@ -20,14 +20,13 @@ internal static class WaitMarks
     private const string Channels = "System.Threading.Channels";
 
     /// <summary>Returns the IL to insert before and after each site that waits, resumes, or creates something to wait for.</summary>
-    /// <param name="sites">The candidate instructions, in the order of the code.</param>
+    /// <param name="sites">All calls, <c>new</c>s and reads of static fields, in the order of the code, before any has been marked.</param>
     public static Dictionary<MarkSite, (Instruction[] Before, Instruction[] After)> FindAll(MarkSite[] sites) => sites
         .Select((site, i) => (site, Marks: MarksFor(site, previous: i > 0 ? sites[i - 1] : null)))
         .Where(wait => wait.Marks is not ([], []))
         .ToDictionary();
 
-    // In "await reader.ReadAsync()", the call just before GetAwaiter is the one that made the ValueTask. So the previous site tells what a
-    // ValueTask waits for.
+    // Returns two empty arrays for a site that needs no marks.
     private static (Instruction[] Before, Instruction[] After) MarksFor(MarkSite site, MarkSite? previous)
     {
         if (site.Instruction.Operand is not MethodReference method)
@@ -39,6 +38,8 @@ internal static class WaitMarks
         {
             (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when hasNoPrefix =>
                 ([Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Awaits))], []),
+            // In "await reader.ReadAsync()", the call just before GetAwaiter made the ValueTask. So the previous site tells what is
+            // awaited: an item of a channel, room in a full channel, or a timer's tick.
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelReader`1") =>
                 (site.MarkCallWithLine(nameof(SourceMarks.AwaitsChannel)), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelWriter`1") =>
@@ -46,15 +47,20 @@ internal static class WaitMarks
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when UsesPeriodicTimer(previous) =>
                 (site.MarkCallWithLine(nameof(SourceMarks.AwaitsTick)), []),
             (Tasks, nameof(Task), nameof(Task.Delay)) => ([], [Dup(), site.MarkCall(nameof(SourceMarks.Delays))]),
-            (Channels, "ChannelReader", "ReadAsync") when hasNoPrefix => (Reads(site, method), []),
+            // Lets a report point out an abandoned earlier read of the same channel, which would swallow the item.
+            (Channels, "ChannelReader", "ReadAsync") when hasNoPrefix => (ChannelReadMark(site, method), []),
+            // The mark gets TryWrite's result, and records only failed writes.
             (Channels, "ChannelWriter", "TryWrite") when !IsSignal(method) =>
                 ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Wrote))]),
+            // Unlike the other marks, Resumes matters in untraced runs too: it counts towards a limit that stops endless loops.
             ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
                 (site.MarkCallWithLine(nameof(SourceMarks.Resumes)), []),
             (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) =>
-                ([], Combines(site, method.Name == nameof(Task.WhenAll))),
+                ([], CombinedTaskMark(site, isAll: method.Name == nameof(Task.WhenAll))),
+            // If a method returns this task without awaiting it, this line counts as the place of the wait.
             (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Promises))]),
-            // The copy of the lock stays below the returned task. Enters takes both, and returns the task.
+            // SourceMarks.Enters(lock, task, file, line) needs the lock after the call, so copy the lock beforehand. The mark returns the
+            // task, which puts it back on the stack.
             (_, _, nameof(AsyncLock.EnterAsync)) when hasNoPrefix && type.FullName == typeof(AsyncLock).FullName =>
                 ([Dup()], site.MarkCallWithLine(nameof(SourceMarks.Enters))),
             _ => ([], []),
@@ -69,20 +75,21 @@ internal static class WaitMarks
     private static bool UsesPeriodicTimer(MarkSite? site) =>
         site?.Instruction.Operand is MethodReference { DeclaringType.FullName: "System.Threading.PeriodicTimer" };
 
-    // A failed TryWrite is normally shown in the trace. But a channel of Booleans or numbers usually just wakes a loop, and is meant to
-    // reject a second signal.
+    // Whether the channel holds Booleans or numbers. Such a channel usually just wakes a loop, and is meant to reject a second signal. So
+    // its failed writes aren't worth showing.
     private static bool IsSignal(MethodReference write) =>
         write.DeclaringType is GenericInstanceType { GenericArguments: [{ IsPrimitive: true }] };
 
     // The mark needs the reader, which is below the cancellation token on the stack. So the token is moved to a local for a moment.
-    private static Instruction[] Reads(MarkSite site, MethodReference read)
+    private static Instruction[] ChannelReadMark(MarkSite site, MethodReference read)
     {
         var token = site.Body.AddVariable(read.Parameters[0].ParameterType);
         var mark = site.MarkCallWithLine(nameof(SourceMarks.Reads));
         return [Instruction.Create(OpCodes.Stloc, token), Dup(), .. mark, Instruction.Create(OpCodes.Ldloc, token)];
     }
 
-    private static Instruction[] Combines(MarkSite site, bool isAll) =>
+    // In C#: SourceMarks.Combines(task, isAll), which labels the task as a WhenAll or a WhenAny.
+    private static Instruction[] CombinedTaskMark(MarkSite site, bool isAll) =>
     [
         Dup(),
         Instruction.Create(OpCodes.Ldc_I4, isAll ? 1 : 0),
