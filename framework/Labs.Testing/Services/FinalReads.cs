@@ -2,9 +2,10 @@ namespace Labs.Testing;
 
 /// <summary>Reads back what a service has stored at the end of a trial, so that a lost write doesn't go unnoticed.</summary>
 /// <remarks>
-/// <para>The class knows the service only from its declaration, so it has to work out which operations reveal the state. It prefers
-/// <i>observers</i>: reads, and updates whose inputs are all keys. For a store, it calls <c>get(key)</c> for each key that was written. A
-/// queue reveals its content only through <c>pop()</c>, so that update is repeated until the queue is empty.</para>
+/// <para>The lab's author declares each operation as a <i>read</i> (it has a result), a <i>write</i> (it changes the state), or an
+/// <i>update</i> (both). From that, this class has to work out which operations reveal the state. It prefers <i>observers</i>: reads, and
+/// updates whose parameters are all keys. For a store, it calls <c>get(key)</c> for each key that was written. A queue reveals its content
+/// only through <c>pop()</c>, so that update is repeated until the queue is empty.</para>
 /// <para>This class only makes the calls. Their results are checked later, with the rest of the history. A change to which calls are made
 /// alters the trials of existing labs, so it must raise <see cref="Release.SameFinalReadsSince"/> and
 /// <see cref="Release.SameDeclaredPlansSince"/>.</para>
@@ -48,10 +49,13 @@ internal sealed class FinalReads(
         ? [.. service.Operations.Where(operation => operation.IsObserver || IsOnlyUseOfId(operation))]
         : [.. service.Operations.Where(operation => operation.Role == OperationRole.Update)];
 
-    // Calls an operation once or, if it may remove items, until nothing seems to be left. That is when it returns what an empty service
-    // would, keeps returning the same result, or has been called once more than there can be items. Returns false if a call gets no result.
+    // Calls an operation, and returns false if a call gets no result. An operation that may remove items is repeated until:
+    // - it returns what an empty service would,
+    // - it keeps returning the same result, or
+    // - it has been called once more than there can be items.
     private async Task<bool> DrainAsync(ServiceOperation operation, object?[] input)
     {
+        // Outcomes asks the service's model (its sequential specification) for each allowed result and next state. It calls no server.
         var resultsWhenEmpty = operation.Outcomes(service.Initial, input).Select(outcome => outcome.Answer.Text).ToList();
         int callsMax = MayRemoveItems(operation, input) ? ItemsMax(operation, input) + 1 : 1;
         string? previous = null;
@@ -79,13 +83,15 @@ internal sealed class FinalReads(
     // unless both calls have keys and the keys differ.
     private int ItemsMax(ServiceOperation update, object?[] input)
     {
+        // KeyOf returns a call's first key, or null if the call has none.
         string? key = update.KeyOf(input);
         var changes = earlier.Where(other => other.Operation.Role != OperationRole.Read && other.Operation != update);
         return changes.Count(other => key is null || (other.Operation.KeyOf(other.Input) ?? key) == key);
     }
 
-    // Whether the only input of an update is a value that the service returned earlier, as in claim(id), and no observer takes a result of
-    // the same operation. The update is then the only way to see what is stored under the id.
+    // Whether an update such as claim(id) is the only way to see what is stored under an id. Words are the parameters of an operation, and
+    // a Source says that the argument must be an earlier result of another call. The id must be the only parameter of the update, and no
+    // observer may take ids from the same operation.
     private bool IsOnlyUseOfId(ServiceOperation operation) =>
         operation is { Role: OperationRole.Update, Words: [{ Source: { } source }] }
         && !service.Operations.Any(other => other.IsObserver && other.Words.Any(word => word.Source?.Operation == source.Operation));
@@ -110,6 +116,7 @@ internal sealed class FinalReads(
 
     private List<object?[]> ChooseInputs(ServiceOperation operation)
     {
+        // The candidates are built from the arguments and results of the earlier calls, such as each key that was used.
         var inputs = new ReadInputs(earlier).ListFor(operation);
         int limit = operation.Role == OperationRole.Update && HasMatchingRead(operation) ? InputsMaxIfReadExists : InputsMax;
         return inputs.Count <= limit ? inputs : [.. dice.Shuffled(inputs)[..limit]];

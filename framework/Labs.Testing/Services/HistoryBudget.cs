@@ -6,24 +6,27 @@ namespace Labs.Testing;
 /// checker to reach a verdict.</summary>
 /// <remarks>
 /// <para>The check has two costs. <i>Orders</i> counts the ways of ordering concurrent operations that the checker must try: three
-/// concurrent pushes can leave a queue in six states. <i>Letters</i> counts the characters of model states that the checker would have to
-/// hash if the trial went on to empty the service, as the final reads do with a queue.</para>
+/// concurrent pushes can leave a queue in six states. <i>Letters</i> counts the characters that the checker must hash to compare states. It
+/// is a forecast, which assumes that the trial ends by emptying the service, such as by popping every item of a queue.</para>
 /// <para>Measuring these costs takes a search over the history (<see cref="SearchCost"/>), which is too slow to run before every call. So
-/// each call just multiplies the last measurement by a rough factor. A short history is measured again when this estimate exceeds a limit.
-/// A long history arises only when a stress test (a <i>large trial</i>) repeats its last steps many times, and is measured only before a
-/// repetition.</para>
+/// each call just multiplies the last measurement by a rough factor. There are two policies for measuring again:</para>
+/// <list type="bullet">
+/// <item><see cref="ShortHistory"/>, the usual case, measures when an estimate exceeds its limit.</item>
+/// <item><see cref="LongHistory"/> measures only before a <i>repetition</i>. A stress test (a <i>large trial</i>) repeats its last steps up
+/// to thousands of times, and asks before each repetition whether there is room.</item>
+/// </list>
 /// </remarks>
 /// <param name="calls">The trial's live list of calls, which keeps growing.</param>
 internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
 {
-    /// <summary>The number of orders above which no further operation is generated. It is low enough that the rest of the trial stays far
-    /// below the checker's limit.</summary>
+    /// <summary>The number of orders above which no further operation is generated.</summary>
+    /// <remarks>The final checks still add calls after that, so keep it far below the checker's limit of a million states.</remarks>
     public const long OrdersMax = 3000;
 
     // Above this many letters, repetitions stop, and so do the operations of a short history. The checker can handle 50 million.
     private const long LettersMax = 5_000_000;
 
-    // Only repetitions give a history more calls than this.
+    // Keep this well above GeneratorTuning.OperationsMax, so that only repetitions make a history long.
     private const int ShortHistoryMax = 200;
 
     private readonly ShortHistory _short = new(model, calls);
@@ -33,8 +36,8 @@ internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<Servi
     /// <param name="openChanges">The number of earlier writes and updates that have not returned.</param>
     public void ChargeCall(OperationRole role, int openChanges)
     {
-        // The new operation can be ordered before, between or after the open changes. An update is assumed to have two possible outcomes. A
-        // read creates no new state, so it adds no letters.
+        // The new operation can be ordered before, between or after the open changes. An update, which both changes the state and has a
+        // result, is assumed to have two possible outcomes. A read creates no new state, so it adds no letters.
         int positions = 1 + openChanges;
         int ordersFactor = role == OperationRole.Update ? 2 * positions : positions;
         int lettersFactor = role == OperationRole.Read ? 1 : positions;
@@ -51,6 +54,7 @@ internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<Servi
     public bool HasRoomForRepetition()
     {
         long letters = _long.BeginRepetition();
+        // Share the measurement, because further operations may be generated while the history is still short.
         _short.GoOnFrom(letters);
         return letters <= LettersMax;
     }
@@ -94,18 +98,22 @@ internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<Servi
     // Measures only before a repetition, and only if the history has grown by a certain percentage since the last measurement.
     private sealed class LongHistory(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
     {
+        // A measurement gives up after this many orders, which ends the repetitions.
         private const long MeasuredOrdersMax = 10_000;
+
         private const int GrowthPercentBetweenMeasurements = 25;
 
         // Higher than LettersMax, so that there is still room for single operations after the repetitions have stopped at that limit.
-        private const long LettersOfOperationsMax = 20_000_000;
+        private const long SingleOperationLettersMax = 20_000_000;
 
         // The letters at the last measurement, or int.MaxValue if the measurement hit a limit.
         private long _measuredLetters;
+
+        // The product of the factors of the calls since the latest repetition began.
         private long _factorSinceRepetition = 1;
         private int _callsAtNextMeasurement;
 
-        public bool AllowsOperation => _measuredLetters * _factorSinceRepetition <= LettersOfOperationsMax;
+        public bool AllowsOperation => _measuredLetters * _factorSinceRepetition <= SingleOperationLettersMax;
 
         public void Grow(int lettersFactor) => _factorSinceRepetition = Multiply(_factorSinceRepetition, lettersFactor);
 

@@ -6,34 +6,36 @@ namespace Labs.Testing;
 /// <see cref="ArgumentGenerator"/> draws an argument for each word, and calls back into this class for strings. Independent random strings
 /// would rarely make two calls interact, so keys come from a small pool (<see cref="KeyValueGenerator"/>), and reads ask for values that
 /// were written before.</para>
-/// <para>Adding, removing or reordering a random choice changes the plan that a seed produces; see
-/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>Adding, removing or reordering a random choice changes the <i>plan</i> (the replayable list of steps) that a seed produces. Then
+/// raise <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class InputGenerator
 {
     private readonly Dice _dice;
     private readonly KeyValueGenerator _texts;
-    private readonly ArgumentGenerator _words;
+    private readonly ArgumentGenerator _arguments;
     private readonly List<string> _drawnValues = [];
 
-    // An extra argument for the DrawText callback. It is set before each use of _words.
+    // An extra argument for the DrawText callback. It is set before each use of _arguments.
     private bool _isDrawingWrite;
 
     public InputGenerator(Dice dice, TimeSpan timeout)
     {
         (_dice, _texts) = (dice, new KeyValueGenerator(dice));
-        _words = new ArgumentGenerator(dice, timeout, DrawText);
+        _arguments = new ArgumentGenerator(dice, timeout, DrawText);
     }
 
     /// <summary>Chooses the pools of keys and values for a trial. Call it before drawing any arguments.</summary>
     public void DrawStyle() => _texts.DrawStyle(mayRepeat: true);
 
-    /// <summary>Draws the arguments of a call, in the form in which a plan stores them
-    /// (<see cref="ServiceOperation.PlanWords"/>).</summary>
+    /// <summary>Draws the arguments of a call, in the form in which a plan stores them.</summary>
+    /// <remarks>In that form (<see cref="ServiceOperation.PlanWords"/>), an argument that must be an earlier result, such as a version, is
+    /// only a reference like "the newest result".</remarks>
     /// <param name="keySource">Another call with which the new call should share a key, or null to choose the keys freely.</param>
     /// <exception cref="DeclarationException">A parameter has no values to choose from.</exception>
     public object?[] Draw(ServiceOperation operation, PastCall? keySource = null)
     {
+        // An observer is a read, or an operation such as pop() that has a result and takes only keys.
         object?[] values = DrawWords(operation.PlanWords, isWrite: !operation.IsObserver)
             ?? throw new DeclarationException($"an input of '{operation.Name}' has no values to choose from; give its StepWord some Examples");
         if (keySource is not null)
@@ -47,7 +49,7 @@ internal sealed class InputGenerator
     private object?[]? DrawWords(IStepParameter[] words, bool isWrite)
     {
         _isDrawingWrite = isWrite;
-        return _words.Draw(words);
+        return _arguments.Draw(words);
     }
 
     // Makes the new call touch a key of the source call: after put("a", "x"), get("b") becomes get("a"). It replaces the first key
@@ -68,7 +70,9 @@ internal sealed class InputGenerator
     }
 
     // ArgumentGenerator calls this for each string. keysBefore is null for a value. For a key, it is the number of string keys that the
-    // same call has drawn already. A further key, as in transfer(from, to), usually differs from the first.
+    // same call has drawn already.
+    // - The first key comes from the pool. Only a write may get a new key.
+    // - A further key, as in transfer(from, to), usually differs from the first, which is _texts.Key.
     private string DrawText(int? keysBefore) => keysBefore switch
     {
         null => DrawValue(),

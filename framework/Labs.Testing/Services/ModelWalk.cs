@@ -25,12 +25,13 @@ internal static class ModelWalk
         for (int walk = 0; walk < WalkCount; walk++)
         {
             var history = Walk(service, new Dice(service.Cluster.World.RandomFor("model", walk)), facts);
-            // The model itself produced this history, so the checker should accept it. But the checker splits a history by keys, and treats
-            // states with equal content as the same. So a rejection means that the declared keys, or the compared content, leave out
-            // something on which a result depends.
+            // The model itself produced this history, so the checker should accept it. But the checker makes two assumptions: calls with
+            // different keys are independent, and states with equal content behave alike. A rejection means that the model breaks one of
+            // them.
             var result = new LinearizabilityChecker(service.Model).Check(new History(history), new CheckLimit { StatesMax = 100_000 });
             if (result.Contradictions is [var contradiction, ..])
             {
+                // Blocked is the first call whose result the checker can't explain.
                 string cause = contradiction.Blocked.ModelCall!.Keys.Length > 0
                     ? "the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all"
                     : "the content of the state; if the order of a set or a dictionary matters, declare a list or an OrderedDictionary; leave nothing that matters out of CompareBy";
@@ -50,19 +51,23 @@ internal static class ModelWalk
 
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
-        var (inputs, known, fingerprints) =
+        // inputs generates random arguments. known remembers results, such as versions, that later calls must take as arguments. The hasher
+        // compares states by their content.
+        var (inputs, known, hasher) =
             (new InputGenerator(dice, service.Timeout), new KnownResults(service.Operations), SearchModelOf(service).CreateStateHasher());
+        // Choose this walk's pools of keys and values.
         inputs.DrawStyle();
         List<Operation> history = [];
         object? state = service.Initial;
         foreach (var (step, (operation, input)) in Calls(service, dice, inputs, known).Index())
         {
-            // Each call begins at an even time and returns at the next odd one, so no calls overlap.
+            // The arguments are the client, the input and the start time. Each call begins at an even time and returns at the next odd one,
+            // so no calls overlap.
             var entry = operation.CreateEntry(0, input, 2 * step);
             try
             {
                 // Called only for its checks: it throws if the model throws or mutates the state.
-                entry.ModelCall!.CheckedOutcomes(state, fingerprints.HashState);
+                entry.ModelCall!.CheckedOutcomes(state, hasher.HashState);
             }
             catch (Exception error)
             {
@@ -76,9 +81,9 @@ internal static class ModelWalk
                 continue;
             }
 
-            var before = fingerprints.HashState(state);
+            var before = hasher.HashState(state);
             (var answer, state) = dice.Pick(outcomes);
-            if (fingerprints.HashState(state) != before)
+            if (hasher.HashState(state) != before)
                 facts.Changing.Add(operation.Name);
             known.Learn(step % Clients, operation, input, answer);
             history.Add(entry with { Return = (2 * step) + 1, Value = answer.Text });
@@ -96,7 +101,9 @@ internal static class ModelWalk
         for (int step = 0; step < Steps; step++)
         {
             var operation = dice.Pick(service.Operations);
+            // Resolve replaces placeholders such as "the newest result" with real values. The clients take turns.
             object?[] input = known.Resolve(step % Clients, operation, inputs.Draw(operation));
+            // Words describes the operation's parameters. A key is a parameter that names the part of the state which the call touches.
             nonKeyInputs.AddRange(input.Zip(operation.Words).Where(argument => !argument.Second.IsKey));
             yield return (operation, input);
         }
@@ -108,6 +115,7 @@ internal static class ModelWalk
             var key = reader.Words[0];
             var values = nonKeyInputs.Where(argument => argument.Value is not null && argument.Word.Type == key.Type)
                 .Select(argument => argument.Value);
+            // Parsing a value's text checks that the value is in the range of the key.
             foreach (object? value in values.DistinctBy(key.Write).Where(value => key.TryRead(key.Write(value), out _)))
                 yield return (reader, [value]);
         }

@@ -6,8 +6,9 @@ namespace Labs.Testing;
 /// stored.</summary>
 /// <remarks>
 /// <para>Nothing declares which read belongs to which write. So each parameter (<i>word</i>) of the reader gets those earlier arguments and
-/// results that fit it. Instead of trying all combinations of them, the class uses each argument at least once, and then adds the
-/// combinations of values that occurred together in one call.</para>
+/// results that <i>fit</i> it, which means that they have its type, range and role (see <see cref="HaveSameRole"/>). Instead of trying all
+/// combinations of them, the class uses each argument at least once, and then adds the combinations of values that occurred together in one
+/// call.</para>
 /// <para>Say that <c>distance(from, to)</c> reads what <c>link(from, to)</c> writes, and that all four parameters are keys of one type.
 /// After <c>link(a, b)</c>, the inputs are (a, a) and (b, b), which cover each value, and then (a, b) and (b, a), the other combinations
 /// from that call.</para>
@@ -21,7 +22,8 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
         var valuesPerWord = reader.Words.Select(UsedValues).ToList();
         int rowCount = valuesPerWord.Select(values => values.Count).DefaultIfEmpty(1).Max();
         var inputs = Enumerable.Range(0, rowCount).Select(Row).ToList();
-        // Then add the combinations from each call that returned or wrote a value which the reader can take.
+        // Then add the combinations from each call that returned or wrote a value which the reader can take. Row(i) only fills the
+        // parameters for which the call has no value.
         foreach (var (i, call) in earlier.Index())
         {
             bool isChange = call.Operation.Role != OperationRole.Read;
@@ -29,6 +31,7 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
                 inputs.AddRange(Combinations(reader, call, Row(i)));
         }
 
+        // Write formats an argument as text, so inputs are compared by their content.
         return [.. inputs.DistinctBy(input => string.Join('\n', reader.Words.Zip(input, (word, value) => word.Write(value))))];
 
         // The i-th value of each parameter. A parameter with fewer values wraps around.
@@ -63,13 +66,14 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
         }
     }
 
-    // The value from the call's result that fits a parameter of the reader, if any. Usually the parameter is declared to take the results
-    // of that operation (its Source), such as a receipt.
+    // The value from the call's result that fits a parameter of the reader, if any. Usually the parameter has a Source, which declares that
+    // it takes the results of a certain operation, such as a receipt. Take extracts the value from such a result.
     private static IEnumerable<object?> FittingResults(PastCall call, IStepParameter word)
     {
         if (word.Source is { } source)
             return source.Operation == call.Operation.Name && source.Take(call.Result) is { } value ? [value] : [];
-        // Even without such a declaration, an update may return a number that the reader accepts because it lies in its fixed range.
+        // Even without a Source, an update may return a value that lies in the parameter's range, such as a small number. Parameters that
+        // contain strings (HasTexts) are left out.
         return call.Operation.Role == OperationRole.Update && !word.HasTexts && Accepts(word, call.Result) ? [call.Result] : [];
     }
 

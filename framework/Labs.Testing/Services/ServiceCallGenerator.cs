@@ -8,12 +8,12 @@ namespace Labs.Testing;
 /// of step for each operation, such as <c>client 0 calls put(k, x)</c>. The <c>Draw</c> methods make the random choices, and then run such
 /// a step. A replay runs only the steps, so everything that affects the service must happen inside a step.</para>
 /// <para>The choices are biased towards calls that expose bugs, such as repeating an earlier call, or reading the key that was just
-/// written. Adding, removing or reordering a random choice changes the plan that a seed produces; see
+/// written. Adding, removing or reordering a random choice changes the plan that a seed produces. Then raise
 /// <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class ServiceCallGenerator : ICallGenerator
 {
-    // How often Draw tries to find a call that doesn't block the last ready client.
+    // How often DrawCall tries to find a call that doesn't block the last ready client.
     private const int AttemptsMax = 5;
 
     private readonly Dice _dice;
@@ -24,22 +24,28 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     // Runs an operation's step and records it in the plan. The array holds the client, followed by the arguments.
     private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
 
-    // The operations to choose from in order to inspect the state, and to change it. An observer such as pop() may change the state too.
+    // The operations to choose from in order to inspect the state, and to change it. An observer is a read, or an operation such as pop()
+    // that has a result and takes only keys. So an observer may change the state too.
     private readonly List<ServiceOperation> _observers;
     private readonly List<ServiceOperation> _changers;
 
+    // The calls generated so far, with their arguments as the plan stores them.
     private readonly List<(ServiceOperation Operation, object?[] Values)> _drawn = [];
 
     // For each client, the server that has most recently replied to it.
     private readonly Dictionary<SimulatedNode, SimulatedNode> _lastRepliers = [];
 
     // The current mix of calls, which DrawStyle chooses: a subset of _changers, the share of observers, and the chance to repeat a call.
-    private IReadOnlyList<ServiceOperation> _changersOfRound;
+    private IReadOnlyList<ServiceOperation> _changersOfMix;
     private int _observerPercent;
     private int _repeatPercent;
 
-    private bool _followsKey;
+    private bool _usesLastWrittenKey;
 
+    /// <summary>Defines a kind of step for each operation, and the step that waits for a client.</summary>
+    /// <param name="facts">What sample runs of the service's model (its sequential specification) have shown about the operations.</param>
+    /// <param name="isReady">Whether a client is up, not paused, and free to begin a call.</param>
+    /// <param name="operate">Runs an operation of a client in the background, so that it goes on during later steps.</param>
     public ServiceCallGenerator(
         SearchContext search,
         Dice dice,
@@ -51,6 +57,7 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     {
         (_dice, _service, _history, Clients, _isReady) = (dice, service, service.History, clients, isReady);
         Inputs = new InputGenerator(dice, service.Timeout);
+        // A word describes one parameter of a step, and prints and parses its value. Each {} in a step's sentence stands for one word.
         var clientWord = StepWord.OneOf(clients);
         foreach (var operation in service.Operations)
         {
@@ -58,16 +65,21 @@ internal sealed class ServiceCallGenerator : ICallGenerator
             _steps[operation] = search.Steps.Define(sentence, [clientWord, .. operation.PlanWords], values =>
             {
                 var client = (NodeHandle)values[0]!;
-                // If the client is down, paused or busy, 'operate' does nothing, so the timeline must not show a call either.
+                // The log of faults also lists calls, to show what each fault overlapped. 'operate' ignores a client that isn't ready, so
+                // the log must ignore it too.
                 if (isReady(client))
                     search.Faults.FaultLog?.Add(FaultLogEntry.OfCall(client.Node, search.World.Now, values));
+                // A plan doesn't store an argument that must be an earlier result, such as a version, but a reference like "the newest
+                // result". Resolve looks up the real value. Begin makes the call, and records it for the check of linearizability.
                 operate(client, () => _history.Begin(client, operation, _history.Known.Resolve(client.Id, operation, values[1..])).Ended);
             });
         }
 
         Await = search.Time.DefineAwait(clientWord, isReady);
+        // Each list holds the operations that meet the first condition or, if there are none, the second. An update both has a result and
+        // may change the state.
         _observers = Preferring(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
-        _changersOfRound = _changers = Preferring(
+        _changersOfMix = _changers = Preferring(
             operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
             operation => operation.Role != OperationRole.Read);
 
@@ -83,12 +95,15 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     /// would be left to unblock it, so the workload would end.</summary>
     public bool KeepsClientFree { get; init; }
 
+    /// <summary>The step that waits until a client is ready, for at most the given time.</summary>
     public Action<NodeHandle, TimeSpan> Await { get; }
 
+    /// <summary>The clients that <see cref="PickReadyClient"/> skips, so that they stay idle until a caller names them.</summary>
     public List<NodeHandle> ReservedClients { get; } = [];
 
     public bool HasCalls => true;
 
+    /// <summary>Whether any operation takes a string, which a stress test could make long.</summary>
     public bool HasTexts => _service.Operations.Any(operation => operation.Words.Any(word => word.HasTexts));
 
     public int DrawnCount => _drawn.Count;
@@ -116,17 +131,17 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     /// effect.</summary>
     public Scope UseLastWrittenKey()
     {
-        bool followedKey = _followsKey;
-        _followsKey = true;
-        return new Scope(() => _followsKey = followedKey);
+        bool previous = _usesLastWrittenKey;
+        _usesLastWrittenKey = true;
+        return new Scope(() => _usesLastWrittenKey = previous);
     }
 
     /// <summary>Chooses a new mix of calls for the next steps (swarm testing).</summary>
-    public void DrawStyle() => (_observerPercent, _repeatPercent, _changersOfRound) =
+    public void DrawStyle() => (_observerPercent, _repeatPercent, _changersOfMix) =
         (_dice.Pick(GeneratorTuning.ObserverPercents), _dice.Pick(GeneratorTuning.SameCallAgain), _dice.SomeOf(_changers));
 
-    public NodeHandle? PickReadyClient() => Clients.Except(ReservedClients).Where(_isReady).ToList() is [_,
-        ..] ready ? _dice.Pick(ready) : null;
+    public NodeHandle? PickReadyClient() =>
+        Clients.Except(ReservedClients).Where(_isReady).ToList() is [_, ..] ready ? _dice.Pick(ready) : null;
 
     /// <summary>Chooses a call and lets the client begin it. Does nothing if the client is null or not ready, or if the history is
     /// full.</summary>
@@ -138,8 +153,9 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     {
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
         {
-            var operation = attempt == 0 ? DrawOperation(isWrite, _changersOfRound) : DrawOperation(isWrite: null, _changers);
-            object?[] newValues = Inputs.Draw(operation, _followsKey ? LastChange() : null);
+            var operation = attempt == 0 ? DrawOperation(isWrite, _changersOfMix) : DrawOperation(isWrite: null, _changers);
+            // If an earlier call is passed, the new arguments share a key with it.
+            object?[] newValues = Inputs.Draw(operation, _usesLastWrittenKey ? LastChange() : null);
             object?[]? earlierValues = DrawEarlierValues(operation);
             object?[] values = earlierValues ?? newValues;
             if (CouldBlockLastClient(client!, operation, values))
@@ -161,6 +177,7 @@ internal sealed class ServiceCallGenerator : ICallGenerator
         }
     }
 
+    // The budget has no room once the history would become too expensive to check for linearizability.
     private bool CanCall(NodeHandle? client) =>
         client is not null && _isReady(client) && _drawn.Count < GeneratorTuning.OperationsMax && _history.Budget.HasRoomForOperation();
 
@@ -188,7 +205,8 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     {
         if (!KeepsClientFree || Clients.Count(_isReady) != 1)
             return false;
-        // This entry is only a question for the checker and is never recorded, so its client and time are dummies.
+        // Ask the checker whether this call and all waiting calls could legitimately block. The entry is never recorded, so its client and
+        // time are dummies (0).
         var call = operation.CreateEntry(0, _history.Known.Resolve(client.Id, operation, values), 0);
         return _history.JudgeBlocking(call) != BlockVerdict.OneMustReturn;
     }
@@ -197,8 +215,9 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     private ServiceCall? LastCallAbout(string? key) =>
         _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
 
-    // A call that takes an earlier result, such as a version, succeeds only if that result is fresh. So usually call the operation that
-    // returns it first. That is unnecessary if nothing has touched the key yet, or if the latest call on the key returned such a result.
+    // A call that takes an earlier result, such as a version, succeeds only if that result is fresh. So usually make a call first that
+    // fetches the result for the same key. The Source of a parameter names the operation that does so. Fetching is unnecessary if nothing
+    // has touched the key yet, or if the latest call on the key returned such a result.
     private void DrawPrerequisites(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
     {
         string? key = operation.KeyOf(values);

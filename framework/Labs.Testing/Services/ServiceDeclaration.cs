@@ -7,11 +7,13 @@ namespace Labs.Testing;
 
 /// <summary>Holds and validates what a lab's author has declared about a service, and generates the lab's scenarios from it.</summary>
 /// <remarks>
-/// <para>The author derives from <see cref="Service{TClerk, TState}"/>, whose constructor fills in this object. This class has no type
-/// parameters, so the rest of the framework can work with any service. Each trial constructs the service anew, so an instance also holds
-/// the nodes and the history of one trial.</para>
+/// <para>A <i>service</i> is a group of servers whose clients call operations such as <c>put</c> and <c>get</c>. The author derives from
+/// <see cref="Service{TClerk, TState}"/>, whose constructor fills in this object. This class has no type parameters, so the rest of the
+/// framework can work with any service. Each trial constructs the service anew, so an instance also holds the nodes and the history of one
+/// trial.</para>
 /// <para>A declaration is incomplete until the author's constructor has finished. So checks that involve several settings belong in
-/// <see cref="Validate"/>. The message of each check should tell the author what to change.</para>
+/// <see cref="Validate"/>. A check calls the inherited <c>Require</c>, which throws a <see cref="DeclarationException"/> unless its
+/// condition holds. The message should tell the author what to change.</para>
 /// </remarks>
 /// <param name="size">The number of servers in this trial.</param>
 /// <param name="model">The sequential specification against which the history is checked.</param>
@@ -32,6 +34,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
 
     public IReadOnlyList<ServiceOperation> Operations => _operations;
 
+    /// <summary>The clients' nodes and the faults that they can suffer; available after <see cref="AddClients"/>.</summary>
     public NodeKind Clients => NodeKinds.First(kind => kind.Name == "client");
 
     public IReadOnlyList<NodeHandle> ClientHandles { get; private set; } = [];
@@ -57,15 +60,18 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     /// scenario, which has no such steps.</summary>
     public Action<NodeHandle, Func<Task>>? Operate { get; set; }
 
-    // Rules and History are created on first use, because they need the complete declaration.
+    // Rules (the time limits and other demands on a submission) and History (the trial's calls) are created on first use, because they need
+    // the complete declaration.
     public ServiceRules Rules => field ??= new ServiceRules(this);
 
     public ServiceHistory History => field ??= new ServiceHistory(this);
 
+    /// <summary>Adds the clients to the simulation, and starts them.</summary>
+    /// <param name="faults">The kinds of fault that a client can suffer.</param>
+    /// <param name="start">Creates the student's client object. It runs at each start and restart of a node.</param>
     public void AddClients(Harm faults, Func<INode, object> start) =>
-        ClientHandles =
-            HandlesOf(
-                AddNodeKind("client", faults, start, () => Cluster.World.AddClients("client", ClientCount, (node, _) => start(node))));
+        ClientHandles = HandlesOf(
+            AddNodeKind("client", faults, start, () => Cluster.World.AddClients("client", ClientCount, (node, _) => start(node))));
 
     /// <summary>Adds a single node that is neither a server nor a client, such as a master that the lab provides, and returns its
     /// address.</summary>
@@ -80,6 +86,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     public void Add(ServiceOperation operation)
     {
         string name = operation.Name;
+        // The name must be a single word, and not a built-in command of "labs run".
         CheckCommandName("an operation", name);
         Require(!_operations.Exists(other => other.Name == name), $"two operations are named '{name}'; rename one");
         _operations.Add(operation);
@@ -94,6 +101,8 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
         var source = _operations.Find(candidate => candidate.Name == operation);
         Require(source is not null, $"no operation named '{operation}' is declared before this line; declare it first");
         Require(source!.ResultType == typeof(TResult), $"the result of '{operation}' has the type {source.ResultType.Name}, not {typeof(TResult).Name}");
+        // The arguments are the placeholder in lists of steps, the printer, the parser, and a description for the user. A generated test
+        // takes the real value from Source.
         return new("RESULT", ContentText.Of, ParseJson, () => $"a result of {operation}, such as {ContentText.Of(first)}")
         {
             Source = new(operation, result => result is null ? null : take((TResult)result), first),
@@ -117,19 +126,22 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
     public void Validate()
     {
+        // First the checks that services share with protocols, which are systems without clients.
         CheckSettings();
         Require(ClientFaults is not null, "the service has no clients; call AddClients, or declare a Protocol instead");
         Require(
             !Faults.HasFlag(Harm.Stop),
             "Harm.Stop is only for a Protocol, because a service's servers always restart after a crash; "
             + "allow Harm.Crash instead, and set faults.Permits if only some servers may crash");
+        // A Read has a result, a Write changes the state, and an Update may do both.
         Require(
             _operations.Exists(operation => operation.Role != OperationRole.Write),
             "no operation has a result, so no answer could be wrong; declare one with Read or Update");
         Require(
             _operations.Exists(operation => operation.Role != OperationRole.Read),
             "no operation changes the state; declare one with Write or Update");
-        // MayBeAway returns how many crashed, paused or cut-off servers the service must tolerate.
+        // GroupSizes lists the numbers of servers to test with. For each, MayBeAway returns how many servers may be crashed, paused or cut
+        // off (the OutageFaults) while the rest must still answer.
         foreach (int servers in GroupSizes)
         {
             int away = MayBeAway(servers);
@@ -140,6 +152,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
                 "MayBeAway lets servers stay away, but no server may crash, pause or be cut off; allow one of these faults in AddServers");
         }
 
+        // Recovery is the fault-free time that must pass before a server may crash. It is meant for servers without disks.
         Require(
             Recovery is null || (Recovery > TimeSpan.Zero && Servers.Faults.HasFlag(Harm.Crash)),
             "Recovery is the time before a crash; it must be positive, and AddServers must allow Harm.Crash");
@@ -156,11 +169,14 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     public GeneratedScenarios Describe()
     {
         Validate();
+        // Runs random calls on the model alone. This throws if the model has a mistake, and finds out which operations block or change the
+        // state.
         var facts = ModelWalk.Run(this);
-        // The ladder lists the scenarios, from no faults to all. A trial runs on its own new instance of the service, so the callback must
-        // use that instance's declaration, and not this one.
+        // The ladder lists the scenarios, from no faults to all, and Build adds those with faults. The callback runs one trial of a
+        // scenario. Each trial has its own new instance of the service, so the callback must use that instance's declaration, and not this
+        // one.
         var ladder = new ScenarioLadder(
-            this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
+            this, (service, scenario) => new ServiceSearch(((IDeclaredService)service).Declaration, scenario, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);
         ladder.AddWithoutFaults("Concurrent_clients_get_right_answers");
         return ladder.Build(Rules.All) with { Warnings = [.. ModelWalk.Warnings(this)] };

@@ -7,21 +7,20 @@ namespace Labs.Testing;
 /// <summary>Performs and records the clients' calls to a service during one trial, and checks at the end that they are
 /// linearizable.</summary>
 /// <remarks>
-/// <para>The check runs even after a timeout, so that a wrong answer can't hide behind a milder failure. It compares the calls with the
-/// <i>model</i>, the sequential specification in the service's declaration.</para>
-/// <para>A call whose client has crashed may or may not have taken effect. So it stays in the history forever as a call that has not
-/// returned, although nobody waits for it any more.</para>
+/// <para>The check compares the calls with the <i>model</i>, the sequential specification in the service's declaration. It runs however the
+/// trial ends, even after a timeout, so that a wrong answer can't hide behind a milder failure.</para>
+/// <para>A call is <i>open</i> until it returns, and <i>waiting</i> while it is open and its client hasn't crashed. After a crash, the call
+/// may or may not have taken effect, so it stays open forever.</para>
 /// </remarks>
 internal sealed class ServiceHistory
 {
-    // When the check fails, the trace shows only this many operations from the end of the longest legal order.
+    // When the check fails, the checker reports the longest order of operations that the model allows. The trace shows only this many
+    // operations from the end of that order.
     private const int TracedOrderLengthMax = 20;
 
     private readonly ServiceDeclaration _service;
     private readonly World _world;
     private readonly List<ServiceCall> _calls = [];
-
-    // The calls that have not returned, including those whose clients have crashed.
     private readonly List<ServiceCall> _openCalls = [];
 
     public ServiceHistory(ServiceDeclaration service)
@@ -50,6 +49,8 @@ internal sealed class ServiceHistory
         var call = Begin(client, operation, input);
         if (_service.Cluster.Patience is { } patience)
         {
+            // The rule supplies the time limit and the wording of the failure. If the scenario has set only a time, borrow the wording of
+            // the rule for answers after the faults.
             var rule = _service.Cluster.PatienceRule ?? _service.Rules.AfterFaults with { Limit = patience };
             await _service.Cluster.WithinAsync(rule, "an operation to return", $"{call}", call.Ended);
         }
@@ -62,10 +63,11 @@ internal sealed class ServiceHistory
     /// <exception cref="InvalidOperationException">The client is still busy with another call.</exception>
     public ServiceCall Begin(NodeHandle client, ServiceOperation operation, object?[] input)
     {
-        // A call from before the client's last crash doesn't make the client busy.
+        // A call from before the client's last crash doesn't make the client busy. Each restart begins a new incarnation.
         if (WaitingCalls.FirstOrDefault(other =>
             other.Client == client && other.Incarnation == client.Node.Incarnation && client.IsUp) is { } busy)
             throw new InvalidOperationException($"{busy}, and has no answer yet; a client does one operation at a time");
+        // Fill in the client's number for any parameter that stands for the caller.
         input = operation.WithCaller(client.Id, input);
         // NextMoment never returns the same time twice, so calls and returns at the same virtual instant keep their order.
         var call = new ServiceCall(client, operation, input, operation.CreateEntry(client.Id, input, _world.NextMoment().Ticks));
@@ -89,27 +91,32 @@ internal sealed class ServiceHistory
     public BlockVerdict JudgeBlocking(Operation? more = null)
     {
         var waiting = WaitingCalls.ToList();
-        // Only updates can block. The model always has an outcome for a read or a write.
+        // Only updates, which have a result and may change the state, can block. The model always allows a plain read or write.
         if (waiting.Exists(call => call.Operation.Role != OperationRole.Update))
             return BlockVerdict.OneMustReturn;
-        var calls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.ModelCall!).ToList();
-        if (calls is not [var first, ..])
+        // A ModelCall is the model's view of a call. Its Outcomes function lists the allowed pairs of result and next state for a given
+        // state. An empty list means that the call blocks there.
+        var modelCalls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.ModelCall!).ToList();
+        if (modelCalls is not [var first, ..])
             return BlockVerdict.AllMayWait;
         // Recorded times can be slightly ahead of the clock, and the artificial read must come after all of them.
         long now = Math.Max(_world.Now.Ticks, _calls.Select(call => call.Entry.Return ?? call.Entry.Call).DefaultIfEmpty().Max()) + 1;
         // The artificial read touches the keys of all waiting calls. An empty list of keys stands for the whole state.
-        var meaning = first with
+        var readInModel = first with
         {
             IsRead = true,
-            Keys = calls.Exists(call => call.Keys.Length == 0) ? [] : [.. calls.SelectMany(call => call.Keys)],
-            Outcomes = state => calls.Exists(call => call.Outcomes(state).Any()) ? [] : [("", state)],
+            Keys = modelCalls.Exists(call => call.Keys.Length == 0) ? [] : [.. modelCalls.SelectMany(call => call.Keys)],
+            Outcomes = state => modelCalls.Exists(call => call.Outcomes(state).Any()) ? [] : [("", state)],
         };
-        var fakeRead =
-            new Operation(-1, OperationKind.Defined, meaning.Keys.FirstOrDefault(""), now, now) { Value = "", ModelCall = meaning };
-        // Check only the operations that are connected to the artificial read through their keys.
+        // It belongs to no client (-1), begins and returns at the same time, and has the empty result that its Outcomes allow.
+        var artificialRead =
+            new Operation(-1, OperationKind.Defined, readInModel.Keys.FirstOrDefault(""), now, now) { Value = "", ModelCall = readInModel };
+        // Split divides a history into groups that can't affect each other, because they share no keys. Check only the artificial read's
+        // group.
         var relatedOperations =
-            _service.Model.SearchModel!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), fakeRead]))
-            .First(group => group.Any(entry => ReferenceEquals(entry, fakeRead)));
+            _service.Model.SearchModel!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), artificialRead]))
+            .First(group => group.Any(entry => ReferenceEquals(entry, artificialRead)));
+        // Budget stops the workload at about OrdersMax states of the checker. The factor leaves room for calls that are added later.
         var limit = new CheckLimit { StatesMax = 100 * HistoryBudget.OrdersMax };
         var verdict = new LinearizabilityChecker(_service.Model).Check(new History(relatedOperations), limit).Verdict;
         return verdict switch
@@ -125,7 +132,8 @@ internal sealed class ServiceHistory
         ServiceAnswer? answer = null;
         try
         {
-            // CallAsync turns the result into text while still on the client's node, so the student's code can't alter it afterwards.
+            // The clerk is the student's client object. CallAsync turns the result into text while still on the client's node, so the
+            // student's code can't alter it afterwards.
             await call.Client.Node.InvokeAsync(async (object clerk) => { answer = await call.Operation.CallAsync(clerk, call.Input); });
         }
         catch (NodeDownException)
@@ -174,6 +182,8 @@ internal sealed class ServiceHistory
             return 0;
         string told = call.Answer is null ? "" : Shortening.InMiddle(call.Answer.Text);
         string text = $"{finding}{call}{(call.Answer is null ? "" : $", and is told {told}")}";
+        // An operation's event reuses fields that are named for messages: Type holds the key, and Call and Cause link to the events of the
+        // call's start and return.
         return _world.NoteOperation(TraceEvent.Of(_world.Now, call.Client.Node.Address, kind, text) with
         {
             Type = call.Entry.Key,

@@ -3,22 +3,25 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// This class is the facade that labs call. LargeSteps defines and runs the steps that make a trial large, LargeTrial inserts them among the
-// lab's own steps, and WorkCap limits the work that they cause.
+// This class is the facade that labs call. Behind it:
+// - LargeSteps defines and runs the steps that make a trial large. It exists in a replay, too.
+// - LargeTrial chooses where to insert those steps among the lab's own. It exists only while a plan is generated.
+// - WorkCap limits the work that the steps cause.
+// Adding, removing or reordering a use of _dice changes the plan that a seed produces. Then raise Release.SamePlansSince.
 
 /// <summary>Turns some trials of a search into stress tests (<i>large</i> trials), to find bugs that appear only with much data or after a
 /// long time.</summary>
 /// <remarks>
-/// <para>A lab calls <see cref="Allow"/> once. Some trials then grow in one of the <see cref="Dimensions"/>, at a random place and by a
-/// roughly log-uniform size. The growth is a step in the trial's plan, such as "repeat the last step 500 times, with new values", so the
-/// trial is replayed and shrunk like any other.</para>
+/// <para>A <i>search</i> is a scenario that runs random steps, and records them as a <i>plan</i> that can be replayed. A lab calls
+/// <see cref="Allow"/> once. Some trials then grow in one of the <see cref="Dimensions"/>, at a random place and by a roughly log-uniform
+/// size. The growth is itself a step of the plan, such as "repeat the last step 500 times, with new values".</para>
 /// <para>A lab can also choose the place itself, with the methods whose names begin with <c>Draw</c>. To <i>draw</i> is to choose a step at
 /// random and run it. Call these methods from the code that generates the plan, and not from inside a step.</para>
 /// <para>A correct solution must never fail just because a trial is large. So timeouts are extended for repetitions and long strings, and
 /// budgets, such as a maximum number of messages, don't apply. If the solution needs much work, the trial stops growing and goes on to its
-/// final checks. There, too much work without an answer does fail it.</para>
-/// <para>Being chosen to grow (<see cref="Drawn"/>) is not the same as being judged as large. The rules above apply only once a step has
-/// actually made the trial large, as through <see cref="Grow"/>, so they also apply in a replay.</para>
+/// final checks. During those checks, too much work without an answer does fail the trial.</para>
+/// <para>These rules apply from the moment when a step makes the trial large, as through <see cref="Grow"/>, so they also apply in a
+/// replay. Being chosen to grow (<see cref="Drawn"/>) does not switch them on.</para>
 /// </remarks>
 public sealed class SearchScale
 {
@@ -44,15 +47,15 @@ public sealed class SearchScale
         _search = search;
         _cap = new WorkCap(search.World, search.Time, new LivelockWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
-        // A full-size run replays a saved plan exactly as written. Even a plain wait can then be very long, so the limits of a large trial
-        // apply from the start.
+        // A full-size run replays a saved plan without cutting long steps short. Even a plain wait can then be very long, so the limits of
+        // a large trial apply from the start.
         if (search.World.Kernel.Options.IsFullSize)
             _cap.MakeLarge();
     }
 
     /// <summary>The dimension in which this trial was chosen to grow; <see cref="Dimensions.None"/> for an ordinary trial.</summary>
-    /// <remarks>Only the code that generates the plan may read it. Steps and checks must not, because a replayed plan need not match
-    /// it.</remarks>
+    /// <remarks>Only the code that generates the plan may read this value. Steps and checks must not, because a replayed plan may grow in
+    /// another dimension, or not at all.</remarks>
     public Dimensions Drawn { get; private set; }
 
     /// <summary>The largest number of times that steps are repeated, up to 3,000. Lower it if the lab's checks can't handle a history that
@@ -67,12 +70,14 @@ public sealed class SearchScale
 
     /// <summary>Lets some trials be large. Call it once, at the end of the search's constructor.</summary>
     /// <remarks>It also defines the steps that <see cref="DrawRepetitions"/>, <see cref="DrawSleep"/> and similar methods need. Call it
-    /// last, because those steps know only the nodes that exist by then, and depend on whether the clocks are stopped.</remarks>
+    /// last, because those steps know only the nodes that exist by then. They also depend on whether the search has stopped the nodes'
+    /// clocks, so that only steps fire timers.</remarks>
     /// <param name="dimensions">The dimensions that make sense for the lab's steps.</param>
     /// <param name="percent">The share of the trials that are chosen to grow.</param>
     public void Allow(Dimensions dimensions, int percent)
     {
         _steps = new LargeSteps(_search, this, _cap);
+        // The trial stops growing once the submission's code has made this many calls and loop iterations.
         _search.World.Kernel.WorkLimits.SlowSteps = WorkCap.GrowthStepsMax;
 
         // Repetitions are twice as likely as each other dimension.
@@ -88,6 +93,7 @@ public sealed class SearchScale
     public void Grow(int units)
     {
         _cap.MakeLarge();
+        // Grace is added to the time limit of each wait, and ExtraTime to that of the whole run.
         _search.Cluster.Grace += units * TimePerUnit;
         _search.World.Kernel.ExtraTime += WaitsAtEnd * units * TimePerUnit.Ticks;
     }
@@ -108,7 +114,7 @@ public sealed class SearchScale
     /// <param name="most">The largest number of repetitions, from 2 to 3,000. The smallest is half of it.</param>
     public void DrawFill(int most)
     {
-        Repeat(1, _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
+        Repeat(steps: 1, times: _dice.Between(most / 2, most), LargeSteps.Change.KeysAndValues);
         DrawTransferFaults();
     }
 
@@ -140,13 +146,15 @@ public sealed class SearchScale
     internal void DrawCrowd(int most, int steps) =>
         Repeat(steps, LargeTrial.DrawSize(_dice, most), _dice.OneOf(LargeSteps.Change.KeysAndValues, LargeSteps.Change.Clients));
 
-    /// <summary>Runs the lab's code that generates the plan, and inserts large steps among its steps. Aborts that code once the trial has
-    /// done too much work.</summary>
+    /// <summary>Runs the lab's code that generates the plan, and inserts large steps among its steps.</summary>
+    /// <remarks>That code is aborted once the trial has done too much work.</remarks>
     internal void Draw(Action draw)
     {
         _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
+        // Until this method returns, the lab's top-level steps go through this hook, which is given an action that records and runs the
+        // step.
         _search.Run.Repeatable.Around = PerformOrAbortPlan;
-        using var enlarging = new Scope(() => _search.Run.Repeatable.Around = null);
+        using var hookRemover = new Scope(() => _search.Run.Repeatable.Around = null);
         try
         {
             draw();
@@ -155,14 +163,15 @@ public sealed class SearchScale
         }
         catch (PlanFullException)
         {
-            // The steps so far are a valid plan, so the trial goes on to its ending.
+            // The steps so far are a valid plan, so the trial goes on to its final checks.
         }
 
         _trial = null;
         _transferFaults = null;
     }
 
-    /// <summary>Called at each point where a fault can be injected. It may begin a run of losses there, or disturb a transfer.</summary>
+    /// <summary>May begin a run of lost messages, or disturb a transfer of much data.</summary>
+    /// <param name="point">A moment within a step at which a fault can be injected, such as just before a message arrives.</param>
     internal void DrawAt(SearchPoint point)
     {
         _trial?.OnPoint(point);

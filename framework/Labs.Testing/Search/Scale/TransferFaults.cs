@@ -7,8 +7,10 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A transfer has only a few chunks among a trial's many messages, so the search's ordinary random faults would rarely hit one. The
 /// search doesn't know the solution's protocol, so this class recognizes a <i>chunk</i> by its size alone.</para>
-/// <para>It runs only while a plan is generated. Every fault must therefore go through a step of the search, so that the plan records it
-/// for a replay.</para>
+/// <para>A search records its steps as a <i>plan</i>, and a replay runs that plan without this class. So every fault must be a step, as
+/// <c>Messages.Lose</c> and <c>Faults.Crash</c> are. Before each fault, ask <c>Faults.Allows</c> whether the lab permits it. For a request
+/// and its reply alike, the question is about the node that made the call.</para>
+/// <para>Any change in the use of the dice changes the plan that a seed produces; see <see cref="Release.SamePlansSince"/>.</para>
 /// </remarks>
 internal sealed class TransferFaults(SearchContext search, Dice dice)
 {
@@ -32,7 +34,7 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
     /// effect.</summary>
     public void OnPoint(SearchPoint point)
     {
-        // A message is "taken" if another step has already lost or held it.
+        // Skip a message that another step has already lost or delayed.
         if (point.Message is { IsLostOrHeld: false } message && BelongsToTransfer(message.Transit))
         {
             MaybeHarm(message);
@@ -46,12 +48,14 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
         }
     }
 
-    // True for a large request or reply, and also for the small reply that acknowledges a large request.
+    // True for a large request or reply, and also for the small reply that acknowledges a large request. For a request, Request is the
+    // message itself.
     private static bool BelongsToTransfer(InFlightMessage message) =>
         Math.Max(message.Bytes, message.Request.Payload.Length) >= ChunkBytesMin;
 
     private void MaybeHarm(SearchMessage message)
     {
+        // Step is the number of the step that was running when the message arrived. Each step gets a style of its own.
         if (_style is null || _style.Step != message.Step)
             _style = DrawStyle(message.Step);
         bool isWithinLimits = _harmed.Count(other => other.Type == message.Type) < FaultsOfTypeMax
@@ -73,6 +77,7 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
         return new Style(step, Percent: dice.OneOf(25, 50, 75), FaultsMax: dice.OneOf(1, 3, 10), dice.Pick(families));
     }
 
+    // Messages.Lose, Hold and Duplicate take no message: they act on the one that is about to arrive, which is also the parameter here.
     private void Lose(SearchMessage message)
     {
         if (search.Faults.Allows(Harm.Lose, message.Caller))
@@ -89,13 +94,15 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
     private void Duplicate(SearchMessage message)
     {
         var delay = DrawDelay();
-        // Only requests can be duplicated. For a reply, hold it back and deliver its request again, so that the second reply overtakes it.
+        // Only requests can be duplicated. For a reply, ReplyToCopy holds it back and delivers its request again, so that the second reply
+        // overtakes the first. ReplyToCopy itself checks that these faults are allowed.
         if (message.IsReply)
             search.RandomFaults.ReplyToCopy(message);
         else if (search.Faults.Allows(Harm.Duplicate, message.Caller, delay))
             search.Messages.Duplicate(delay);
     }
 
+    // Delivers a stale chunk to the callee: a copy of an earlier request, or that request itself if it is still being held back.
     private void RepeatEarlierChunk(SearchMessage message)
     {
         var callee = message.Transit.Request.Target;
@@ -108,13 +115,15 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
 
     private void RestartAfterEffect(SearchMessage message) => _restartAfterNextEffect = message.To;
 
+    // A crash of zero duration is an immediate restart.
     private void Restart(SimulatedNode node)
     {
         if (search.Faults.Allows(Harm.Crash, node))
             search.Faults.Crash(node, TimeSpan.Zero);
     }
 
-    // A slightly delayed message is overtaken by the next chunks, and a long-delayed message by its own retransmission.
+    // A slightly delayed message is overtaken by the next chunks, and a long-delayed message by its own retransmission. Timeout is the time
+    // after which a typical solution gives up on another node.
     private TimeSpan DrawDelay() => dice.OneOf(3.Milliseconds(), 40.Milliseconds(), search.RandomFaults.Timeout);
 
     /// <summary>How transfers are disturbed during one step of the plan: the chance of a fault per message, the limit on faults, and the

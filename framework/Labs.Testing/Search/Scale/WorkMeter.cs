@@ -5,7 +5,8 @@ namespace Labs.Testing;
 /// <summary>Estimates how expensive a trial has been to simulate, so that <see cref="WorkCap"/> can limit the size of a stress
 /// test.</summary>
 /// <remarks>Processor time would make the size depend on the machine. So work is counted in events, and bytes are converted to events. Sent
-/// bytes always count. Saved bytes count only once the trial is large, when <see cref="CountSaves"/> starts being called.</remarks>
+/// bytes always count. Bytes saved to disk count only once the trial has become a stress test: call <see cref="IgnoreEarlierSaves"/> at
+/// that moment, and from then on <see cref="CountSaves"/> after each event of a node.</remarks>
 internal sealed class WorkMeter(World world)
 {
     // Encoding this many bytes costs about as much as simulating one event.
