@@ -4,11 +4,14 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Describes one operation of a service, such as <c>put(key, value)</c>: its parameters, how to call it, and what its model
-/// allows.</summary>
-/// <remarks>The lab's author declares an operation with typed lambdas in <see cref="Service{TClerk, TState}"/>. Here the types are erased,
-/// so that the framework can generate and check calls for any service. An <i>input</i> is an array with one argument for each of the
-/// <see cref="Words"/>, in the same order.</remarks>
+/// <summary>Describes one operation of a service, such as <c>put(key, value)</c>: its parameters, how to call it, and which results are
+/// correct.</summary>
+/// <remarks>
+/// <para>The lab's author declares an operation with typed lambdas in <see cref="Service{TClerk, TState}"/>. Here the types are erased, so
+/// that the framework can generate and check calls for any service.</para>
+/// <para>The <i>model</i> is the author's sequential specification, against which the calls are checked for linearizability. A <i>word</i>
+/// describes one parameter. An <i>input</i> is an array with one argument for each word, in the same order.</para>
+/// </remarks>
 internal sealed class ServiceOperation(string name, OperationRole role, IStepParameter[] words, Type resultType)
 {
     public string Name => name;
@@ -21,12 +24,15 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepPar
 
     public Type ResultType => resultType;
 
-    /// <summary>Whether the operation is suited to inspecting the state: it is a read, or an update that takes nothing but keys, such as
-    /// <c>pop()</c>. So an observer may still change the state.</summary>
+    /// <summary>Whether tests can use the operation to find out what the service has stored.</summary>
+    /// <remarks>Every read is an observer. So is an update that takes nothing but keys, such as <c>pop()</c>, although it changes the
+    /// state.</remarks>
     public bool IsObserver => role == OperationRole.Read || (role == OperationRole.Update && Array.TrueForAll(words, word => word.IsKey));
 
-    /// <summary>The parameters as they appear in a plan, the replayable list of a trial's steps. A parameter that takes an earlier result
-    /// is replaced by a reference such as "the newest result"; see <see cref="KnownResults"/>.</summary>
+    /// <summary>The parameters as they appear in a <i>plan</i>, the replayable list of a trial's steps.</summary>
+    /// <remarks>A word with a <c>Source</c> takes its value from an earlier result of that operation, such as a version that a get
+    /// returned. A plan doesn't state that value, but a reference such as "the newest result", for which <see cref="KnownResults.Word"/> is
+    /// the word.</remarks>
     public IStepParameter[] PlanWords => field ??= Array.ConvertAll(words, word => word.Source is null ? word : KnownResults.Word);
 
     /// <summary>Creates the linearizability checker's entry for a call that has not returned, from the client's number, the input and the
@@ -40,7 +46,8 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepPar
     /// the call blocks in this state.</summary>
     public required Func<object?, object?[], (ServiceAnswer Answer, object? Next)[]> Outcomes { get; init; }
 
-    /// <summary>Copies an input, and fills in the client's number for each parameter that stands for the caller.</summary>
+    /// <summary>Copies an input, and fills in the client's number for each parameter that stands for the caller, such as the new holder of
+    /// a lock.</summary>
     public object?[] WithCaller(int client, object?[] input) => [.. input.Select((value, i) => words[i].IsCaller ? client : value)];
 
     /// <summary>Returns the first key of an input; null if the operation has none.</summary>

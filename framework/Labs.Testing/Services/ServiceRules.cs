@@ -1,12 +1,14 @@
 namespace Labs.Testing;
 
-/// <summary>Builds the rules that a submission of a declared service must obey, from the settings in the declaration.</summary>
+/// <summary>Builds the rules that a student's service must obey, from the <i>declaration</i> in which the lab's author describes that
+/// service.</summary>
 /// <remarks>
 /// <para>A <see cref="Rule"/> is a sentence for the lab's README, with hints for a student who breaks it. There is one safety rule,
 /// linearizability. The others are time limits for an operation under different conditions. The hints are shared by all services, so they
 /// must not assume a particular protocol.</para>
 /// <para>This class only states the rules, and the generated scenarios (<see cref="ServiceSearch"/>) enforce them. Each sentence is a
-/// promise to students, so it must match what is really tested. A server is <i>away</i> while it is crashed, paused or cut off.</para>
+/// promise to students, so it must match what is really tested. After you change a sentence, update the READMEs with <c>labs rules
+/// --write</c>. Keep the ids, such as <c>bad-links</c>, because a course's <c>lab.json</c> can refer to them.</para>
 /// </remarks>
 internal sealed class ServiceRules
 {
@@ -45,9 +47,11 @@ internal sealed class ServiceRules
 
     public ServiceRules(ServiceDeclaration service)
     {
+        // ProgressLimit is the author's time limit for one operation.
         var limit = service.ProgressLimit;
+        // A rule records the source file that defines it. Path makes that the author's file, instead of this one.
         Linearizable = WithWrongAnswerHints(Rule.Safety(
-            "linearizable",
+            id: "linearizable",
             Table,
             "Under any faults, each operation takes effect once, at an instant between its call and its return, and has the result that "
             + "the contract states.",
@@ -57,15 +61,21 @@ internal sealed class ServiceRules
             "While nothing is wrong, an operation returns within {}, unless the contract lets it wait. "
             + "A text can be any string of up to 100,000 letters, and a trial can have thousands of operations.",
             limit);
+
+        // FaultText.Describe lists the allowed faults, in sentences that each end with a space.
         AfterFaults = Within(
             "after-faults", $"{FaultText.Describe(service)}Once all faults have ended, an operation returns within {{}}.", limit);
-        // Phrases such as "1 of 3", one for each group size that tolerates absent servers.
+
+        // A server is "away" while it is crashed, paused or cut off. GroupSizes has the numbers of servers that are tested, and MayBeAway
+        // says how many of them the service must be able to do without. The phrases look like "1 of 3".
         var awayPhrases = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{MostAway(service, size)} of {size}").ToList();
         ServersAway = Within(
             "servers-away",
             $"An operation also returns within {{}} if up to {TraceText.List(awayPhrases, "or")} servers stay away, whichever they are.{ConditionsOfAbsence(service)}",
             limit);
+
+        // Timeout is the time after which a typical solution gives up on a call. A round trip over a slow link must stay well below it.
         SlowMessageDelay = service.Timeout / 10;
         BadLinks = Within(
             "bad-links",
@@ -75,14 +85,20 @@ internal sealed class ServiceRules
             IsAdvice = true,
         };
         HasBadLinks = service.Servers.Faults.HasFlag(Harm.Lose | Harm.Hold) && service.Clients.Faults.HasFlag(Harm.Lose | Harm.Hold);
-        List<Rule?> all =
-            [Linearizable, AnswerWithoutFaults, service.Faults == Harm.None ? null : AfterFaults,
-                awayPhrases.Count == 0 ? null : ServersAway];
-        All = [.. all.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];
+
+        // Null stands for a rule that doesn't apply, and OfType drops it.
+        List<Rule?> rules =
+        [
+            Linearizable,
+            AnswerWithoutFaults,
+            service.Faults == Harm.None ? null : AfterFaults,
+            awayPhrases.Count == 0 ? null : ServersAway
+        ];
+        All = [.. rules.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];
 
         // Rule.Within replaces "{}" in the sentence with the time. All time limits share one section of hints, with the anchor "no-answer".
         TimeRule Within(string id, string sentence, TimeSpan time) =>
-            Rule.Within(id, Table, sentence, time, "no-answer", service.Path) with { GeneralHints = NoAnswerHints };
+            Rule.Within(id, Table, sentence, time, hints: "no-answer", service.Path) with { GeneralHints = NoAnswerHints };
 
         static Rule WithWrongAnswerHints(Rule rule) => rule with { GeneralHints = WrongAnswerHints };
     }
@@ -111,8 +127,9 @@ internal sealed class ServiceRules
     /// <summary>The rules that apply to this service.</summary>
     public IReadOnlyList<Rule> All { get; }
 
-    // The number of absent servers that the scenarios can really reach. If the declaration sets Recovery, no server crashes while another
-    // is down. So if crashing is the only way to be away, at most one server is away, whatever MayBeAway says.
+    // The largest number of servers that the scenarios really keep away at once, which can be less than MayBeAway. The declaration's
+    // Recovery lets a server crash only after a time without any fault, so two crashes never overlap. If a crash is then the only allowed
+    // outage (the others are pauses and partitions), at most one server is away.
     private static int MostAway(ServiceDeclaration service, int size)
     {
         bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.OutageFaults) == Harm.Crash;
@@ -120,7 +137,8 @@ internal sealed class ServiceRules
         return service.Recovery is not null && canOnlyCrash ? Math.Min(1, away) : away;
     }
 
-    // The sentences that Recovery or CatchUp add to the rule about absent servers, or an empty string if neither is set.
+    // The sentences that restrict the rule ServersAway; an empty string if there are none. With either Recovery or CatchUp, the servers get
+    // that much time without faults before some are taken away. Only Recovery also limits crashes.
     private static string ConditionsOfAbsence(ServiceDeclaration service)
     {
         if ((service.Recovery ?? service.CatchUp) is not { } faultFreeTime)

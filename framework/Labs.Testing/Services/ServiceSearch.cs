@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a generated scenario for a service: random calls and faults, and then a check that it still works.</summary>
 /// <remarks>
-/// <para>A lab's author only <i>declares</i> a service: its nodes, its operations, and the faults that it must survive. All scenarios that
-/// are generated from that declaration use this class. The base class runs a trial in these phases:</para>
+/// <para>A lab's author only <i>declares</i> a service: its nodes, its operations, and the faults that it must survive. Labs generates
+/// scenarios from that declaration, from no faults to all, and each of them uses this class. The base class runs these phases:</para>
 /// <list type="number">
 /// <item><see cref="Draw"/> chooses random <i>steps</i>, such as a client's call or a crash, and runs them. The steps are recorded as the
 /// trial's <i>plan</i>. If a plan is replayed or shrunk, its steps run without any drawing.</item>
@@ -13,12 +13,13 @@ namespace Labs.Testing;
 /// <item><see cref="FinishAsync"/> ends all faults, and checks that the service answers.</item>
 /// <item>Some trials run one more ending, <see cref="HealthyAgainAsync"/>.</item>
 /// </list>
+/// <para>This class only checks that calls return in time. <see cref="ServiceHistory"/> checks that their results are linearizable.</para>
 /// <para>A seed must keep its plan from one release to the next. If you add, remove or reorder a random choice or an ending, raise
 /// <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class ServiceSearch : PlanSearch
 {
-    // See RecoveryTime. LAB-AUTHORS.md tells authors to use the same divisor.
+    // RecoveryTime grows by this fraction of a large trial's extra time. LAB-AUTHORS.md tells authors to use the same divisor.
     private const int GraceDivisor = 8;
 
     private readonly ServiceDeclaration _service;
@@ -32,47 +33,51 @@ internal sealed class ServiceSearch : PlanSearch
     // Draws the plan, by mixing the workload with faults and with the author's steps.
     private readonly PlanGenerator _planGenerator;
 
-    // Its Demand methods wait for calls to return, and fail the trial if a call exceeds the time limit of the given rule.
+    // Waits for calls to return, and fails the trial if a call exceeds the time limit of the given rule.
     private readonly ServiceFinalChecks _liveness;
 
     // The kinds of step that the lab's author has added to this scenario.
     private readonly List<StepDefinition> _authorSteps;
 
     /// <summary>Defines the steps, faults and endings that a trial can have.</summary>
-    /// <remarks>Keep the order of the statements from the workload on, because most of them define kinds of step. If a line of a saved plan
-    /// matches several kinds, the kind that was defined first wins.</remarks>
+    /// <remarks>Keep the order of the statements from the creation of <see cref="_workload"/> on, because most of them define kinds of
+    /// step. If a line of a saved plan matches several kinds, the kind that was defined first wins.</remarks>
     /// <param name="facts">What the service's sequential model has shown about the operations, such as which of them can block.</param>
-    public ServiceSearch(ServiceDeclaration service, ScenarioProfile rung, ModelFacts facts)
+    public ServiceSearch(ServiceDeclaration service, ScenarioProfile scenario, ModelFacts facts)
         : base(service.Cluster)
     {
         _service = service;
-        _scenario = rung;
+        _scenario = scenario;
 
-        // Allow the faults that both the declaration and the scenario have. Parts bundles the base class's helpers, such as Faults.
-        service.ConfigureSearch(Parts, rung);
-        // Let the author's steps begin operations.
+        // Allow the faults that both the declaration and the scenario have. Parts bundles the base class's helpers: Faults (which faults
+        // are allowed, and the steps that inject them), Time (the steps that wait), Run (which runs and records steps), and others.
+        service.ConfigureSearch(Parts, scenario);
+        // Let the author's steps use the base class's Operate, which begins a client's operation in the background.
         service.Operate = Operate;
         // Turn off the time limit for each operation, because an operation need not return while faults are in force.
         service.Cluster.Patience = null;
-        // This sets delegates that the author may wrap or replace, so it must run before DefineAuthorSteps.
+        // This sets Faults.Permits and Faults.Changed. The author may wrap or replace them, so it must run before DefineAuthorSteps.
         LimitCrashes();
 
-        NodeHandle[] clients = [.. service.ClientHandles.Take(rung.Clients)];
+        NodeHandle[] clients = [.. service.ClientHandles.Take(scenario.Clients)];
         bool hasBlockingOperations = facts.Blocking.Count > 0;
+        // IsReady says whether a client is up, not paused, and without an operation under way.
         _liveness = new ServiceFinalChecks(service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
+        // Dice is the source of the plan's random choices.
         _workload = new ServiceCallGenerator(Parts, Dice, service, facts, clients, IsReady, Operate)
         {
             // If set, the workload avoids blocking its last free client, as with take() on an empty queue, because no call could follow.
             KeepsClientFree = hasBlockingOperations && !HasFaults,
         };
         _authorSteps = DefineAuthorSteps();
-        _planGenerator = new PlanGenerator(new MoveContext(Parts, Dice, service, rung, _workload, Scale)
+        _planGenerator = new PlanGenerator(new MoveContext(Parts, Dice, service, scenario, _workload, Scale)
         {
             CustomMoves = _authorSteps.ConvertAll<Action>(step => () => DrawAuthorStep(step)),
             RecoveryTime = RecoveryTime,
         });
 
-        // An exhaustive search draws nothing. It replays this small, fixed situation again and again, each time with other faults.
+        // An exhaustive search uses this class too, but draws nothing. It replays this fixed situation again and again, with other faults
+        // each time.
         DefineStart("a change, and then each read", _workload.RunExample);
         DefineCoverageGoals();
         DefineEndings();
@@ -98,7 +103,8 @@ internal sealed class ServiceSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
-        // Record which combinations of faults and loads the plan has covered, for the statistics of "labs soak".
+        // Record which combinations of faults and loads the plan has covered, for "labs soak", which runs many trials and prints
+        // statistics.
         _planGenerator.RecordPairCoverage();
         Repair();
         // Repair ends only the faults that the base class knows about, and the author's steps may have caused others.
@@ -120,8 +126,8 @@ internal sealed class ServiceSearch : PlanSearch
         var limit = new CrashLimit(Faults, _service.Servers.Nodes, RecoveryTime);
         Faults.CrashLimit = limit;
 
-        // The line above is enough to enforce the limit. But the author's DefineSteps hook may call the previous values of these two
-        // delegates from its own, so they must not be null. Permits can forbid a fault, and Changed is told when one begins or ends.
+        // Setting CrashLimit is enough to enforce the limit. The two delegates are set only because the author's DefineSteps hook may wrap
+        // them, and would then call null. Permits can forbid a fault, and Changed is called when a fault begins or ends.
         Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
         Faults.Changed = (_, _, _) => { };
     }
@@ -129,15 +135,16 @@ internal sealed class ServiceSearch : PlanSearch
     // The time without faults that the servers get to catch up, before a server crashes or stays away.
     private TimeSpan RecoveryTime()
     {
-        // A declaration sets at most one of these. Recovery applies in both cases, and CatchUp only before servers stay away.
+        // Recovery is the time before a server crashes or stays away. CatchUp is only the time before it stays away. At most one is set.
         if ((_service.Recovery ?? _service.CatchUp) is not { } declaredTime)
             return TimeSpan.Zero;
         // A trial with much data gives each wait extra time, called Grace. The servers need longer to copy that data, too.
         return declaredTime + (_service.Cluster.Grace / GraceDivisor);
     }
 
-    // Runs the author's DefineSteps hook, and returns the kinds of step that it has added. The hook can add steps, allow further faults,
-    // and limit faults. The limits hold in every scenario with faults, but the additions belong only to the scenarios with HasCustomSteps.
+    // Runs the author's DefineSteps hook, and returns the kinds of step that it has added. The hook can do two things:
+    // - Limit the faults. The limits hold in every scenario with faults.
+    // - Add steps and allow further faults. These belong only to the scenarios with all faults, which have HasCustomSteps.
     private List<StepDefinition> DefineAuthorSteps()
     {
         // The hook appends its kinds of step to this list.
@@ -171,7 +178,7 @@ internal sealed class ServiceSearch : PlanSearch
             Parts.Run.RunStep(new StepCall(step, arguments));
     }
 
-    // "labs soak" runs many trials, and reports how often they reach each of these situations.
+    // Sometimes names a situation that some trials should reach. "labs soak" reports how often they do; no verdict depends on it.
     private void DefineCoverageGoals()
     {
         foreach (var operation in _service.Operations)
@@ -181,22 +188,23 @@ internal sealed class ServiceSearch : PlanSearch
             _service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null);
     }
 
-    // A few trials are large: they repeat steps many times, for example. The repetitions stop before the history is too long to check.
+    // A few trials are "large" stress tests, which repeat steps many times, for example. Scale runs the repetitions, and asks MayRepeat
+    // before each, so they stop before the history of calls is too long to check.
     private void DefineLargeTrials()
     {
         Scale.MayRepeat = _service.History.Budget.HasRoomForRepetition;
         _planGenerator.AllowLargeSteps();
     }
 
-    // Each ending is defined with the percentage of trials that get it (from GeneratorTuning), and with its check. A trial gets at most one
-    // of the first three, which run before FinishAsync. HealthyAgain is chosen independently, and runs after FinishAsync.
+    // Each ending is defined with the percentage of trials that get it, and with its check. Before FinishAsync, a trial runs at most one of
+    // WithoutMinority, Quiet and OverBadLinks. HealthyAgain is chosen independently, and runs after FinishAsync.
     private void DefineEndings()
     {
         Endings.RecoveryTime = RecoveryTime;
         Endings.PermitsBadLinks = PermitsBadLinks;
         DefineEndingWithoutMinority();
 
-        // The other endings belong only to the service's last and hardest scenario, which is called its search.
+        // The other endings belong only to the "final search", the service's last and hardest scenario.
         if (!_scenario.IsFinalSearch || !HasFaults)
             return;
         Endings.Quiet(GeneratorTuning.QuietEndingPercent, StayIdleAsync);
@@ -233,7 +241,7 @@ internal sealed class ServiceSearch : PlanSearch
     private bool PermitsBadLinks(Harm harm, TimeSpan delay) =>
         Faults.Permits is not { } permits || World.Nodes.All(caller => permits(harm, caller, delay));
 
-    // In this ending, the pending calls must return without the help of a new call. Then the service is idle for a while, and FinishAsync
+    // The ending Quiet: the pending calls must return without the help of a new call. Then the service is idle for a while, and FinishAsync
     // shows whether it still works. ProgressLimit is the time within which a call must return; here it just serves as a long time.
     private async Task StayIdleAsync()
     {
@@ -241,8 +249,8 @@ internal sealed class ServiceSearch : PlanSearch
         await _service.Cluster.PassAsync(_service.ProgressLimit);
     }
 
-    // In this ending, the limits for a service without faults must hold again. First, servers that were away get time to catch up, and one
-    // call lets the client find its server again.
+    // The ending HealthyAgain: the limits for a service without faults must hold again. First, servers that were away get time to catch up,
+    // and one call lets the client find its server again.
     private async Task HealthyAgainAsync()
     {
         await _service.Cluster.PassAsync(_service.ProgressLimit);

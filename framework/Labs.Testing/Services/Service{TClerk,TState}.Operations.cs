@@ -7,7 +7,12 @@ namespace Labs.Testing;
 // only converts between its typed inputs and an object array. All of them end in Add, at the bottom of this file, which has the logic.
 
 /// <content>The methods with which a lab's author declares the operations of a service. Each declaration pairs a call of the student's
-/// client library (the <i>clerk</i>) with a <i>model</i>, a pure function that says what a single copy of the service would do.</content>
+/// client library (the <i>clerk</i>) with a <i>model</i>, a pure function that says what a single copy of the service would do. Labs
+/// generates random calls of the operations, and checks that their results are linearizable with respect to the models.
+/// <code>
+/// Read("get", StepWord.Key, (clerk, key) =&gt; clerk.GetAsync(key), (state, key) =&gt; state.GetValueOrDefault(key, ""));
+/// </code>
+/// </content>
 public abstract partial class Service<TClerk, TState>
 {
     // The placeholder result of a write, so that writes can share the code for operations that have a result.
@@ -199,7 +204,8 @@ public abstract partial class Service<TClerk, TState>
     protected StepWord<T> ResultOf<TResult, T>(string operation, Func<TResult, T?> take, T first) =>
         _declared.ResultOf(operation, take, first);
 
-    /// <summary>States when two values of a type are equal, wherever a state or result has that type.</summary>
+    /// <summary>Makes Labs compare the values of a type by the content that a function extracts, wherever a state or result has that
+    /// type.</summary>
     /// <inheritdoc cref="Checking.Model{TState}.CompareBy"/>
     protected void CompareBy<T, TContent>(Func<T, TContent> content) => _model.CompareBy(content);
 
@@ -214,6 +220,7 @@ public abstract partial class Service<TClerk, TState>
 
         async Task<Written> CallAsync(TClerk clerk, object?[] input)
         {
+            // RequireTask throws if the student's code has returned null instead of a task.
             await SimulatedNode.RequireTask(call(clerk, input));
             return Written.Done;
         }
@@ -225,8 +232,8 @@ public abstract partial class Service<TClerk, TState>
         Func<TClerk, object?[], Task<TResult>> call,
         Func<TState, object?[], IReadOnlyList<(TResult, TState)>> model) => Add(name, OperationRole.Update, words, call, model);
 
-    // Registers the operation twice: with the linearizability checker's model, and with the declaration, from which the tests are
-    // generated. Every model arrives here in the form of an update.
+    // Registers the operation with _model, against which the calls are checked for linearizability, and with _declared, from which the
+    // tests are generated. Each of the "words" describes one input. Reads and writes arrive here as updates with a single outcome.
     private Func<NodeHandle, object?[], Task<TResult>> Add<TResult>(
         string name,
         OperationRole role,
@@ -234,23 +241,33 @@ public abstract partial class Service<TClerk, TState>
         Func<TClerk, object?[], Task<TResult>> call,
         Func<TState, object?[], IReadOnlyList<(TResult Result, TState Next)>> model)
     {
+        // An operation with keys touches only the state that belongs to those keys. KeysFor picks the keys from the inputs.
         var modelOperation = _model.Define<Arguments, TResult>(
-            name, (state, input) => Outcomes(state, input.Values), input => input.KeysFor(words), role == OperationRole.Read);
+            name,
+            (state, input) => RunModelForChecker(state, input.Values),
+            keys: input => input.KeysFor(words),
+            isRead: role == OperationRole.Read);
         var operation = new ServiceOperation(name, role, words, typeof(TResult))
         {
+            // Pending creates the checker's record of a call that has not returned yet.
             CreateEntry = (client, input, time) => modelOperation.Pending(client, new Arguments(input), time),
             CallAsync = async (clerk, input) => Answer(await SimulatedNode.RequireTask(CallClerk(clerk, input))),
             Outcomes = (state, input) =>
                 [.. model((TState)state!, input).Select(outcome => (Answer(outcome.Result), (object?)outcome.Next))],
         };
         _declared.Add(operation);
+
+        // This function makes the call and adds it to the checked history. It fails the trial if the call exceeds Patience, the cluster's
+        // time limit for an operation.
         return async (client, input) => (TResult)(await _declared.History.CallWithPatienceAsync(client, operation, input)).Value!;
 
+        // CallSubmission runs the author's lambda on the clerk. If the lambda throws, the trial is rerun to see whether the clerk gave it a
+        // bad value, such as null. The first two arguments only name the lambda in messages.
         Task<TResult> CallClerk(object clerk, object?[] input) =>
             CallSubmission("operation", name, clerk, (TClerk typedClerk) => call(typedClerk, input));
 
-        // Runs the author's model for the checker, and adds context to any exception that it throws.
-        IReadOnlyList<(TResult, TState)> Outcomes(TState state, object?[] input)
+        // An exception from the author's model is rethrown with a note for the report.
+        IReadOnlyList<(TResult, TState)> RunModelForChecker(TState state, object?[] input)
         {
             try
             {
@@ -264,6 +281,7 @@ public abstract partial class Service<TClerk, TState>
             }
         }
 
+        // Results are compared by this text, which follows the functions given to CompareBy.
         ServiceAnswer Answer(TResult result) => new(result, _model.Equality.TextOfResult(result, typeof(TResult)));
     }
 }

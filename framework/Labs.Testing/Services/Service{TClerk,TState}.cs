@@ -5,7 +5,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// This class is the public face for lab authors. It forwards nearly everything to ServiceDeclaration, which the framework works with.
+// This class is the public face for lab authors. It forwards nearly everything to ServiceDeclaration, which holds the defaults, validates
+// the settings, and generates the scenarios. Read, Write and Update, which declare operations, are in the other part of this class.
 //
 // A change must keep this rule: a correct solution never loses points because its history was too hard to check. If no result reveals the
 // order of concurrent operations, as in a long queue, the linearizability checker has a huge number of orders to try. So the generated
@@ -52,8 +53,10 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     protected Service(Trial trial, TState initial, [CallerFilePath] string path = "")
         : base(trial)
     {
+        // The checker's model is named after the lab in whose folder the author's file lies. Each declared operation is added to it.
         _model = new Model<TState>($"labs/{HandoutLinks.LabOf(path)}", initial);
         _declared = new ServiceDeclaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
+        // Nodes also run the author's lambdas. Don't blame the student for an exception that came from the suite or the lab's interfaces.
         World.SuiteCode.IsLabError = error => LabErrors.IsLabBug(error, GetType().Assembly, typeof(TClerk).Assembly);
     }
 
@@ -96,7 +99,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// crash.</remarks>
     protected TimeSpan? CatchUp { get => _declared.CatchUp; init => _declared.CatchUp = value; }
 
-    /// <summary>The letters of the lab's parts to which the generated scenarios belong, depending on their faults. The default is A, B and
+    /// <summary>The parts of the assignment to which the generated scenarios belong, depending on their faults. The default is A, B and
     /// C.</summary>
     protected (string WithoutFaults, string OneFault, string AllFaults) Parts { get => _declared.Parts; init => _declared.Parts = value; }
 
@@ -104,15 +107,20 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// stored.</summary>
     public Task FinishAsync()
     {
-        var story = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
+        // Announce names this phase for a failure report. Line 0 means that there is no line of the scenario to point to.
+        var announcement = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
         EndFaults();
-        return new ServiceFinalChecks(_declared, mayBlock: true, _ => true) { Announcement = story }.CheckServiceWorksAsync(AfterFaults);
+        // The check also makes one more change and reads it back. mayBlock makes it ask the model early whether a pending call may
+        // wait, as take() does on an empty queue.
+        return new ServiceFinalChecks(_declared, mayBlock: true, isReady: _ => true) { Announcement = announcement }
+            .CheckServiceWorksAsync(AfterFaults);
     }
 
     // This override only calls its base. It stays because it was released, and a public member is never removed.
     /// <inheritdoc/>
     public override void EndFaults() => base.EndFaults();
 
+    // Through these interfaces, the framework gets the declaration and its generated scenarios without knowing the type arguments.
     ServiceDeclaration IDeclaredService.Declaration => _declared;
 
     string IDeclaresScenarios.SourcePath => _declared.Path;
@@ -157,11 +165,16 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <summary>Starts operations of a client from inside a step of <see cref="DefineSteps"/>. They continue in the background during later
     /// steps. Nothing happens if the client is down, paused or busy.</summary>
     protected void Begin(NodeHandle client, Func<Task> operations) =>
+        // Only a generated scenario sets Operate.
         (_declared.Operate ?? throw new InvalidOperationException("Begin works only inside a step of DefineSteps"))(client, operations);
 
-    /// <summary>Always false: <see cref="MayBeAway"/> says how many servers the service needs, which need not be a majority.</summary>
+    /// <summary>Always false: <see cref="MayBeAway"/> says how many servers the service can do without, so it need not have a
+    /// majority.</summary>
+    /// <remarks>If this were true, a timeout without a connected majority would make the trial inconclusive instead of failing
+    /// it.</remarks>
     protected override bool NeedsMajority => false;
 
+    // The nodes that EndFaults recovers besides the servers. The default, only the clients, would miss the nodes from AddGiven.
     private protected override IEnumerable<SimulatedNode> OtherNodes => World.Nodes;
 
     // This override only calls its base. It stays because it was released, and a public member is never removed.

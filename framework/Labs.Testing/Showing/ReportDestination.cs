@@ -24,10 +24,11 @@ internal sealed record ReportDestination(string Lab)
     /// diagram of the run) reveals the seed.</summary>
     public Func<Scenario, FailureReport, IReadOnlyList<string>> CommandsFor { get; init; } = static (_, _) => [];
 
-    /// <summary>Returns the advice to rerun a scenario with the suite's stand-ins for earlier labs; null if there is none.</summary>
+    /// <summary>Returns the advice to rerun a scenario with the suite's fakes instead of the student's solutions of earlier labs, where the
+    /// bug may be; null if there is no such advice.</summary>
     public Func<Scenario, ModelAdvice?> ModelAdviceFor { get; init; } = static _ => null;
 
-    /// <summary>The command that shrinks the last failure; null if reports don't offer it.</summary>
+    /// <summary>The command that <i>shrinks</i> (minimizes) the failure that was saved last; null if reports don't offer it.</summary>
     public string? ShrinkCommand { get; init; }
 
     /// <summary>What to tell the reader if the traced rerun, from which a report gets its evidence, has exceeded its limits.</summary>
@@ -43,13 +44,14 @@ internal sealed record ReportDestination(string Lab)
     /// <summary>Converts the path of a saved file, relative to <see cref="RepositoryRoot"/>, into one that the reader can open.</summary>
     public Func<string, string> SavedPathFor { get; init; } = static path => path;
 
-    /// <inheritdoc cref="ShownTrial.Models"/>
+    /// <summary>The earlier labs for which the run used the suite's fakes (<i>models</i>) instead of the student's code.</summary>
+    /// <remarks>This and the next two properties are saved with a trial, so that a debugger runs the same code.</remarks>
     public IReadOnlyList<string> Models { get; init; } = [];
 
-    /// <inheritdoc cref="ShownTrial.Submission"/>
+    /// <summary>The submission's path, relative to the repository's root or absolute; null for the student's own work.</summary>
     public string? Submission { get; init; }
 
-    /// <inheritdoc cref="ShownTrial.References"/>
+    /// <summary>The earlier labs for which the run used the reference solutions instead of the student's code.</summary>
     public IReadOnlyList<string> References { get; init; } = [];
 
     public static string ReadmePathOf(string lab) => $"labs/{lab}/README.md";
@@ -61,9 +63,10 @@ internal sealed record ReportDestination(string Lab)
     /// <summary>Returns a copy that offers the same command for every failure, such as the command that replays a saved run.</summary>
     public ReportDestination WithCommand(string command) => this with { CommandsFor = (_, _) => [command] };
 
-    /// <summary>Returns a copy of a report with the paths and the commands for this place.</summary>
+    /// <summary>Returns a copy of a report with the paths and the commands for this destination.</summary>
     public FailureReport Adapt(Scenario scenario, FailureReport report) => WithPaths(report, Lab, scenario, PathFor) with
     {
+        // The violation is the failure's reason, whose text may contain paths.
         Violation = report.Violation.WithTexts(PathFor),
         TextOf = SourceTextOf,
         ModelAdvice = ModelAdviceFor(scenario),

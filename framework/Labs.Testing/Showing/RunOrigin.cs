@@ -1,13 +1,14 @@
 namespace Labs.Testing;
 
-/// <summary>Says where a reported run came from, for runs that the seed alone doesn't reproduce, such as a shrunk run or a saved
-/// plan.</summary>
-/// <param name="Attempt">The seed, servers and schedule that reproduce the run; null for the ordinary trial of the seed.</param>
+/// <summary>Tells a failure report where its run came from, if the seed alone doesn't reproduce that run.</summary>
+/// <remarks>Such a run was <i>shrunk</i> (reduced to the faults that its failure needs), or follows a saved list of steps.</remarks>
+/// <param name="Attempt">The seed, the number of servers and the allowed faults, which reproduce the run; null for the ordinary trial of
+/// the seed.</param>
 internal sealed record RunOrigin(Attempt? Attempt)
 {
-    /// <inheritdoc cref="ShownTrial.ShrunkFrom"/>
+    /// <summary>The trace hash of the long run from which this one was shrunk; null if it was not shrunk.</summary>
     public ulong? ShrunkFrom { get; init; }
 
-    /// <inheritdoc cref="RunPage.Passing"/>
+    /// <summary>A run that passes with one fault fewer, which the reader can compare with this one; null if none is known.</summary>
     public PassingRun? Passing { get; init; }
 }

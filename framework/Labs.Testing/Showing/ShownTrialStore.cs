@@ -8,8 +8,9 @@ namespace Labs.Testing;
 /// <summary>Saves the trials that reports have shown in the repository's folder <c>.labs</c>, so that a debugger, which is started later in
 /// another process, runs the very trial that the student has just read about.</summary>
 /// <remarks>
-/// <para>Each scenario has up to two files: the trial that was shown last, and a shrunk run of that trial, which a debugger prefers. One
-/// more file, <c>start-here.json</c>, points to the most recent failure in any lab.</para>
+/// <para>Each scenario has up to two files: the trial that was shown last, and a <i>shrunk</i> run of that trial, which has only the faults
+/// that the failure needs. A debugger prefers the shrunk run. One more file, <c>start-here.json</c>, points to the most recent failure in
+/// any lab.</para>
 /// <para>The files are only a convenience. A file that can't be read or written counts as missing, and must never prevent a report.</para>
 /// </remarks>
 internal sealed partial class ShownTrialStore(string root)
@@ -22,15 +23,15 @@ internal sealed partial class ShownTrialStore(string root)
     /// <summary>Saves a trial for its scenario, so that a debugger can run it.</summary>
     /// <remarks>A saved shrunk run survives as long as reports show that run, or the run from which it was shrunk. Any other trial makes it
     /// stale, so it is deleted.</remarks>
-    /// <returns>The given trial; or, if that has no picture (HTML diagram) and a saved record of the same run has one, the saved
-    /// record.</returns>
+    /// <returns>The record that is now saved. Usually this is the given trial. But a trial without a picture (HTML diagram) doesn't replace
+    /// a saved record of the same run that has one, and that record is returned instead.</returns>
     public ShownTrial Save(ShownTrial trial)
     {
-        var shrunk = Find(trial.Lab, trial.Scenario, isShrunk: true);
+        var savedShrunk = Find(trial.Lab, trial.Scenario, isShrunk: true);
         bool isShrunk = trial.ShrunkFrom is not null;
-        if (!isShrunk && shrunk is not null && !BelongsTo(shrunk, trial))
+        if (!isShrunk && savedShrunk is not null && !BelongsTo(savedShrunk, trial))
             IgnoreFileErrors(() => File.Delete(PathOf(trial.Lab, trial.Scenario, isShrunk: true)));
-        if (!isShrunk && trial.Picture is null && SameRunWithPicture(trial, shrunk) is { } withPicture)
+        if (!isShrunk && trial.Picture is null && SameRunWithPicture(trial, savedShrunk) is { } withPicture)
             return withPicture;
         Write(PathOf(trial.Lab, trial.Scenario, isShrunk), StoredTrial.Of(trial), Json.Default.StoredTrial);
         return trial;
@@ -50,14 +51,15 @@ internal sealed partial class ShownTrialStore(string root)
     /// <returns>The trial, and the number of the event before which to stop, or 0. Null if no trial was shown.</returns>
     public (ShownTrial Trial, int Stop)? FindTrialToDebug(string lab, string scenario)
     {
-        // The student took the event's number from the run that was shown last. It means nothing in another run, so that run wins even if
-        // there is a shrunk one.
+        // If the student has chosen an event to stop at, use the run that was shown last, even if there is a shrunk one. The event's number
+        // means nothing in another run.
         if (ReadStart() is { Stop: > 0 } start && (start.Lab, start.Scenario) == (lab, scenario) && Last() is { } last)
             return (last, start.Stop);
         return (Find(lab, scenario, isShrunk: true) ?? Find(lab, scenario, isShrunk: false)) is { } trial ? (trial, 0) : null;
     }
 
-    // Whether "trial" is the run from which "shrunk" was made, or a replay of the shrunk run itself.
+    // Whether "trial" is the run from which "shrunk" was made, or a replay of the shrunk run itself. A trace hash identifies a run, and
+    // ShrunkFrom is the original's hash. UsesSameCodeAs compares which submission and which versions of earlier labs ran, not the sources.
     private static bool BelongsTo(ShownTrial shrunk, ShownTrial trial) =>
         shrunk.UsesSameCodeAs(trial) && (shrunk.ShrunkFrom == trial.TraceHash || shrunk.TraceHash == trial.TraceHash);
 
@@ -78,8 +80,8 @@ internal sealed partial class ShownTrialStore(string root)
 
     private ShownTrial? SameRunWithPicture(ShownTrial trial, ShownTrial? shrunk)
     {
-        ShownTrial?[] kept = [shrunk, Find(trial.Lab, trial.Scenario, isShrunk: false)];
-        return kept.FirstOrDefault(known =>
+        ShownTrial?[] saved = [shrunk, Find(trial.Lab, trial.Scenario, isShrunk: false)];
+        return saved.FirstOrDefault(known =>
             known?.Picture is not null && known.TraceHash == trial.TraceHash && known.UsesSameCodeAs(trial));
     }
 
@@ -105,13 +107,20 @@ internal sealed partial class ShownTrialStore(string root)
     private string PathOf(string lab, string scenario, bool isShrunk) =>
         Path.Combine(root, ".labs", lab, $"{scenario}{(isShrunk ? ".shrunk" : "")}.trial.json");
 
-    // These records define the JSON files, so renaming a property changes the format. Start is the content of start-here.json.
+    // These records define the JSON files, so renaming a property changes the format. A constructor parameter without a default value is
+    // required, so give a new one a default, or existing files count as missing.
+
+    // The content of start-here.json.
     private sealed record Start(string Schema, string Lab, string Scenario, bool IsShrunk, int Stop);
 
+    // Where a debugger stops for an event: the iteration of the event loop, the node (null for any), and the virtual time.
     private sealed record StoredStop(int Event, long Iteration, string? Node, long Ticks);
 
-    // A ShownTrial without its lab and scenario, which are in the file's path. Seeds and hashes are hexadecimal strings. Deviations holds
-    // the keys of the schedule (null allows all faults), and SlowSince is ShownTrial.LoadCutoff.
+    // A ShownTrial without its lab and scenario, which are in the file's path. Seeds and hashes are hexadecimal strings. Most properties
+    // are named as in ShownTrial, except these:
+    // - Deviations lists the faults, delays and steps that may happen in the run; null allows all of them.
+    // - Variation reseeds the nodes' random numbers; 0 keeps those of the seed.
+    // - SlowSince is ShownTrial.LoadCutoff.
     private sealed record StoredTrial(
         string Schema,
         bool IsMine,

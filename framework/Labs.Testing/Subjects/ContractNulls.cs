@@ -16,8 +16,10 @@ internal sealed class ContractNulls(Assembly contract)
     /// there is none.</summary>
     public static string? FindForbiddenNull(MethodInfo method, object? returned)
     {
-        var nulls = new ContractNulls(method.Module.Assembly);
-        return method.ReturnType == typeof(void) ? null : nulls.Find(returned, nulls._annotations.Create(method.ReturnParameter), "null");
+        var finder = new ContractNulls(method.Module.Assembly);
+        return method.ReturnType == typeof(void)
+            ? null
+            : finder.Find(returned, finder._annotations.Create(method.ReturnParameter), description: "null");
     }
 
     /// <summary>Returns the result of a task that has succeeded; null if the task's type has no result.</summary>
