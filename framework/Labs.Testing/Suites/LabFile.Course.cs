@@ -2,8 +2,14 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <content>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and which of their parts are due. Names
-/// of labs and parts are checked against the lab folders beside the file, so parsing also reads the disk.</content>
+/// <content>
+/// <para>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and which of their parts are due. A
+/// <i>part</i> is one stage of a lab, named by a letter. All keys are optional. An example:</para>
+/// <code>{ "labs": ["raft", "kv-raft"], "dueParts": { "raft": ["A", "B"] } }</code>
+/// <para>Names of labs and parts are checked against the lab folders beside the file, so parsing also reads the disk.</para>
+/// <para>The first mistake throws a <see cref="LabException"/>. A parameter <c>at</c> is a JSON path for its message, such as
+/// <c>dueParts.raft</c>, and is empty for the root.</para>
+/// </content>
 internal sealed partial class LabFile
 {
     private static readonly string[] CourseKeys = ["labs", "hints", "trialsOnPush", "withholdHidden", "dueParts"];
@@ -18,21 +24,24 @@ internal sealed partial class LabFile
     /// <remarks>Grading must still work after a student has deleted a lab's folder, which <see cref="ReadCourse"/> may reject.</remarks>
     public static Dictionary<string, string[]>? ReadDueParts(string path) => Read(ReadText(path, "a course.json"), path, (file, root) =>
     {
-        file.Check(root, "", [], CourseKeys);
+        file.Check(root, at: "", required: [], optional: CourseKeys);
         return file.DueParts(root);
     });
 
     private CourseSettings Course(JsonElement root)
     {
-        Check(root, "", [], CourseKeys);
-        string[]? labs = Has(root, "labs") ? Items(root, "", "labs", ExistingLab) : null;
+        // Rejects unknown and duplicate keys.
+        Check(root, at: "", required: [], optional: CourseKeys);
+        // Items reads the list under a key, and parses each element with the given function.
+        string[]? labs = Has(root, "labs") ? Items(root, at: "", "labs", ExistingLab) : null;
+        // Wrong creates the error "FILE, line N: labs is empty; list the labs ...". Its first argument only supplies the line.
         if (labs is [])
             throw Wrong(root.GetProperty("labs"), "labs", "is empty", "list the labs that students get");
         return new CourseSettings
         {
             Labs = labs,
             Hints = Flag(root, "hints") ?? true,
-            TrialsOnPush = Has(root, "trialsOnPush") ? Number(root, "", "trialsOnPush", 1, TrialsMax) : null,
+            TrialsOnPush = Has(root, "trialsOnPush") ? Number(root, at: "", "trialsOnPush", min: 1, max: TrialsMax) : null,
             WithholdHidden = Flag(root, "withholdHidden") ?? false,
             DueParts = DueParts(root),
         };
@@ -45,6 +54,7 @@ internal sealed partial class LabFile
             return null;
         if (dueParts.ValueKind != JsonValueKind.Object)
             throw Wrong(dueParts, "dueParts", $"is {DescribeKind(dueParts)}", "write an object, such as { \"LAB\": [\"A\", \"B\"] }");
+        // Members also rejects duplicate keys.
         return Members(dueParts, "dueParts").Where(lab => !IsDeleted(root, lab.Name))
             .ToDictionary(lab => lab.Name, lab => DuePartsOf(dueParts, lab));
     }

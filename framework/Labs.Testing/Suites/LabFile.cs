@@ -5,12 +5,15 @@ namespace Labs.Testing;
 
 /// <summary>Parses and validates a lab's settings file, <c>lab.json</c>, into a <see cref="Testing.Lab"/>.</summary>
 /// <remarks>
+/// <para>The file lists the lab's <i>parts</i> (the stages of the assignment, named by letters) and its scenarios with their points.
+/// <i>Hidden</i> scenarios are graded, but are normally left out of the <i>handout</i>, the repository that students get.</para>
 /// <para>Instructors edit this file by hand, so missing, unknown and duplicate keys are errors, and each error names the line and the fix:
 /// <c>lab.json, line 9: scenarios[2].points is missing; add it.</c> This class throws a <see cref="LabException"/> at the first mistake. An
 /// instance parses one file.</para>
 /// <para>The parameter <c>at</c> is a JSON path for error messages, such as <c>scenarios[2]</c>, and is empty for the root. A method that
 /// also takes a key's <c>name</c> is given the enclosing object and that object's path.</para>
-/// <para>A new key must be added to the <see cref="Check"/> call of its object, and to <c>grader/reference/lab-json.md</c>.</para>
+/// <para>A new key must be added to the <see cref="Check"/> call of its object, and to <c>grader/reference/lab-json.md</c>, which
+/// documents all keys.</para>
 /// </remarks>
 internal sealed partial class LabFile
 {
@@ -18,15 +21,18 @@ internal sealed partial class LabFile
 
     private const int BytesMax = 1024 * 1024;
     private const int PointsMax = 1000;
-    private const int MillisecondsMax = 30_000;
+    private const int TrialMillisecondsMax = 30_000;
     private const string OwnedByDefault = "src/**/*.cs";
 
     private readonly string _path;
+
+    // The parsed JSON, which also knows each value's line. Comments and trailing commas are allowed.
     private readonly JsonSource _source;
 
     // The current, former and retired names seen so far. Any of them can select a scenario, so all must be distinct.
     private readonly HashSet<string> _scenarioNames = [];
 
+    // The first retired name that maps to no scenario, as an error message. See WithRetiredNames.
     private string? _retiredNameError;
 
     private LabFile(string path, JsonSource source) => (_path, _source) = (path, source);
@@ -95,15 +101,17 @@ internal sealed partial class LabFile
     {
         Check(
             root,
-            "",
-            ["name", "title", "assembly", "parts", "scenarios"],
+            at: "",
+            required: ["name", "title", "assembly", "parts", "scenarios"],
+            optional:
             [
                 "owns", "buildsOn", "models", "withModel", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden",
                 "optIn",
             ]);
         HashSet<string> partNames = [];
+        // The earlier labs whose solutions this lab uses.
         string[] buildsOn = Items(root, "", "buildsOn", TextOf);
-        string? releaseHidden = root.TryGetProperty("releaseHidden", out var given) ? HiddenRelease(given) : null;
+        string? releaseHidden = root.TryGetProperty("releaseHidden", out var given) ? ReleaseHiddenValue(given) : null;
         return new Lab(
             Text(root, "", "name"),
             Text(root, "", "title"),
@@ -113,12 +121,15 @@ internal sealed partial class LabFile
             Items(root, "", "parts", (item, at) => Part(item, at, partNames, buildsOn)),
             WithRetiredNames(root, Items(root, "", "scenarios", Scenario)))
         {
+            // A model is a fake in this lab's tests that can replace an earlier lab. "withModel" selects those that the course uses.
             Models = SubsetOf(root, "models", "buildsOn"),
             WithModel = SubsetOf(root, "withModel", "models"),
             TrialCost = Has(root, "trialMilliseconds")
-                ? TimeSpan.FromMilliseconds(Number(root, "", "trialMilliseconds", 1, MillisecondsMax))
+                ? TimeSpan.FromMilliseconds(Number(root, "", "trialMilliseconds", 1, TrialMillisecondsMax))
                 : null,
+            // The lab's rules that cost points in this course, although by default breaking them only gives a warning.
             Demands = Items(root, "", "demands", TextOf),
+            // The release of Labs in which the author last changed the lab's randomized scenarios.
             SearchesSince = root.TryGetProperty("searchesSince", out var since) ? Version(since, "searchesSince") : null,
             ReportsHidden = releaseHidden is not null,
             HandsOutHidden = releaseHidden == "all",
@@ -132,7 +143,7 @@ internal sealed partial class LabFile
         : throw Wrong(root.GetProperty("owns"), "owns", "is an empty list", $"write a pattern such as \"{OwnedByDefault}\", or remove it");
 
     // "reports" shows hidden scenarios in students' reports. "all" also puts them into handouts.
-    private string HiddenRelease(JsonElement value) =>
+    private string ReleaseHiddenValue(JsonElement value) =>
         value.ValueKind == JsonValueKind.String && value.GetString() is ("reports" or "all") and var text
             ? text
             : throw Wrong(value, "releaseHidden", $"is {JsonSource.Show(value)}", "write \"reports\" or \"all\", or remove it");
@@ -143,7 +154,7 @@ internal sealed partial class LabFile
 
     private LabPart Part(JsonElement item, string at, HashSet<string> seen, string[] buildsOn)
     {
-        Check(item, at, ["name", "title"], ["needs", "hiddenPoints"]);
+        Check(item, at, required: ["name", "title"], optional: ["needs", "hiddenPoints"]);
         string name = Text(item, at, "name");
         if (name is not [>= 'A' and <= 'Z'])
             throw Wrong(item.GetProperty("name"), $"{at}.name", $"is \"{name}\"", "write one capital letter");
@@ -152,7 +163,7 @@ internal sealed partial class LabFile
         return new LabPart(name, Text(item, at, "title"))
         {
             Needs = Has(item, "needs") ? Items(item, at, "needs", (need, needAt) => Need(need, needAt, buildsOn)) : null,
-            // This is a sum over scenarios, so its limit is far above that of a single scenario.
+            // The total points of the hidden scenarios that a handout's copy omits. As a sum, it may be far above PointsMax.
             HiddenPoints = Has(item, "hiddenPoints") ? Number(item, at, "hiddenPoints", 0, PointsMax * PointsMax) : 0,
         };
     }
@@ -167,7 +178,7 @@ internal sealed partial class LabFile
 
     private LabScenario Scenario(JsonElement item, string at)
     {
-        Check(item, at, ["name", "points", "trials"], ["tolerance", "formerNames", "hidden"]);
+        Check(item, at, required: ["name", "points", "trials"], optional: ["tolerance", "formerNames", "hidden"]);
         var tolerance = Tolerance.Default;
         if (item.TryGetProperty("tolerance", out var given)
             && !(given.ValueKind == JsonValueKind.String && Tolerance.TryParse(given.GetString() ?? "", out tolerance)))
@@ -197,6 +208,7 @@ internal sealed partial class LabFile
     }
 
     // Parses "retiredNames", which has the form { "1.0.0": { "Old_name": "Current_name" } }, and attaches each old name to its scenario.
+    // Both retired and former names still select a scenario. But its seeds come from its oldest former name, and never from a retired one.
     private LabScenario[] WithRetiredNames(JsonElement root, LabScenario[] scenarios)
     {
         if (!root.TryGetProperty("retiredNames", out var releases))
@@ -212,7 +224,8 @@ internal sealed partial class LabFile
             {
                 if (!indexByName.TryGetValue(TextOf(old.Value, $"{at}.{old.Name}"), out int index))
                 {
-                    // Don't throw yet: this is harmless if the scenario's part was dropped, which is known only once the tests are loaded.
+                    // Don't throw yet. The instructor may have removed a whole part with its scenarios, which is allowed. Only the code
+                    // that loads the tests can tell.
                     const string Fix = "write the scenario's name, or remove the line";
                     _retiredNameError ??= Wrong(old.Value, $"{at}.{old.Name}", "names no scenario", Fix).Message;
                     continue;

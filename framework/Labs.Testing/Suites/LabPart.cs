@@ -7,8 +7,8 @@ public sealed record LabPart(string Name, string Title)
 {
     /// <summary>The parts that a student must have solved first: <c>B</c> for a part of this lab, or <c>LAB/B</c> for a part of a lab that
     /// this lab builds on.</summary>
-    /// <remarks>Null means the default: all earlier parts, and all parts of the labs that this lab builds on, except optional parts that
-    /// have their own interface.</remarks>
+    /// <remarks>Null means the default: all earlier parts, and all parts of the labs that this lab builds on. The default leaves out any
+    /// optional part for which students implement a separate C# interface.</remarks>
     public IReadOnlyList<string>? Needs { get; init; }
 
     /// <summary>The points of this part's hidden scenarios that were removed from the students' copy of the lab; 0 in the instructor's

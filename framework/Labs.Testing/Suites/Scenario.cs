@@ -7,11 +7,12 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A scenario joins the test's code, which is usually a method with a <see cref="ScenarioAttribute"/>, with its entry in the lab's
 /// <c>lab.json</c>, which gives its points and its number of trials. The lab's scenarios together are its <i>suite</i>.</para>
-/// <para>The code is of one of three kinds (<see cref="ScenarioCode"/>). In a <i>staged</i> scenario, the author has written the steps. A
-/// <i>search</i> generates a random list of steps, called a <i>plan</i>. And Labs itself generates scenarios from a <i>declaration</i>, a
-/// class that describes the lab's service or protocol.</para>
-/// <para>Independently of that, a scenario has an <see cref="Owner"/>, and a saved <see cref="Plan"/> may fix its steps. For example, an
-/// instructor's hidden plan runs a search's code, but with fixed steps and a single trial.</para>
+/// <para>Scenarios differ in three ways:</para>
+/// <para>1. The kind of code (<see cref="ScenarioCode"/>). In a <i>staged</i> scenario, the author has written the steps. A <i>search</i>
+/// generates a random list of steps, called a <i>plan</i>. And Labs itself generates scenarios from a <i>declaration</i>, a class that
+/// describes the lab's service or protocol.</para>
+/// <para>2. The <see cref="Owner"/>: the lab, the instructor (a <i>hidden</i> scenario), or the student ("mine").</para>
+/// <para>3. Whether a saved <see cref="Plan"/> fixes the steps. Such a regression test runs a search's code, in a single trial.</para>
 /// <para>A change must keep this rule: a stored seed gives the same trial as before. So <see cref="SeedName"/> and <see cref="ServersOf"/>
 /// must keep their results, and no <c>await</c> may be added around the test's code, because every <c>await</c> that suspends adds an event
 /// to the simulation.</para>
@@ -27,14 +28,16 @@ public sealed class Scenario
 
     // The numbers of servers that the lab's declaration lists. A handwritten scenario uses the first as its default. Null if the lab has no
     // declaration, or if the attribute sets the number of servers.
-    private readonly IReadOnlyList<int>? _declaredCounts;
+    private readonly IReadOnlyList<int>? _declaredServerCounts;
 
     private Scenario(
         ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, ScenarioCode code, IReadOnlyList<int>? groupSizes = null)
     {
         (_attribute, _run, _code) = (attribute, run, code);
-        _declaredCounts = attribute is { ServersFrom: [], StatedServers: null } ? groupSizes : null;
-        _serverCounts = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [_declaredCounts?[0] ?? attribute.Servers];
+        // The precedence is: the attribute's ServersFrom, its Servers if the author has set it (StatedServers), the declaration's first
+        // group size, and finally the default value of Servers.
+        _declaredServerCounts = attribute is { ServersFrom: [], StatedServers: null } ? groupSizes : null;
+        _serverCounts = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [_declaredServerCounts?[0] ?? attribute.Servers];
         (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _serverCounts.Max(), attribute.LimitSeconds);
         (Points, Trials, Tolerance) = (listed.Points, listed.Trials, listed.Tolerance);
         (Names, RetiredNames) = ([.. listed.Names], listed.RetiredNames);
@@ -57,7 +60,7 @@ public sealed class Scenario
     /// <summary>The name as a sentence.</summary>
     public string Title => Name.Replace('_', ' ');
 
-    /// <summary>The part of the lab: a capital letter.</summary>
+    /// <summary>The part (stage of the assignment) to which the scenario belongs: a capital letter.</summary>
     public string Part { get; }
 
     /// <summary>Whether the scenario is a student's own test, from the folder <c>my-tests</c>. It gives no points.</summary>
@@ -84,11 +87,12 @@ public sealed class Scenario
     public int Servers { get; }
 
     /// <summary>The largest number of servers that a saved plan of this search may have.</summary>
-    internal int PlanServersMax => _declaredCounts?.Max() ?? Servers;
+    internal int PlanServersMax => _declaredServerCounts?.Max() ?? Servers;
 
     /// <summary>Whether the scenario takes its number of servers from the lab's declaration, and that number differs from
     /// <see cref="ScenarioAttribute.UsualServers"/>.</summary>
-    internal bool IsResizedByDeclaration => Plan is null && _declaredCounts is [not ScenarioAttribute.UsualServers, ..];
+    /// <remarks>Early releases of Labs gave such a scenario the usual number, so their seeds give different trials today.</remarks>
+    internal bool IsResizedByDeclaration => Plan is null && _declaredServerCounts is [not ScenarioAttribute.UsualServers, ..];
 
     /// <summary>The longest virtual time of a run, in seconds.</summary>
     public int LimitSeconds { get; }
@@ -106,29 +110,30 @@ public sealed class Scenario
     /// <remarks>A hidden plan is not a search, because its steps are fixed. A student's saved plan does count as one.</remarks>
     public bool IsSearch => RunsPlans && (Plan is null || IsMine);
 
-    /// <summary>Whether each trial generates its own random plan. A few such trials may turn out too large to check.</summary>
+    /// <summary>Whether each trial generates its own random plan.</summary>
+    /// <remarks>Grading then tolerates a few trials that hit a limit before they have passed or failed.</remarks>
     internal bool HasRandomPlans => RunsPlans && Plan is null;
 
     /// <summary>The release of Labs in which the scenario's trials last changed, or null for a staged scenario that has never changed. A
     /// seed from an earlier release may give a different trial.</summary>
     public string? DrawnSince { get; internal set; }
 
-    /// <summary>The ids of the lab's rules that cost no points if they are broken.</summary>
+    /// <summary>The ids of the lab's rules (the requirements in its README) that cost no points if they are broken.</summary>
     internal IReadOnlyList<string> AdviceRules { get; set; } = [];
 
-    /// <summary>Whether Labs generated the scenario from a declaration. A saved plan of such a scenario doesn't count.</summary>
+    /// <summary>Whether Labs generated the scenario from a declaration. It is false for a saved plan of such a scenario.</summary>
     internal bool IsDeclared => _code == ScenarioCode.Declared && Plan is null;
 
     /// <summary>The line of the scenario's attribute, or the file of the declaration that has generated it.</summary>
     internal SourceLine Source => new(_attribute.SourcePath, _attribute.Line);
 
     /// <summary>Whether reports quote the sentences in which the scenario says what it is doing (<see cref="World.Announce"/>).</summary>
-    /// <remarks>A hidden scenario's sentences are secret. A search's could be false, because its random steps call the lab's helper
-    /// methods in situations for which their sentences weren't written.</remarks>
+    /// <remarks>A hidden scenario's sentences are secret. In a search, the sentences could be false: they come from helper methods that
+    /// were written for staged scenarios, and random steps call those methods in other situations.</remarks>
     internal bool ShowsAnnouncements => !IsHidden && _code == ScenarioCode.Staged;
 
-    /// <summary>The first of the scenario's possible numbers of servers. An exhaustive search, which tries all short plans, uses
-    /// it.</summary>
+    /// <summary>The first of the scenario's possible numbers of servers.</summary>
+    /// <remarks>An exhaustive search, which tries all short plans instead of random ones, uses this number.</remarks>
     public int UsualServers => _serverCounts[0];
 
     private bool RunsPlans => _code is ScenarioCode.Search or ScenarioCode.Declared;
@@ -148,6 +153,7 @@ public sealed class Scenario
         IReadOnlyList<int>? groupSizes = null,
         ScenarioOwner owner = ScenarioOwner.Lab)
     {
+        // For a generated scenario, Labs has made up the attribute, and put the code into its Declared property.
         if (method is null)
             return new Scenario(attribute, listed, attribute.Declared!, ScenarioCode.Declared);
         string at = $"{method.DeclaringType?.Name}.{method.Name}";
@@ -179,7 +185,7 @@ public sealed class Scenario
     /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
     /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
     internal Scenario ForSavedPlan(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
-        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _code, _declaredCounts)
+        new(_attribute, listed ?? new LabScenario(plan.Name, Points: 0, Trials: 1, Tolerance.None), _run, _code, _declaredServerCounts)
         {
             Owner = listed is null ? ScenarioOwner.Student : ScenarioOwner.Instructor,
             Plan = plan,
@@ -192,6 +198,7 @@ public sealed class Scenario
     /// <summary>Describes an exception that a student's scenario threw.</summary>
     internal static Failure FailureOf(Exception error, TimeSpan at)
     {
+        // Reports treat MissingMethod specially, as code that the student hasn't written yet.
         var topic = error is NotImplementedException ? ViolationTopic.MissingMethod : ViolationTopic.Other;
         var violation = Violation.Quoting($"your scenario threw {error.GetType().Name}: ", error.Message.Trim()) with { Topic = topic };
         return Failure.Of(FailureKind.Exception, violation, at, error.ToString());
@@ -201,6 +208,7 @@ public sealed class Scenario
     internal Task RunAsync(Trial trial)
     {
         trial = trial with { Part = Part };
+        // Some plans give all nodes the same clock. That must be arranged before the scenario starts its nodes.
         if (RunsPlans)
             EqualClocks.Prepare(trial.World);
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
@@ -216,8 +224,11 @@ public sealed class Scenario
         }
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
+            // The three excluded types already say how the run ends: with a failed check, without a verdict, or with a setup error.
             var failure = FailureOf(error, trial.World.Now);
+            // The report names the announced phase in which the exception was thrown, but unwinding may have ended that phase.
             trial.World.Kernel.Announcer?.RestorePhaseOf(error);
+            // Fail records the failure, and returns normally.
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }

@@ -17,7 +17,8 @@ internal sealed record TestSource(string Lab, SourceLine Begin)
 
     /// <summary>Returns the line that began the scenario's current phase, or else the scenario's first line. Returns null if neither is in
     /// a file that students get.</summary>
-    /// <param name="story">The scenario's announcement of that phase, if it has made one.</param>
+    /// <param name="story">The sentence with which the scenario announced that phase, such as "the leader is cut off"; null if it has
+    /// announced none.</param>
     public SourceLine? LineOf(Announcement? story) => InRepository(story?.Source) ?? InRepository(Begin);
 
     /// <summary>Formats <see cref="LineOf"/> as <c>labs/LAB/tests/FILE.cs:LINE</c>, or as only the path if the line number is

@@ -21,8 +21,10 @@ public readonly record struct Tolerance(int Failures, int Trials)
     /// 99.</summary>
     public long Most(long trials) => trials * Failures / Trials;
 
-    /// <summary>Returns how many trials of a randomized scenario may hit a limit before they have passed or failed: one in twenty, rounded
-    /// up, but never all.</summary>
+    /// <summary>Returns how many trials of a randomized scenario may be <i>unchecked</i>: one in twenty, rounded up, but never
+    /// all.</summary>
+    /// <remarks>A trial is unchecked if a limit stops it before it has passed or failed. This allowance is separate from that for
+    /// failures.</remarks>
     internal static long UncheckedMax(long trials) => trials > 1 ? (long)Math.Ceiling(trials / 20m) : 0;
 
     /// <summary>Parses a fraction such as <c>1/100</c>, which must be at least 0 and less than 1.</summary>

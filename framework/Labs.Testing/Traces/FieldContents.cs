@@ -4,30 +4,36 @@ namespace Labs.Testing;
 
 /// <summary>Recovers the exact content of the strings and buffers in a student's fields, so that a failure report can search them, for
 /// example to find where an appended text was lost.</summary>
-/// <remarks><see cref="FieldHistory"/> records how the fields change, step by step, and identifies each value by a <i>path</i>. But its
-/// texts are meant for display: they are escaped, and a long value lacks its middle. For such values, the run also records
-/// <see cref="TextEdit"/>s, each of which says how much of the previous content to keep and what to append. This class replays
-/// them.</remarks>
+/// <remarks>
+/// <para><see cref="FieldHistory"/> records how the fields change. A <i>path</i> is a number that identifies one value, such as
+/// <c>Store._table["k"]</c>. A <i>step</i> holds the changes made by one uninterrupted stretch of a node's code.</para>
+/// <para>The texts in a step are meant for display: they are escaped, and a long value lacks its middle. For such values, the run also
+/// records a <see cref="TextEdit"/>, which says how much of the last known content to keep, and what to append. For example, "abc" followed
+/// by "abde" gives (Kept: 2, Added: "de"). This class replays the edits.</para>
+/// </remarks>
 internal sealed class FieldContents(FieldHistory fields)
 {
     private readonly ILookup<(string Node, int Path), TextEdit> _edits =
         fields.Log.TextEdits.ToLookup(edit => (fields.Steps[edit.StepIndex].Node, edit.Path));
 
-    // Caches Restore.
+    // Caches ReplayEdits.
     private readonly Dictionary<(string Node, int Path), Dictionary<int, string?>> _contentsByStep = [];
 
     /// <summary>Returns the content at a path. It is empty if the path is absent or holds no text, and null if the content is unknown,
     /// because the run had no room left to record it.</summary>
+    /// <param name="state">One node's fields, just after a step.</param>
     public string? ContentOf(NodeState state, int path)
     {
         if (state.TextOf(path) is not { } shown)
             return "";
-        // If the step that set the value recorded no edit, the displayed text is already exact.
-        bool isEdited = Restore(state.Node, path).TryGetValue(fields.LastSetOf(state.Node, path, state.StepIndex), out string? content);
+        // LastSetOf returns the index of the step that set the current value. If that step recorded no edit, the displayed text is exact,
+        // and PlainContentOf only has to unquote it.
+        bool isEdited = ReplayEdits(state.Node, path).TryGetValue(fields.LastSetOf(state.Node, path, state.StepIndex), out string? content);
         return isEdited ? content : FieldText.PlainContentOf(shown);
     }
 
-    /// <summary>Lists the paths whose content has ever included a text, on any node. Objects of earlier labs are not searched.</summary>
+    /// <summary>Lists the paths whose content has ever included a text, on any node.</summary>
+    /// <remarks>Objects of an earlier lab that the tested lab builds on, such as Raft under a key-value store, are not searched.</remarks>
     public List<int> HoldersOf(string text)
     {
         HashSet<int> holders = [];
@@ -45,7 +51,7 @@ internal sealed class FieldContents(FieldHistory fields)
     }
 
     // Maps the index of each step that has an edit of the path to the content after that step, or to null if the content is unknown.
-    private Dictionary<int, string?> Restore(string node, int path)
+    private Dictionary<int, string?> ReplayEdits(string node, int path)
     {
         if (_contentsByStep.TryGetValue((node, path), out var contents))
             return contents;
@@ -53,6 +59,7 @@ internal sealed class FieldContents(FieldHistory fields)
         string lastKnown = "";
         foreach (var edit in _edits[(node, path)])
         {
+            // Added is null if the run had no room for the text. The next edit is then still relative to the last known content.
             if (edit.Added is not null)
                 lastKnown = lastKnown[..edit.Kept] + edit.Added;
             contents[edit.StepIndex] = edit.Added is null ? null : lastKnown;

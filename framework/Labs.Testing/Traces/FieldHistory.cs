@@ -11,25 +11,26 @@ namespace Labs.Testing;
 /// <para>A <i>path</i> identifies one value, such as <c>Store._table["k"].Version</c>, and is an index into <see cref="Paths"/>. All nodes
 /// share one tree of paths. Its roots are the <i>main objects</i>, the student's top-level objects such as <c>Store</c>. The children of a
 /// path, its <i>parts</i>, are an object's fields or a collection's items.</para>
-/// <para>A <i>step</i> holds the changes made by one uninterrupted stretch of a node's code. A <c>stepIndex</c> is an index into
-/// <see cref="Steps"/>, which interleaves the steps of all nodes in order. Don't confuse it with <see cref="FieldStep.Applied"/>, which is
-/// an index into the replicated log.</para>
+/// <para>A <i>step</i> holds the changes made by one uninterrupted stretch of a node's code. Its <c>Changes</c> maps each changed path to
+/// the new value's text, or to null if the path no longer exists. A <c>stepIndex</c> is an index into <see cref="Steps"/>, which
+/// interleaves the steps of all nodes in order. The index -1 stands for the time before all steps.</para>
 /// </remarks>
 internal sealed class FieldHistory
 {
     /// <summary>A pseudo-path that is the parent of all main objects. It has no entry in <see cref="Paths"/>.</summary>
     public const int RootPath = -1;
 
-    private static readonly ConditionalWeakTable<FieldLog, FieldHistory> Known = [];
+    private static readonly ConditionalWeakTable<FieldLog, FieldHistory> HistoriesByLog = [];
 
     private readonly ILookup<int, int> _parts;
     private readonly ILookup<string, int> _stepsByNode;
 
-    // The collections in which an item was left out, for example because of a size limit. The recorder marks such an omission as "cut".
+    // The collections in which an item was left out, for example because of a size limit. The recorder puts a placeholder in place of what
+    // it leaves out, and sets IsCut on the placeholder's path. The flag holds for the whole run and for all nodes.
     private readonly HashSet<int> _cutCollections;
 
     // The steps that changed each path's own text, in ascending order, so that they can be binary searched.
-    private readonly Dictionary<(string Node, int Path), List<int>> _changes = [];
+    private readonly Dictionary<(string Node, int Path), List<int>> _stepIndexesByPath = [];
 
     private FieldHistory(FieldLog log)
     {
@@ -41,8 +42,8 @@ internal sealed class FieldHistory
         {
             foreach (int path in step.Changes.Keys)
             {
-                _changes.TryAdd((step.Node, path), []);
-                _changes[(step.Node, path)].Add(stepIndex);
+                _stepIndexesByPath.TryAdd((step.Node, path), []);
+                _stepIndexesByPath[(step.Node, path)].Add(stepIndex);
             }
         }
     }
@@ -53,7 +54,8 @@ internal sealed class FieldHistory
 
     public IReadOnlyList<FieldStep> Steps => Log.Steps;
 
-    /// <summary>Whether the fields were recorded up to the end of the run, without reaching the log's limit.</summary>
+    /// <summary>Whether the fields were recorded up to the end of the run, without reaching the log's size or cost limit.</summary>
+    /// <remarks>After that limit, each node has only one more step, which jumps to its values at the end of the run.</remarks>
     public bool IsRecordedToEnd => Log.FullAt is null;
 
     /// <summary>The nodes for which any field was recorded.</summary>
@@ -66,7 +68,7 @@ internal sealed class FieldHistory
     public IEnumerable<int> TopLevelFields => PartsOf(RootPath).SelectMany(PartsOf);
 
     /// <summary>Returns the history of a log. It is built once, and then cached for as long as the log lives.</summary>
-    public static FieldHistory Of(FieldLog log) => Known.GetValue(log, static log => new FieldHistory(log));
+    public static FieldHistory Of(FieldLog log) => HistoriesByLog.GetValue(log, static log => new FieldHistory(log));
 
     /// <summary>Lists the fields or items that a path has ever had.</summary>
     public IEnumerable<int> PartsOf(int path) => _parts[path];
@@ -117,7 +119,7 @@ internal sealed class FieldHistory
 
     /// <summary>Lists the indexes of the steps in which a path, or anything inside it, has changed on a node.</summary>
     public List<int> StepsThatChange(string node, int path) =>
-        [.. TreeOf(path).SelectMany(inner => _changes.GetValueOrDefault((node, inner), [])).Distinct().Order()];
+        [.. TreeOf(path).SelectMany(inner => _stepIndexesByPath.GetValueOrDefault((node, inner), [])).Distinct().Order()];
 
     /// <summary>Returns the source line at which a step changed one of the paths, or a value that contains it; null if none is
     /// known.</summary>
@@ -134,7 +136,7 @@ internal sealed class FieldHistory
     /// same.</remarks>
     public int LastSetOf(string node, int path, int stepIndex)
     {
-        if (!_changes.TryGetValue((node, path), out var stepIndexes))
+        if (!_stepIndexesByPath.TryGetValue((node, path), out var stepIndexes))
             return -1;
         int found = stepIndexes.BinarySearch(stepIndex);
         int last = found >= 0 ? found : ~found - 1;
@@ -148,6 +150,7 @@ internal sealed class FieldHistory
     public NodeState StateBefore(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex - 1);
 
     /// <summary>Returns the fields of a node just after an event.</summary>
+    /// <remarks>A step's <c>Event</c> is the id of the first trace event after which the node has the step's values.</remarks>
     public NodeState StateAt(string node, TraceEvent happened) =>
         new(this, node, StepIndexesOf(node).LastOrDefault(stepIndex => Steps[stepIndex].Event <= happened.Id, defaultValue: -1));
 

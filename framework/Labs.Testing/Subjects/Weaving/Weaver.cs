@@ -7,13 +7,14 @@ namespace Labs.Testing;
 
 /// <summary>Rewrites a submission's compiled assembly, so that the simulation can stop its endless loops and observe its code.</summary>
 /// <remarks>
-/// <para>This instrumentation is called <i>weaving</i>, and uses Mono.Cecil. An endless computation must repeat backward branches or calls,
-/// so the woven code counts those as <i>steps</i> against <see cref="StepBudget"/>, and checks the depth of its stack. This class also
-/// redirects console output to the trial. And it adds run-time checks before some generic calls into .NET, because the analyzers that ban
-/// nondeterministic APIs can't see which type is behind a type parameter.</para>
-/// <para><see cref="Rewrite"/> runs the other passes. Most of them add calls that tell a report which line ran, or which field was used.
-/// <see cref="LineEndWeaver"/> makes line endings the same on all systems: a message's content helps to decide whether it is lost or
-/// delayed, so <c>Environment.NewLine</c> would give a different run on Windows. Banning it instead would reject existing solutions.</para>
+/// <para>This instrumentation is called <i>weaving</i>, and uses Mono.Cecil. <see cref="Rewrite"/> runs all passes. This class's own pass
+/// adds the <i>guards</i>:</para>
+/// <para>1. An endless computation must repeat backward branches or calls. So the woven code counts those as <i>steps</i> against
+/// <see cref="StepBudget"/>, and checks the depth of its stack. A trial must count the same steps on every machine, and whether or not it
+/// is the first trial in its process.</para>
+/// <para>2. Console output is redirected to the trial.</para>
+/// <para>3. Some generic calls into .NET get a run-time check, because the analyzers that ban nondeterministic APIs can't see which type is
+/// behind a type parameter.</para>
 /// <para>Code that stays within the limits must give the same run with and without weaving, because a debugger replays a trial on code that
 /// has only its line endings rewritten.</para>
 /// </remarks>
@@ -33,11 +34,14 @@ internal sealed class Weaver(ModuleDefinition target)
         Change(image, references, module => Rewrite(module, image.IsReference) with { IsWoven = true });
 
     /// <summary>Rewrites only the code whose line endings depend on the system. Returns the same image if there is no such code.</summary>
+    /// <remarks>A message's content helps to decide whether the message is lost or delayed, so <c>Environment.NewLine</c> would give a
+    /// different run on Windows. Banning it instead would reject existing solutions.</remarks>
     /// <exception cref="SubjectException">The assembly can't be read.</exception>
     public static SubmissionAssembly WeaveLineEnds(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => new LineEndWeaver(module).Weave() ? Write(module) : image);
 
-    /// <summary>Returns a copy of an assembly that the runtime doesn't optimize.</summary>
+    /// <summary>Returns a copy of an assembly that the runtime doesn't optimize, so that stack traces have all frames and exact
+    /// lines.</summary>
     /// <exception cref="SubjectException">The assembly can't be read.</exception>
     public static SubmissionAssembly Unoptimize(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module =>
@@ -61,19 +65,19 @@ internal sealed class Weaver(ModuleDefinition target)
     }
 
     // All passes edit the same module, so their order matters. Source lines are found by the IL offsets of the compiler's instructions, and
-    // added instructions have no offsets. Also, InsertBefore overwrites an Instruction object with the first added instruction, so each
-    // pass must find the places that it wants to change before it changes them.
+    // added instructions have no offsets. So the passes that look up lines by offset come first.
     private static SubmissionAssembly Rewrite(ModuleDefinition module, bool isReference)
     {
-        // The passes that find lines by offset come first.
+        // These two add calls that tell a failure report which line caused a trace event, and which line returned a result.
         SourceMarkWeaver.Weave(module);
         new ReturnWeaver(module).MarkAsyncMethods();
+        // Makes the tests' calls of the submission appear in the trace.
         new EntryWeaver(module).Weave();
         var weaver = new Weaver(module);
         foreach (var method in module.MethodsWithBody())
             weaver.AddGuards(method);
-        // FieldWeaver comes after the guards, so that it can't change the count of steps. Reports never show the fields of a reference
-        // solution.
+        // FieldWeaver records which fields the code reads and writes. It comes after the guards, so that it can't change the count of
+        // steps. Reports never show the fields of a reference solution, which stands in for the student's solution of an earlier lab.
         if (!isReference)
             new FieldWeaver(module).Weave();
         new LineEndWeaver(module).Weave();
@@ -121,26 +125,29 @@ internal sealed class Weaver(ModuleDefinition target)
         }
     }
 
-    // This class's own pass: it counts calls and loops, redirects the console, and checks uses of the base library.
     private void AddGuards(MethodDefinition method)
     {
         var body = method.Body;
         RedirectConsole(body);
+        // Precedes reads of static readonly fields with a check for cyclic initialization.
         _statics.CheckReads(body);
         if (IsTrivialAccessor(method) || IsEmptyConstructor(method))
             return;
 
-        // The tests call the submission through virtual methods. These must appear in stack traces, which decide whether an exception is
-        // blamed on the submission or on the tests.
+        // The stack trace of an exception decides whether the submission or the tests are blamed. So the virtual methods, through which the
+        // tests call the submission, must keep their frames.
         method.NoInlining |= method.IsVirtual;
         // The report of an endless recursion names its methods, and must be the same whatever the JIT compiler has optimized.
         method.NoInlining |= body.Instructions.Any(MayRecurse);
+        // Expand short branches, because inserted code could push their targets out of range. OptimizeMacros shortens them again.
         body.SimplifyMacros();
+        // Counts each iteration of a loop as a step.
         _loops.Weave(body);
         CheckBeforeJson(body);
         CheckBeforeCreating(body);
-        // Enter is inserted last, so that it lies outside any try block or loop that starts at the first instruction. Static constructors
-        // don't call it: they run once per process, so the first trial would count more steps than the others.
+        // This comes last, so that CallEnter's call lies outside any try block or loop that starts at the first instruction.
+        // A static constructor's call is not counted: it runs once per process, so the first trial would count more steps than the others.
+        // Guard instead wraps its body, to keep the constructor from carrying data from one trial to the next.
         if (method is { IsConstructor: true, IsStatic: true })
             _statics.Guard(body);
         else
@@ -148,8 +155,8 @@ internal sealed class Weaver(ModuleDefinition target)
         body.OptimizeMacros();
     }
 
-    // Inserts StepBudget.Enter() at the start of a method, and gives that call the line of the first statement. In optimized code, the
-    // runtime reports the first statement at offset 0, so exceptions from that statement would otherwise have no line.
+    // Inserts StepBudget.Enter(), which counts a step and checks the stack's depth, at the start of a method. The call gets the line of the
+    // first statement. In optimized code, the runtime reports that statement at offset 0, so its exceptions would otherwise have no line.
     private void CallEnter(MethodDefinition method)
     {
         var call = Instruction.Create(OpCodes.Call, _enter);
@@ -167,9 +174,11 @@ internal sealed class Weaver(ModuleDefinition target)
 
     // System.Text.Json writes all public members of any object, and some of these differ between runs, such as a task's Id. So
     // JsonSerializer.Serialize<T>(value) and the like are preceded by JsonContent.Check<T>(), which accepts only plain data. An overload
-    // that takes a Type is preceded by JsonContent.Refuse(), because that type isn't known here.
+    // that takes a Type is preceded by JsonContent.Refuse(), which always throws, because that type isn't known here.
     private void CheckBeforeJson(MethodBody body)
     {
+        // CallBefore overwrites the Instruction object with the new call, and moves the original to a new object. Iterating over a copy
+        // keeps the loop from finding the original again.
         foreach (var instruction in body.Instructions.ToArray())
         {
             if (instruction.Operand is not MethodReference method
@@ -182,8 +191,8 @@ internal sealed class Weaver(ModuleDefinition target)
         }
     }
 
-    // For example, 'new T()' compiles to Activator.CreateInstance<T>(), and is preceded by RandomGuard.Check<T>(). T might be Random, which
-    // would pick a different seed in each run.
+    // For example, 'new T()' compiles to Activator.CreateInstance<T>(), and is preceded by RandomGuard.Check<T>(). That check throws if
+    // T is Random, whose parameterless constructor would pick a different seed in each run.
     private void CheckBeforeCreating(MethodBody body)
     {
         foreach (var instruction in body.Instructions.ToArray())
@@ -197,6 +206,7 @@ internal sealed class Weaver(ModuleDefinition target)
     /// other method, including the overloads that are given a <c>T</c> or a factory function.</summary>
     private static TypeReference? TypeCreatedBy(MethodReference method)
     {
+        // Position 0 is the first type parameter, T. Func`1 is Func<T>.
         if (method.Parameters.Any(parameter => parameter.ParameterType is GenericParameter { Position: 0 } or { Name: "Func`1" }))
             return null;
         return method switch
