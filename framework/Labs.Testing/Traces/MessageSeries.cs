@@ -6,14 +6,22 @@ namespace Labs.Testing;
 
 /// <summary>Summarizes a series of similar messages as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>, so that a failure report
 /// needs only one row for a retry loop.</summary>
-/// <remarks>The trace has only the messages' texts, so these are split with <see cref="ValueParts"/> and compared member by member. A
-/// member that varies becomes <c>&lt;1 or 4&gt;</c>, <c>&lt;0 to 47&gt;</c> or <c>&lt;varies&gt;</c>. The trace may have <i>cut</i>
-/// (truncated) a long text, so equal values don't always look equal.</remarks>
+/// <remarks>
+/// <para>A caller first groups messages by <see cref="SeriesKeyOf"/>, and then passes each group to <see cref="Summarize"/>.</para>
+/// <para>The trace has only the messages' texts, so these are split into members and compared member by member. A member that varies
+/// becomes <c>&lt;1 or 4&gt;</c>, <c>&lt;0 to 47&gt;</c> or <c>&lt;varies&gt;</c>.</para>
+/// <para>The trace may have <i>cut</i> (truncated) a long text, as in <c>Put(Value="ab...", ...)</c>, so equal values don't always look
+/// equal.</para>
+/// </remarks>
 internal static partial class MessageSeries
 {
     private const string Varies = "<varies>";
+
+    // The most characters that each value in "<1 or 4>" may have.
     private const int AlternativeLengthMax = 8;
-    private const int NamesOfFormMax = 3;
+
+    // How many of a message's first member names go into its series key.
+    private const int NamesInKeyMax = 3;
 
     /// <summary>Merges one or more messages or results, in the order of the trace, into a short text. If their structures differ, it shows
     /// only the last, followed by "and others".</summary>
@@ -22,6 +30,8 @@ internal static partial class MessageSeries
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
         if (texts.TrueForAll(text => text == texts[0]))
             return ShortText.Of(texts[0]);
+        // InReportNotation turns Vote { Term = 3 } into Vote(Term=3), which is the form that MergeRecords can parse.
+        // ShortText.Of converts likewise, but also shortens the text to fit into a row, so it comes last.
         string? merged = MergeRecords(texts.ConvertAll(ShortText.InReportNotation));
         return merged is null ? $"{ShortText.Of(texts[^1])} and others" : ShortText.Of(merged);
     }
@@ -33,40 +43,47 @@ internal static partial class MessageSeries
     public static string SeriesKeyOf(string message)
     {
         string text = ShortText.InReportNotation(message);
-        var names = MemberName().Matches(text).Take(NamesOfFormMax).Select(name => name.Value);
+        var names = MemberName().Matches(text).Take(NamesInKeyMax).Select(name => name.Value);
+        // ClassifyingParts returns the record's subtype, if any, and its outcomes, such as "Granted=false".
         return names.Any() ? $"{string.Concat(names)} {RecordText.ClassifyingParts(text)}" : text;
     }
 
     // Merges the texts member by member. Returns null unless all are records, JSON objects or tuples, with the same type and members.
     private static string? MergeRecords(List<string> texts)
     {
+        // Parse splits Put(Key="a") into the Opening "Put(" and Members, each with a Label (Key=) and a Value ("a").
+        // It returns null for a simple value, such as a number or a string.
         List<ValueParts> records = [.. texts.Select(ValueParts.Parse).OfType<ValueParts>()];
         if (records.Count < texts.Count || CommonLabels(records) is not { } labels)
             return null;
         var members = labels.Select((label, place) => label + MergeValues(records.ConvertAll(record => record.Members[place].Value)));
+        // JoinMembers restores the type name and the brackets. If any record was cut, the result ends in "..." too.
         return records[0].JoinMembers(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Ellipsis) : members);
     }
 
     // Returns the labels, such as "Term=", that the records share. Returns null if they differ, or if the values are really collections.
     private static List<string>? CommonLabels(List<ValueParts> records)
     {
-        // The trace cuts long values, each at its own place. Then only the members before the first cut can be compared.
+        // The trace cuts long values, each at its own place. Then only the members that all records still have can be compared.
+        // KeptMembers leaves out the "..." that stands for the lost members.
         int keptByAll = records.Min(record => record.KeptMembers.Count);
         bool isCut = records.Exists(record => record.IsCut);
         var labels = LabelsOf(records[0]);
         bool areAlike = records.TrueForAll(record => record.Opening == records[0].Opening && LabelsOf(record).SequenceEqual(labels));
         // A record's labels end with '=', a dictionary's keys end with a colon, and the items of lists and tuples have no labels.
+        // IsTuple guesses whether a JSON array has a meaning for each position, as [7,"put"] has, and so can be merged like a record.
         bool areRecords = labels.TrueForAll(label => label.EndsWith('=')) || records.Exists(record => record.IsTuple());
         return keptByAll > 0 && areAlike && areRecords ? labels : null;
 
         List<string> LabelsOf(ValueParts record) => (isCut ? record.Members[..keptByAll] : record.Members).ConvertAll(part => part.Label);
     }
 
+    // Merges the values that one member has in all messages, in the first notation that fits. An As... method returns null if its
+    // notation doesn't fit.
     private static string MergeValues(List<string> values) => values.TrueForAll(value => value == values[0])
         ? values[0]
         : AsOneCutValue(values) ?? AsAlternatives(values) ?? AsRange(values) ?? MergeRecords(values) ?? Varies;
 
-    // This and the following As... methods return null if their notation doesn't fit the values.
     // Equal values look different if they were cut at different places, such as "ab..." and "abcd...". The shortest one stands for all.
     private static string? AsOneCutValue(List<string> values)
     {

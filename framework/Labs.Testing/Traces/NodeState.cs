@@ -5,14 +5,20 @@ namespace Labs.Testing;
 
 /// <summary>A view of the student's fields on one node at one moment of a run, which can compare their values and format them for a failure
 /// report.</summary>
-/// <remarks>The view copies nothing, but looks each value up in the <see cref="FieldHistory"/>. A value is identified by a <i>path</i>,
-/// such as <c>Store._table["k"]</c>, and its <i>parts</i> are its fields or items. A moment is identified by a <i>step</i>, one
-/// uninterrupted stretch of a node's code. All lengths are in characters, and are goals rather than hard limits.</remarks>
+/// <remarks>
+/// <para>A run records the changes of the student's fields in <i>steps</i>, one for each uninterrupted stretch of a node's code. This view
+/// copies nothing, but looks each value up in that <see cref="FieldHistory"/>.</para>
+/// <para>A <i>path</i> identifies one value, such as <c>Store._table["k"]</c>. It is passed as an index into <c>History.Paths</c>. Paths
+/// form a tree, in which the <i>parts</i> of a path are an object's fields or a collection's items.</para>
+/// <para>All lengths are in characters, and are goals rather than hard limits.</para>
+/// </remarks>
 /// <param name="StepIndex">The view shows the fields just after this step, which may belong to any node; -1 for the time before all
 /// steps.</param>
 internal sealed record NodeState(FieldHistory History, string Node, int StepIndex)
 {
     private const int UsualLength = 64;
+
+    // With less room than this, an object shows only its type. A simple value always gets at least this much room.
     private const int LengthMin = 24;
 
     // A collection of numbers gets more room, because the code usually bases its decisions on a number per server, such as a match index.
@@ -29,6 +35,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
     public string? TextOf(int path) => History.TextAt(Node, path, StepIndex);
 
     /// <summary>Lists the fields or items that a path has right now.</summary>
+    /// <remarks>In contrast, <c>History.PartsOf</c> lists all parts that the path has ever had.</remarks>
     public List<int> PartsOf(int path) => [.. History.PartsOf(path).Where(Has)];
 
     /// <summary>Returns the index of the last step that has changed a path, or anything inside it; -1 if there is none.</summary>
@@ -46,6 +53,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         if (!isEqual && (IsNullOrAbsent(path) || other.IsNullOrAbsent(path)))
             return [path];
         List<int> inner = [.. History.PartsOf(path).SelectMany(part => Differences(part, other))];
+        // Prefer the parts that differ. The path itself is listed only if its own text differs and none of its parts does.
         return isEqual || inner.Count > 0 ? inner : [path];
     }
 
@@ -58,6 +66,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         var parts = PartsOf(path);
         if (parts.Count == 0)
             return DescribeLeaf(text, Math.Max(length, LengthMin));
+        // IsItem tells a collection's items from an object's fields. Here, text is the collection's size or the object's type.
         return History.IsItem(parts[^1]) ? DescribeItems(parts, length) ?? text : DescribeObject(text, parts, length);
     }
 
@@ -83,34 +92,38 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         return IsSetElement(item) ? name[1..^1] : $"{name}={Describe(item, length)}";
     }
 
-    // For example: {[0]=5, [1]=7}. Returns null if the items don't fit, or if one was recorded only in part.
+    // For example: {[0]=5, [1]=7}. Returns null if the items don't fit, or if the recorder has left out content (IsCut).
     private string? DescribeItems(List<int> items, int length)
     {
+        // A text that ends in a digit is taken for a number.
         bool areNumbers = items.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']);
         int room = areNumbers ? Math.Max(length, NumbersLength) : length;
-        // Each item needs at least one character, so Take drops items only if the text is too long anyway. It saves formatting all of them.
+        // Take avoids formatting all of a huge collection. It can't hide items, because a text with that many is too long and is rejected.
         string text = $"{{{string.Join(", ", items.Take(room).Select(item => DescribeItem(item, room)))}}}";
         return text.Length <= room && !items.Exists(item => History.Paths[item].IsCut) ? text : null;
     }
 
-    // For example: (Term=2, Command="a"). If there are several members, each gets two thirds of the length. So the length shrinks with the
-    // depth, until an object is reduced to Entry(...). The type is otherwise shown only for a subtype, such as Command.Put.
-    private string DescribeObject(string type, List<int> members, int length)
+    // For example: (Term=2, Command="a"). If there are several fields, each gets two thirds of the length. So the length shrinks with the
+    // depth, until an object is reduced to Entry(...).
+    private string DescribeObject(string type, List<int> fields, int length)
     {
         if (length < LengthMin)
             return $"{type}(...)";
-        int room = members.Count == 1 ? length : length / 3 * 2;
-        var texts = members.Select(member => $"{History.Paths[member].Name}={Describe(member, room)}");
+        int room = fields.Count == 1 ? length : length / 3 * 2;
+        var texts = fields.Select(part => $"{History.Paths[part].Name}={Describe(part, room)}");
+        // SubtypeNameIn keeps a name such as Command.Put, because subtypes may have the same fields. It drops any other type name.
         return $"{FieldText.SubtypeNameIn(type)}({string.Join(", ", texts)})";
     }
 
     // Formats a value without parts, which may be JSON. A long value loses its middle. Its end stays, because that is where appends go.
     private static string DescribeLeaf(string value, int length)
     {
+        // InReportNotation turns {"k":1} into {k=1}.
         string text = value is ['{' or '[', ..] ? ShortText.InReportNotation(value) : value;
         return text switch
         {
             _ when text.Length <= length + Tolerance => text,
+            // Both cases keep a third of the length from the start, and half from the end. InMiddle also keeps the brackets balanced.
             ['{', .., '}'] or ['[', .., ']'] => Shortening.InMiddle(text, length / 3, length / 2),
             _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
         };

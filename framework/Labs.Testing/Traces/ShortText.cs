@@ -6,9 +6,17 @@ namespace Labs.Testing;
 
 /// <summary>Shortens the text of a student's message or command to fit into a row of a failure report, by dropping the least informative
 /// parts first.</summary>
-/// <remarks>The input is in the notation that <see cref="RecordText"/> describes, and the trace may already have <i>cut</i> (truncated) it.
-/// A text that is too long first loses the type names of its nested records, then parts of its longest values, and only as a last resort
-/// its middle. Below, <c>room</c> is the number of characters that a value should fit into.</remarks>
+/// <remarks>
+/// <para>The input is the trace's text of a record, such as <c>Vote { Term = 3, Log = [1, 2] }</c>, and the result looks like
+/// <c>Vote(Term=3, Log=[1, 2])</c>. The trace may already have <i>cut</i> (truncated) the text, as in
+/// <c>Add { Log = [1, 2, ...], ... }</c>. A text that is too long loses, in this order:</para>
+/// <list type="number">
+/// <item>the type names of its nested records;</item>
+/// <item>parts of its longest values;</item>
+/// <item>as a last resort, its middle.</item>
+/// </list>
+/// <para>A student's string can contain any punctuation, so the code must never take the inside of a quoted string for structure.</para>
+/// </remarks>
 internal static partial class ShortText
 {
     // The length to aim for. A record may stay twice as long, so that it keeps the names of all its fields.
@@ -32,6 +40,7 @@ internal static partial class ShortText
         if (full.Length <= GoalLength + Tolerance)
             return full;
         string shorter = WithShorterValues(MemberType().Replace(full, DeleteUnlessQuoted));
+        // InMiddle keeps at most the given lengths of the head and the tail, and leaves quotes and brackets balanced.
         return shorter.Length <= LengthMax ? shorter : Shortening.InMiddle(shorter, LengthMax - TailLength, TailLength);
     }
 
@@ -39,19 +48,21 @@ internal static partial class ShortText
     /// left out. For example, <c>Add { Log = [Entry { Op = {"k":1} }] }</c> becomes <c>Add(Log=[(Op={k=1})])</c>.</summary>
     public static string InReportNotation(string record)
     {
-        // ItemType recognizes only the compact form.
+        // Compact turns Vote { Term = 3 } into Vote(Term=3), the only form that ItemType recognizes.
         string compact = RecordText.Compact(record);
         return JsonName().Replace(ItemType().Replace(compact, DeleteUnlessQuoted), AsRecordLabel);
     }
 
-    // Limits all fields' values to the same room, and lowers that limit until the record fits. So the longest values are cut first.
+    // Gives all fields' values the same room (a number of characters), and lowers it until the record fits. So the longest values are
+    // shortened first.
     private static string WithShorterValues(string record)
     {
         string name = record.Split('(')[0];
+        // Split returns the top-level fields, each as a label such as "Term=" and a value.
         var fields = record[name.Length..] is ['(', .. var inner, ')'] ? ValueParts.Split(inner) : [];
         string text = record;
         for (int room = GoalLength; text.Length > GoalLength && fields.Count > 0 && room >= ValueRoomMin; room--)
-            text = $"{name}({CutAll(fields, room, isInJson: false)})";
+            text = $"{name}({ShortenAll(fields, room, isInJson: false)})";
         return text;
     }
 
@@ -59,6 +70,7 @@ internal static partial class ShortText
     // becomes "[at least 61 items]". The + 1 counts the unfinished item in which the cut lies.
     private static string WithCutListAsCount(string text)
     {
+        // BeforeCut returns the text up to the trace's cut. OpenListIn finds the outermost list that is still open there.
         if (RecordText.BeforeCut(text) is not { } kept || RecordText.OpenListIn(kept) is not { } start)
             return text;
         var items = RecordText.Items(kept[start..]);
@@ -78,27 +90,29 @@ internal static partial class ShortText
         return $"{(match.Value[0] == ',' ? ", " : "{")}{match.Groups["name"].Value}=";
     }
 
-    private static string CutAll(List<(string Label, string Value)> parts, int room, bool isInJson) =>
-        string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, room, isInJson)));
+    private static string ShortenAll(List<(string Label, string Value)> parts, int room, bool isInJson) =>
+        string.Join(", ", parts.Select(part => part.Label + Shorten(part.Value, room, isInJson)));
 
-    // Shortens one value according to what it looks like, so the order of the cases matters. The cases about sizes depend on the suffixes
-    // that Labs.Wire.Notation.Abbreviate writes after a value that it has cut. isInJson says that the value is nested in JSON.
-    private static string Cut(string value, int room, bool isInJson = false)
+    // Shortens one value according to what it looks like, so the order of the cases matters. isInJson says that the value is nested in
+    // JSON. The trace ends long strings, bytes and JSON with their full size, and three cases must match those suffixes as
+    // Labs.Wire.Notation.Abbreviate writes them.
+    private static string Shorten(string value, int room, bool isInJson = false)
     {
         if (value.Length <= room + Tolerance)
             return value;
 
-        // A tuple, such as [7,"put",{Key=1}], keeps all its members. Inside other JSON, an array is usually a list.
+        // A tuple, such as [7,"put",{Key=1}], keeps all its members. JSON writes lists alike, so IsTuple guesses from the items' types.
+        // An array that is nested in other JSON is always treated as a list.
         if (!isInJson && ValueParts.Parse(value) is { } tuple && tuple.IsTuple())
-            return $"[{CutAll(tuple.Members, room, isInJson: true)}]";
+            return $"[{ShortenAll(tuple.Members, room, isInJson: true)}]";
         if (value.StartsWith('[') && value.EndsWith(']'))
-            return CutList(RecordText.Items(value), room);
+            return ShortenList(RecordText.Items(value), room);
 
         // JSON with its size, such as {Key=1, ...} of 300 bytes, loses the size.
         if (value.StartsWith('{') && !value.EndsWith('}') && value.Contains('}'))
-            return Cut(value[..(value.LastIndexOf('}') + 1)], room);
+            return Shorten(value[..(value.LastIndexOf('}') + 1)], room);
 
-        // Of other bytes with a size, only the size stays, as in "300 bytes".
+        // Other bytes, such as 0x0A1B... 300 bytes, keep only the size.
         if (value.EndsWith(" bytes", StringComparison.Ordinal))
             return string.Join(' ', value.Split(' ').TakeLast(2));
 
@@ -107,23 +121,23 @@ internal static partial class ShortText
         if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
             return value[..Math.Min(quote, room / 2)].TrimEnd('\\') + value[quote..];
 
-        // A nested record, such as Command.Put(Key=1), keeps the name of its subtype and the names of its fields.
+        // A nested record, such as Command.Put(Key=1), keeps the name of its subtype (its "kind") and the names of its fields.
         if (RecordText.KindOf(value) is { Length: > 0 } kind)
-            return kind + Cut(value[kind.Length..], room);
+            return kind + Shorten(value[kind.Length..], room);
         if (value is ['(' or '{', .. var inner, ')' or '}'] && ValueParts.Split(inner) is [{ Label.Length: > 0 }, ..] fields)
-            return $"{value[0]}{CutAll(fields, room, isInJson: value[0] == '{')}{value[^1]}";
+            return $"{value[0]}{ShortenAll(fields, room, isInJson: value[0] == '{')}{value[^1]}";
 
         // Anything else loses its middle.
         int tail = room / 3;
         return Shortening.InMiddle(value, room - tail - "...".Length, tail);
     }
 
-    // Returns "[first, ... 19 more]" if that fits, and otherwise "[20 items]". A single item is cut instead.
-    private static string CutList(IReadOnlyList<string> items, int room)
+    // Returns "[first, ... 19 more]" if that fits, and otherwise "[20 items]". A single item is shortened instead.
+    private static string ShortenList(IReadOnlyList<string> items, int room)
     {
         int count = items.Sum(CountOf);
         if (count == 1)
-            return $"[{Cut(items[0], Math.Max(ItemRoomMin, room - "[]".Length))}]";
+            return $"[{Shorten(items[0], Math.Max(ItemRoomMin, room - "[]".Length))}]";
         string withFirst = $"[{items.ElementAtOrDefault(0)}, ... {count - 1} more]";
         return withFirst.Length <= room ? withFirst : $"[{count} items]";
     }

@@ -14,6 +14,7 @@ public static class TraceText
     public static string Line(TraceEvent happened)
     {
         ArgumentNullException.ThrowIfNull(happened);
+        // State holds the values of the node's state, such as its term, that the event has changed.
         string state = happened.State is null ? "" : $" [{State(happened.State)}]";
         string text = happened.Text.Length == 0 ? state.TrimStart() : Plain(happened.Text) + state;
         return $"{Time(happened.At),14}  {happened.Node,-8}  {happened.Kind,-8}  {text}".TrimEnd();
@@ -25,7 +26,7 @@ public static class TraceText
         ArgumentNullException.ThrowIfNull(state);
         return string.Join(", ", state.Select(value => value switch
         {
-            // This value lists the nodes from which the node is cut off.
+            // A value with the role Cut lists the nodes from which the node is cut off, so an empty text means that there are none.
             { Role: StateRole.Cut, Text: "" } => "connected to all",
             { Text: "" } => $"no {value.Name}",
             _ => $"{value.Name} {Plain(value.Text)}",
@@ -55,6 +56,7 @@ public static class TraceText
     public static string Excerpt(string text, int at)
     {
         ArgumentNullException.ThrowIfNull(text);
+        // Around picks the part. Notation.Of quotes and escapes it, unless it looks like JSON.
         return Plain(Notation.Of(TextContrast.Around(text, at)));
     }
 
@@ -64,6 +66,7 @@ public static class TraceText
     {
         ArgumentNullException.ThrowIfNull(text);
         ArgumentNullException.ThrowIfNull(other);
+        // The part starts at the same index if the arguments are swapped, so the two excerpts can be compared side by side.
         string part = TextContrast.AroundDifference(text, other);
         string quoted = Plain(Notation.Of(part));
         bool isPrefix = text.StartsWith(other, StringComparison.Ordinal) || other.StartsWith(text, StringComparison.Ordinal);

@@ -5,8 +5,9 @@ namespace Labs.Testing;
 /// <summary>The text of a student's record, JSON object, tuple or list, split into its top-level members, so that a report can compare or
 /// shorten them one by one.</summary>
 /// <remarks>For example, <c>Put(Key="a", Version=2)</c> has the opening <c>Put(</c>, the labels <c>Key=</c> and <c>Version=</c>, and the
-/// closing <c>)</c>. The text must be in the notation of <see cref="ShortText.InReportNotation"/>. The trace may have <i>cut</i>
-/// (truncated) it, as in <c>Put(Key="a", ...)</c>.</remarks>
+/// closing <c>)</c>. The text must already be in the notation of reports (<see cref="ShortText.InReportNotation"/>), which writes records
+/// like that and JSON objects like <c>{Key="a"}</c>. The trace may have <i>cut</i> (truncated) the text, as in
+/// <c>Put(Key="a", ...)</c>.</remarks>
 /// <param name="Opening">The text before the first member.</param>
 /// <param name="Members">At least one member. A label is a name with its '=' or colon, and is empty for an item of a list or tuple.</param>
 internal sealed partial record ValueParts(string Opening, List<(string Label, string Value)> Members, char Closing)
@@ -39,6 +40,7 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
     /// <summary>Splits the text between a pair of brackets into its fields or arguments.</summary>
     public static List<(string Label, string Value)> Split(string inner) =>
     [
+        // Items splits a list at its top-level commas, and ignores commas in strings. It expects square brackets around the text.
         .. from part in RecordText.Items($"[{inner}]")
            let label = Label().Match(part).Value
            select (label, part[label.Length..]),
@@ -54,6 +56,7 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
         // Nulls and the dots for omitted items reveal no type.
         var items = Members.Select(member => member.Value).Where(item => item is not ("null" or "" or ['.', ..]));
         var types = items.Select(ApparentTypeOf).Distinct().ToList();
+        // Either the types differ, or the only type is that of a string or an object.
         return types.Count > 1 || (types is [['"' or '{', ..]] && Members.Count is > 1 and <= UniformTupleItemsMax);
     }
 

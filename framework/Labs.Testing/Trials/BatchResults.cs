@@ -8,11 +8,12 @@ namespace Labs.Testing;
 /// <para>Trials run in parallel and finish in any order, but the reported results must not depend on that order. So the running tally is
 /// used only to stop early. A <i>recount</i> then goes through the results in the order of the trials, and ignores those that a single
 /// thread would never have run.</para>
-/// <para>This class is not thread-safe.</para>
+/// <para>A batch runs its trials in up to three rounds, which differ in their number of threads. A round resumes at
+/// <see cref="RecountUntilGap"/>, and <see cref="RecountAll"/> comes after the last round. This class is not thread-safe.</para>
 /// </remarks>
 internal sealed class BatchResults(int trialCount, VerdictRule rule)
 {
-    // This many failed or inconclusive trials are enough for a report.
+    // This many failed or inconclusive (NotChecked) trials are enough for a report.
     private const int NotPassedForReport = 3;
 
     // Indexed by trial. An entry is null while its trial has no result.
@@ -36,6 +37,7 @@ internal sealed class BatchResults(int trialCount, VerdictRule rule)
     public bool CanStopEarly()
     {
         bool hasSeenEnough = HasEndlessTrial || _tally.Failed + _tally.NotChecked >= NotPassedForReport;
+        // The rule may tolerate a few trials that don't pass. Judge assumes that the remaining trials pass, and so gives the best case.
         return hasSeenEnough && rule.Judge(_tally, trialCount - _tally.Count) != Verdict.Passed;
     }
 

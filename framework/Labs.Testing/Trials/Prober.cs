@@ -20,6 +20,8 @@ internal static class Prober
 {
     public static TrialResult Run(TrialSimulator simulator, TrialOptions options)
     {
+        // IsProbed is true for Probing.Always and for a run that records its events. A slow submission is given less work from some event
+        // on, its "load cutoff", and probes make it look slower. So RunProbed may repeat the run, to give it an unprobed run's cutoff.
         if (options.IsProbed)
             return LoadCutoff.RunProbed(simulator, options);
 
@@ -33,11 +35,11 @@ internal static class Prober
     /// <returns>The probed run, or <paramref name="unprobed"/> if that didn't fail or probes can't explain its failure.</returns>
     public static TrialResult RerunIfFailed(TrialSimulator simulator, TrialResult unprobed, TrialOptions options)
     {
-        // Probes can't help if the lab has none, or if the failure already names a line of code, as an exception does.
+        // CanBeExplained is false if the lab has no probes, or if the failure already names a line of code, as an exception does.
         if (unprobed.Verdict != Verdict.Failed || !unprobed.Run.CanBeExplained)
             return unprobed;
 
-        // A slow submission is given less work after its load cutoff. Probes make it look slower, so reuse the unprobed run's cutoff.
+        // Reuse the unprobed run's load cutoff, so that both runs get the same work.
         var probed = simulator.Run(options with { Probing = Probing.Always, LoadCutoff = LoadCutoff.Of(unprobed) });
 
         // If the hashes differ, the probes have changed the run, and their findings don't explain the original failure.

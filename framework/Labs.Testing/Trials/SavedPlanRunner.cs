@@ -23,14 +23,16 @@ internal static class SavedPlanRunner
     /// <summary>Runs the saved plan that the options contain. Call it only if <see cref="MustRunInFull"/> is true.</summary>
     public static TrialResult Run(TrialSimulator simulator, TrialOptions options)
     {
+        // Prober.Run runs the trial, and may rerun it to inspect the servers' state, which helps to explain a failure.
         var first = Prober.Run(simulator, options);
         if (!HasPassedCutShort(first))
             return first;
 
+        // IsFullSize raises the limits. The load cutoff is the event after which a slow submission gets less work, and this run has none.
         var fullSize = Prober.Run(simulator, options with { IsFullSize = true, LoadCutoff = TrialOptions.NoLoadCutoff });
 
-        // To write a report, TracedReplay calls this method again, with the result's cutoff in the options. That cutoff applies only to the
-        // first run above, so the result must store the first run's cutoff.
+        // A replay for a report comes through this method again, with the cutoff that the result stores. The replay must repeat the first
+        // run above, so Copy returns the full-size result with the first run's cutoff.
         var result = LoadCutoff.Copy(from: first, to: fullSize);
         return HasPassedCutShort(result) ? AsInconclusive(result) : result;
     }
@@ -38,7 +40,8 @@ internal static class SavedPlanRunner
     /// <summary>Whether the options contain a saved plan whose steps must not be cut short.</summary>
     public static bool MustRunInFull(TrialOptions options)
     {
-        // A schedule either dictates the run's steps, or allows all steps, so that the scenario chooses them at random.
+        // A schedule says which faults and steps may happen. If it allows all steps, the scenario chooses them at random. Otherwise it
+        // lists the saved steps.
         bool hasSavedSteps = options.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind);
 
         // MayCutPlanShort is for plans whose size no person has chosen. For example, the grader sets it while it removes steps from a
@@ -46,6 +49,7 @@ internal static class SavedPlanRunner
         return hasSavedSteps && !options.MayCutPlanShort;
     }
 
+    // Run.Search holds what a scenario with steps reports about its run.
     private static bool HasPassedCutShort(TrialResult result) => result is { Verdict: Verdict.Passed, Run.Search.IsCutShort: true };
 
     /// <summary>Turns a pass into an inconclusive result, because even the run at full size has had a step cut short.</summary>
@@ -54,7 +58,7 @@ internal static class SavedPlanRunner
         // Both 'end' and 'cause' record that a limit on work has stopped the trial. The cause decides whether a grade can tolerate that.
         var inconclusive = TrialOutcome.NotChecked(passed.Seed, passed.Run, TooLarge, end: EarlyEnd.Cap, cause: UncheckedCause.Limit);
 
-        // Outcome builds a new result from the run alone. A report also needs the submission's output, and the servers' common name.
+        // NotChecked builds a new result from the run alone. A report also needs the submission's output, and the servers' group name.
         return inconclusive with { Console = passed.Console, ServerGroup = passed.ServerGroup };
     }
 }

@@ -20,6 +20,7 @@ internal sealed class SingleRun
     public SingleRun(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
         _scenario = scenario;
+        // OnLimit lets Labs' own tests observe the limits that the scenario applies.
         var world = new World(WorldOptionsFor(scenario, submission, seed, options)) { OnLimit = options.OnLimit };
         int servers = options.Servers ?? scenario.ServersOf(seed);
         _trial = new Trial(world, submission, servers);
@@ -32,7 +33,8 @@ internal sealed class SingleRun
         var result = RunScenario();
         var kernel = _trial.World.Kernel;
 
-        // The kernel's judge records how the run ended. That end is Aborted if and only if RunScenario has caught a SuiteException.
+        // The kernel is the world's event loop, and its judge records how the run ended. That end is Aborted if and only if RunScenario
+        // has caught a SuiteException.
         var suiteError = (kernel.Judge.End as RunEnd.Aborted)?.Error;
         var ended = new EndedRun(result, suiteError, kernel.Thread.HasStoppedEndlessLoop);
 
@@ -70,17 +72,20 @@ internal sealed class SingleRun
         }
         catch (SubjectException missing)
         {
+            // Add the part of the lab (A, B, ...) to the message. IsUnwritten makes reports say "not written yet".
             throw new SubjectException($"{missing.Message} Part {_scenario.Part} needs it.", missing.IsUnwritten);
         }
         catch (SuiteException broken)
         {
+            // This wraps an unexpected exception of the suite. A failed check doesn't get here, but becomes the run's failure.
             return ResultOfSuiteError(broken.GetBaseException(), console.ToString());
         }
     }
 
     private TrialResult ResultOf(RunResult run, string console)
     {
-        // Announcements are a scenario's sentences about what it is doing, which reports quote.
+        // Announcements are a scenario's sentences about what it is doing, which reports quote. A scenario withholds them if they are
+        // secret, or if its random steps could make them false.
         if (!_scenario.ShowsAnnouncements)
             run = run with { Announcements = [] };
 
@@ -90,7 +95,8 @@ internal sealed class SingleRun
         // World.Run has returned, so the judge has recorded an end.
         var result = TrialOutcome.Of(world.Seed, judge.End!, judge.Rules, run);
 
-        // If all servers belong to one group, reports can simply say "server 0". The empty string means that they don't.
+        // If all servers' addresses have the same group, such as raft in raft/0, reports can simply say "server 0". Otherwise
+        // ServerGroup must be the empty string, because null there means "unknown".
         string? serverGroup = NodeNames.FindOnlyServerGroup(world.Nodes.Select(node => node.Address));
         return result with { Console = console, ServerGroup = serverGroup ?? "" };
     }
@@ -99,7 +105,8 @@ internal sealed class SingleRun
     {
         var world = _trial.World;
 
-        // A student's own test (IsMine) is either code or a file of steps (Plan). An exception in such code is an ordinary test failure.
+        // An exception in a test that the student has written (IsMine) is an ordinary failure. But if that test is only a file of steps
+        // (Plan), the code that threw is the suite's.
         bool isStudentsCode = _scenario is { IsMine: true, Plan: null };
         if (isStudentsCode)
             return TrialResult.WithoutRun(world.Seed, Scenario.FailureOf(error, world.Now));
@@ -118,7 +125,6 @@ internal sealed class SingleRun
         return new TrialResult(world.Seed, Verdict.Inconclusive, emptyRun, console) { UncheckedCause = UncheckedCause.SuiteException };
     }
 
-    // WorldOptions documents each of these options.
     private static WorldOptions WorldOptionsFor(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
         // A run of a hidden scenario, which students don't get, never records the fields of the student's objects.
@@ -130,14 +136,21 @@ internal sealed class SingleRun
             RecordedAssemblies = recordsFields ? submission.OwnAssemblies : [],
             // A probed run reads the state that the student's servers expose, in order to explain a failure.
             Explains = options.IsProbed,
+            // Restricts which of the seed's faults may happen.
             Schedule = options.Schedule,
+            // A breakpoint for a debugger.
             Stop = options.Stop,
             TimeLimit = TimeSpan.FromSeconds(scenario.LimitSeconds),
+            // The lab's rules that give only a warning if they are broken.
             AdviceRules = scenario.AdviceRules,
+            // Lets a stress test stop before it runs out of real time or memory.
             IsNearHostLimit = options.IsNearHostLimit,
+            // These two decide whether long steps are cut short to keep the trial cheap.
             LoadCutoff = options.LoadCutoff,
             IsFullSize = options.IsFullSize,
+            // Checks that each random step could be read back from a saved file.
             ChecksSteps = options.ChecksSteps,
+            // Lowers the limits that detect endless loops.
             LoopLimitDivisor = options.LoopLimitDivisor,
             Cancel = options.Cancel,
         };
