@@ -7,9 +7,10 @@ namespace Labs.Testing;
 /// and there is enough to report.</summary>
 /// <remarks>
 /// <para>The work is done in up to three <see cref="TrialRound"/>s: the first trial alone, then the others in parallel, and finally, if a
-/// parallel trial ran short of memory or time, the rest one at a time. <see cref="BatchResults"/> decides when to stop.</para>
-/// <para>The results must not depend on the number of threads. Trials start in the order of their seeds, so every trial before the last one
-/// that counts has run. The results of later trials are ignored.</para>
+/// parallel trial ran short of memory or time, the rest one at a time. Each round resumes at the first trial that has no result, and adds
+/// its results to the shared <see cref="BatchResults"/>, which decides when to stop.</para>
+/// <para>The results must not depend on the number of threads. So trials start in the order of <c>seeds</c>, and the final recount ignores
+/// any trial that a single thread would have stopped before.</para>
 /// </remarks>
 /// <param name="run">Runs the trial of a seed. It is called from several threads at once.</param>
 /// <param name="hangLimit">The wall-clock time after which a trial is abandoned and fails as hung.</param>
@@ -29,17 +30,19 @@ internal sealed class TrialBatch(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     {
         // Run the first trial alone. An endless loop usually occurs in every trial, and would fill the heap on all threads at once.
         RunRound(threads: 1, endTrial: 1);
-        var parallelRound = RunRound(Math.Min(Environment.ProcessorCount, seeds.Count - 1), seeds.Count);
-        // The threads share one heap, so a trial may have run short of memory only because of another trial. The parallel round drops such
-        // a result and stops, and the rest is run on one thread. But not after an endless trial, which may still hold the memory.
+        var parallelRound = RunRound(threads: Math.Min(Environment.ProcessorCount, seeds.Count - 1), endTrial: seeds.Count);
+        // The threads share one heap, so a trial may have run short of memory only because of another trial. The parallel round then drops
+        // that result and stops. Retrying on one thread helps only if no trial has looped, hung or run out of memory (HasEndlessTrial),
+        // because such a trial may still hold the memory.
         if (parallelRound.HasDroppedResult && !_results.HasEndlessTrial)
-            RunRound(threads: 1, seeds.Count);
+            RunRound(threads: 1, endTrial: seeds.Count);
 
         if (_results.FirstError is { } error)
             ExceptionDispatchInfo.Throw(error);
         return _results.RecountAll();
     }
 
+    // Runs the remaining trials whose index is below endTrial, and blocks until they have ended or been abandoned.
     private TrialRound RunRound(int threads, int endTrial)
     {
         var round = new TrialRound(seeds, run, _results, threads, endTrial);

@@ -15,8 +15,9 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     /// <summary>Why the trial is <see cref="Verdict.Inconclusive"/>; <see langword="null"/> if it passed or failed.</summary>
     public UncheckedCause? UncheckedCause { get; init; }
 
-    /// <summary>The name of the run's only group of servers, with which a report can write <c>raft/0</c> as <c>server 0</c> even without a
-    /// trace. It is empty if there is no single such group, and null if that is unknown.</summary>
+    /// <summary>The name of the run's only group of servers, such as <c>raft</c>; empty if there isn't exactly one, and null if
+    /// unknown.</summary>
+    /// <remarks>With this name, a report can write the address <c>raft/0</c> as <c>server 0</c> even without a trace.</remarks>
     [JsonInclude]
     internal string? ServerGroup { get; init; }
 
@@ -40,9 +41,11 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 
     /// <summary>Whether the trial was a stress test that stopped, for example at a limit, before it could pass or fail.</summary>
+    /// <remarks><c>Run.Search</c> holds the notes of a scenario with random steps, the only kind that has stress tests.</remarks>
     public bool HasEndedEarly() => Verdict != Verdict.Failed && Run.Search is { EarlyEnd: not EarlyEnd.None };
 
     /// <summary>Creates the result of a trial that failed without a complete run, and so has no statistics or events.</summary>
     public static TrialResult WithoutRun(ulong seed, Failure failure) =>
-        new(seed, Verdict.Failed, new RunResult(failure, null, TimeSpan.Zero, 0, 0, 0, 0, [], []));
+        new(seed, Verdict.Failed, new RunResult(
+            failure, Inconclusive: null, VirtualTime: TimeSpan.Zero, TraceHash: 0, Events: 0, Calls: 0, Bytes: 0, Margins: [], Trace: []));
 }

@@ -20,6 +20,8 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
 
     // A thread that is not listed has ended or was abandoned, and must not touch the results.
     private readonly List<TrialThread> _liveThreads = [];
+
+    // Resume at the first trial without a result. This call also makes "results" stop counting later trials, which will be run again.
     private int _nextTrial = results.RecountUntilGap();
 
     /// <summary>Whether a result was discarded because its trial ran short of memory or real time, which a trial on another thread may have
@@ -48,6 +50,7 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     {
         var thread = new TrialThread();
         _liveThreads.Add(thread);
+        // UnsafeStart keeps the caller's execution context, with its AsyncLocal values, out of the trials.
         new Thread(() => Work(thread)) { IsBackground = true, Name = "trials" }.UnsafeStart();
     }
 
@@ -73,6 +76,7 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_liveThreads.Contains(thread))
                 return null;
+            // CanStopEarly holds once the scenario can no longer pass, and there are enough failures for a report.
             bool mustStop = results.FirstError is not null || HasDroppedResult || results.CanStopEarly() || _nextTrial >= endTrial;
             if (mustStop)
             {
@@ -104,7 +108,8 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         }
     }
 
-    // Called each time a whole WatchInterval has passed without a thread ending.
+    // Called each time a whole WatchInterval has passed without a thread ending. Interrupted waits aren't counted, so a trial may run
+    // somewhat longer than hangLimit.
     private void ReplaceHungThreads(TimeSpan hangLimit)
     {
         foreach (var thread in _liveThreads.ToArray())

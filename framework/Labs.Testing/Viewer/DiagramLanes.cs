@@ -2,7 +2,8 @@ namespace Labs.Testing;
 
 /// <summary>Chooses which nodes get a column (a vertical lane) in the space-time diagram of a run, so that a run with many nodes stays
 /// readable.</summary>
-/// <remarks>A node's <i>group</i> is the first half of its address, such as <c>raft</c> in <c>raft/2</c>.</remarks>
+/// <remarks>A node's <i>group</i> is the first half of its address, such as <c>raft</c> in <c>raft/2</c>. A node's history is a list of
+/// <i>conditions</i> (up, down, cut off, and so on), each of which lasts from its event <c>Since</c> until the next condition.</remarks>
 internal static class DiagramLanes
 {
     // With up to ShowAllMax nodes, the page opens with all of them. With more, it opens with a selection of at most SelectionMax.
@@ -17,15 +18,17 @@ internal static class DiagramLanes
     /// <summary>Returns the nodes that are visible when the page opens.</summary>
     /// <remarks>If there are too many to show all, the nodes involved in the failure come first, and the rest of the first involved
     /// server's group fills any remaining places.</remarks>
+    /// <param name="diagnosis">The failure's explanation. Its <c>Evidence</c> is the facts for the report, the most relevant first.</param>
     public static IEnumerable<string> InitialNodes(Diagnosis diagnosis)
     {
         var scene = diagnosis.Scene;
         string[] all = AllNodes(scene.Index);
         if (all.Length <= ShowAllMax)
             return all;
+        // A fact about several nodes has an empty Node.
         var inEvidence = diagnosis.Evidence.Select(evidence => evidence.Node).Where(node => node.Length > 0);
-        // scene.Nodes is sorted by importance. It gets only half of the places at first, to leave room for the nodes that the report's
-        // evidence names. Intersect removes the duplicates below, and keeps this order.
+        // scene.Nodes lists the nodes that took part in the failure, the most important first. They get only half of the places at first,
+        // to leave room for the nodes in the evidence. Intersect removes the duplicates below, and keeps this order.
         string[] involved = [.. scene.Nodes.Take(SelectionMax / 2), .. inEvidence, .. scene.Nodes];
         var firstServerGroup = involved.DefaultIfEmpty(all[0]).Select(TracedEvents.GroupOf).Except(["client"]).Take(1);
         var groupMembers = firstServerGroup.SelectMany(group => all.Where(node => TracedEvents.GroupOf(node) == group));
@@ -37,14 +40,15 @@ internal static class DiagramLanes
     /// <remarks>Every node is cut off from an isolated node, so tinting for any cut link would tint all columns.</remarks>
     public static bool IsCutOff(RunIndex index, NodeCondition condition)
     {
+        // The event that began the condition tells whose condition it is.
         string group = TracedEvents.GroupOf(condition.Since.Node);
         int groupSize = index.Nodes.Count(node => TracedEvents.GroupOf(node) == group);
         int cutOffInGroup = condition.CutOffFrom.Count(node => TracedEvents.GroupOf(node) == group);
         return cutOffInGroup * 2 >= groupSize || condition.CutOffFrom.Count * 2 >= index.Nodes.Count;
     }
 
-    // Whether a node was shut down for good before a later generation of its group began, such as "group2" after "group". A node's
-    // conditions are its history of being up, down and so on, and each lasts from the event "Since".
+    // Whether a node was shut down for good before a later generation of its group began, such as "group2" after "group". Events' Ids
+    // grow with time.
     private static bool IsReplaced(RunIndex index, string node)
     {
         var finalShutdown = index.ConditionsOf(node).Reverse().TakeWhile(condition => condition.IsDown).LastOrDefault();

@@ -20,33 +20,40 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
     // A cache of indexes into "texts". A long run repeats a few messages thousands of times, and each should be formatted only once.
     private readonly Dictionary<(EventKind Kind, string Text), int> _rowTextIndexes = [];
 
+    /// <summary>Returns the columns, and fills the two tables with the strings and source lines that they use.</summary>
+    /// <param name="focus">Corrects causes that would mislead a reader, and hides events whose row would repeat another row.</param>
     public List<(string Name, long[] Values)> Create(RunIndex index, RunFocus focus)
     {
         var previousTicks = index.Events.Select(happened => happened.At.Ticks).Prepend(0);
+        // In a Lost event, Cause is the Id of the event that sent the message, and Value is the reason for the loss.
         var lossReasonsBySend = index.Events.Where(lost => lost.Event == EventKind.Lost).ToLookup(lost => lost.Cause, lost => lost.Value);
         return
         [
             // The ticks since the previous event.
             ("at", [.. index.Events.Zip(previousTicks, (happened, previous) => happened.At.Ticks - previous)]),
             Column("node", happened => texts.IndexOfNode(happened.Node)),
+            // Kind is the event's kind as a word, which a lab may choose itself. Event is the same kind as an enum.
             Column("kind", happened => texts.IndexOf(happened.Kind)),
             Column("text", happened => RowTextIndex(happened)),
-            // How many events back the event's cause is; 0 if it has none.
+            // How many events back the event's cause is; 0 if it has none. Events have consecutive Ids.
             Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id),
-            // How many events back its remote call or client operation began. Here, 0 means that this event begins it.
+            // How many events back the event's remote call or client operation began; 0 in its first event, and NoEvent outside any call.
             Column("call", happened => happened.Call == 0 ? PageData.NoEvent : happened.Id - happened.Call),
+            // For a message, the node at the other end.
             Column("peer", happened => texts.IndexOfNode(happened.Peer)),
+            // The name by which similar events are grouped, such as a request's type.
             Column("type", happened => texts.IndexOf(happened.Type)),
             // Part of a call that merely repeats the previous call, such as an idle heartbeat. The page folds these events away.
             Flag("repeated", happened => index.RepeatedCallEventIds.Contains(happened.Id)),
             Flag("hidden", focus.IsHidden),
-            // A message arrives. The event's cause is the event that sent the message.
+            // A request arrives (Receive), or a reply does, in time (Answer) or not (Late). The cause is the event that sent the message.
             Flag("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late),
             Flag("turns", IsTurningPoint),
             Flag("delayed", happened => happened.Variant == EventVariant.Delayed),
             // If the event sent a message that was lost, the reason for the loss; otherwise the empty text.
             Column("fate", happened => texts.IndexOf(lossReasonsBySend[happened.Id].LastOrDefault())),
-            // The submission's line behind the event, and a line from which that code was called.
+            // The submission's line behind the event, and a line from which that code was called: the direct caller if it is known, or
+            // else the call in the submission's outermost class (Outer).
             Column("source", happened => excerpts.NumberOf(happened.Source)),
             Column("caller", happened => excerpts.NumberOf(happened.Caller ?? happened.Outer)),
         ];
@@ -56,7 +63,7 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
         (string, long[]) Flag(string name, Func<TraceEvent, bool> holds) => Column(name, happened => holds(happened) ? 1 : 0);
     }
 
-    // Only messages (events with a Peer) are served from the cache. Other events' rows can depend on more than their kind and text.
+    // Events without a Peer are not messages, and are formatted each time, because their rows can depend on more than the cache's key.
     private int RowTextIndex(TraceEvent happened)
     {
         var key = (happened.Event, happened.Text);
@@ -66,14 +73,16 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
     }
 
     // A turning point is an event that the page offers as context for what a node does later: a crash, a restart (a Start with a variant),
-    // or a change of state, such as a new term or role. The progress of the log and changes of the network's links don't count.
+    // or a change of state, such as a new term or role. State lists the values that the event has changed. The progress of the log (Log,
+    // Commit, AppliedState) and changes of the network's links (Cut) don't count.
     private static bool IsTurningPoint(TraceEvent happened) =>
         happened is { Event: EventKind.Crash } or { Event: EventKind.Start, Variant: not EventVariant.None }
         || (happened.State ?? []).Any(value =>
             value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not AppliedState });
 
     // Returns the text of the event's row in the page's list. The row shows the peer separately, so a message's text leaves it out. Records
-    // are compacted, as in Vote(Term=3), so that most messages fit into the row.
+    // are compacted, as in Vote(Term=3), so that most messages fit into the row. Here, EventKind.Call is a node's call of a test object,
+    // such as its state machine. Explanation is the first wrong state that was found inside a server.
     private string RowText(TraceEvent happened) => happened switch
     {
         { Event: EventKind.Lost } => words.Reword($"{happened.Type} to {happened.Peer}: {happened.Value}"),
@@ -87,8 +96,8 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
         _ => words.Reword(happened.Text),
     };
 
-    // A run can have two failure events, but only the one that counts has a Violation. Prefer the Violation if it belongs to this event,
-    // because it knows which part of its text is an exception's message, which must not be reworded.
+    // A Violation is a failure's text in structured form. Prefer it, because rewording a Violation leaves an exception's message intact.
+    // A run can have two failure events but keeps only one Violation, so compare the texts to see whether it belongs to this event.
     private string FailureRowText(TraceEvent happened, Violation? violation) =>
         violation?.Text == happened.Text ? words.Reword(violation).Text : words.Reword(happened.Text);
 }

@@ -18,16 +18,19 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
     // In the column "value": the field or item no longer exists.
     private const int Removed = -1;
 
-    // In the column "earlier": the step belongs to its event.
+    // In the column "earlier": the step ran as a part of its event, and so has no time of its own.
     private const int DuringEvent = -1;
 
     private readonly RunIndex _index = RunIndex.Of(run);
     private readonly int _firstEvent = run.Trace[0].Id;
 
+    /// <param name="scene">The analysis of the run's failure. <c>Fields</c> is the recorded history, and <c>Formatter.Reword</c> gives a
+    /// node its name in reports, such as <c>server 0</c> for <c>raft/0</c>.</param>
     public JsonObject ToJson(FailureScene scene)
     {
         var log = scene.Fields.Log;
-        // The page navigates by events, so each step is attached to the event at which its changes should appear.
+        // The page navigates by events. A step's Event is the Id of the event at which its changes appear, and StepEvents adjusts it so
+        // that the fields change together with the node's other displayed state, such as its role.
         var steps = new StepEvents(_index).MoveToShownEvents(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
         var changes = steps.SelectMany(step => step.Changes).ToList();
         var previousEvents = steps.Select(step => step.Event).Prepend(_firstEvent);
@@ -45,15 +48,16 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
             ["event"] = Column(steps.Zip(previousEvents, (step, previous) => step.Event - previous)),
             ["earlier"] = Column(steps.Select(MillisecondsBeforeEvent)),
             ["node"] = Column(steps.Select(step => textIndex(scene.Formatter.Reword(step.Node)))),
+            // The method of the lab's interface with which the step began, if any, and a source line that ran in the step.
             ["method"] = Column(steps.Select(step => textIndex(step.Method))),
             ["source"] = Column(steps.Select(step => excerpts.NumberOf(step.Source))),
             ["count"] = Column(steps.Select(step => step.Changes.Count)),
             // One entry per change, in the order of the steps. "count" says how many changes belong to each step.
             ["path"] = Column(changes.Select(change => change.Key)),
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textIndex(change.Value))),
-            // Single values. A set is recorded like a dictionary, and "member" is the dummy value by which the page recognizes its items.
-            // "fullAt" is the time at which the recording reached its limit, if it did. After that, only the final values are known.
+            // The rest are single values. A set is recorded like a dictionary, and the page recognizes its items by this dummy value.
             ["member"] = textIndex(FieldText.SetItemValue),
+            // The time at which the recording reached its limit, if it did. After that, only the final values are known.
             ["fullAt"] = log.FullAt?.TotalSeconds,
             ["focus"] = textIndex(scene.Formatter.Reword(initialNode ?? "")),
         };
@@ -61,8 +65,8 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
 
     private static JsonArray Column(IEnumerable<int> numbers) => new([.. numbers.Select(number => (JsonNode)number)]);
 
-    // Some code, such as a timer's callback, runs without producing an event. Its step is attached to a nearby event, and this offset lets
-    // the page show the step's own time.
+    // Some code, such as a timer's callback, runs without producing an event (IsOfEvent is false). Its step is attached to a nearby event,
+    // and this offset lets the page show the step's own time.
     private int MillisecondsBeforeEvent(FieldStep step) =>
         step.IsOfEvent ? DuringEvent : (int)Math.Max(0, (_index.Find(step.Event)!.At - step.At).TotalMilliseconds);
 }

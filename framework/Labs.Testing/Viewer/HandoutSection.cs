@@ -16,6 +16,7 @@ internal static partial class HandoutSection
     {
         if (section?.Split('#') is not [var path, var anchor])
             return [];
+        // AnchorOf gives GitHub's anchor for a heading, such as "part-a-elections" for "## Part A: Elections", and null for other lines.
         string[] lines = [.. Read(path, folder).SkipWhile(line => HandoutLinks.AnchorOf(line) != anchor)];
         if (lines is not [var heading, .. var rest])
             return [];

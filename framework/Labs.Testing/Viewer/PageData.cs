@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// <para>The members of <see cref="Head"/>, <see cref="Diagram"/>, <see cref="Panels"/> and <see cref="Tables"/> are merged into one flat
 /// JSON object, together with the arrays of <see cref="EventColumns"/>, so their names must not collide. <c>Scripts/run.js</c> reads that
 /// object, in which <c>Silent</c> becomes <c>run.silent</c>. A page can open an older page for comparison, so keep the name and the meaning
-/// of each member.</para>
+/// of each member. <c>Scripts/elements.js</c> declares the members' types for the scripts, so add a new member there too.</para>
 /// <para>Most integers are references. An event is its index in the arrays of <see cref="EventColumns"/>. A node is the index of its name
 /// in <see cref="Tables.Texts"/>. A source line is its position in <see cref="Tables.Code"/>, counted from 1, or 0 for none. A string that
 /// doesn't apply to the run is empty.</para>
@@ -20,17 +20,23 @@ internal static partial class PageData
 
     /// <summary>The texts that a page has for any run, even a run without events.</summary>
     /// <param name="During">What the scenario was doing when the run went wrong.</param>
-    /// <param name="Test">A link to the scenario's source line. Its <c>file</c> is empty if reports don't name that line.</param>
+    /// <param name="Test">A link to the scenario's source line, as <c>{ file, line, path }</c>. If reports don't name that line, it has
+    /// only an empty <c>file</c>.</param>
+    /// <param name="Verdict">The kind of failure, such as <c>safety</c>, or else <c>passed</c> or <c>inconclusive</c>.</param>
     /// <param name="Reason">The message of the failure or, if an earlier cause of the failure is known, of that cause.</param>
     /// <param name="Rule">The lab's rule that was broken.</param>
     /// <param name="After">If <paramref name="Reason"/> is an earlier cause, the failure that followed from it.</param>
     /// <param name="See">A link to the section of the lab's handout that explains the failure.</param>
     /// <param name="Details">The failure's longer text, such as a stack trace.</param>
     /// <param name="Hint">The heading and the paragraphs of the section in <paramref name="See"/>.</param>
-    /// <param name="Without">If the page includes a passing run for comparison, the fault or step that this passing run lacks.</param>
+    /// <param name="Console">What the submission printed.</param>
+    /// <param name="Hash">The hash of the run's events, in hexadecimal.</param>
+    /// <param name="Without">The page may include a second run for comparison, which passes because one fault or step was left out. This
+    /// text describes what was left out.</param>
     /// <param name="Replays">The commands that repeat the trial.</param>
     /// <param name="Story">The run in plain sentences, each as <c>[event, seconds, text]</c>.</param>
-    /// <param name="First">The number that reports show for the event with the index 0. A long trace lacks its beginning.</param>
+    /// <param name="First">The number that reports show for the event with the index 0. It is above 1 if a long trace has dropped its
+    /// beginning.</param>
     public sealed record Head(
         string Title,
         string During,
@@ -50,21 +56,24 @@ internal static partial class PageData
         int First);
 
     /// <summary>What the space-time diagram needs besides the events themselves.</summary>
-    /// <param name="State">The changes of the nodes' state values, such as a term, as one flat list. Each change is its event and the
-    /// number of values, followed by three numbers per value: the indexes of its name and text in <see cref="Tables.Texts"/>, and its
-    /// <see cref="Simulation.StateRole"/>.</param>
+    /// <param name="State">The changes of the nodes' state values, such as a term, as one flat list. An event that changes two values adds
+    /// <c>event, 2, name, text, role, name, text, role</c>. Names and texts are indexes into <see cref="Tables.Texts"/>. A role is a
+    /// <see cref="Simulation.StateRole"/>, which says what the value means.</param>
+    /// <param name="Looks">How to draw each kind of event that occurs in the run.</param>
     /// <param name="Nodes">The nodes that can have a lane, in order.</param>
     /// <param name="Conditions">For each node, the pair <c>[node, conditions]</c>, with its <see cref="Condition"/>s in order of
     /// time.</param>
     public sealed record Diagram(int[] State, EventLook[] Looks, int[] Nodes, object[][] Conditions, Operation[] Operations);
 
     /// <summary>What the page shows about the failure, and how the page opens.</summary>
-    /// <param name="Violation">The event at which the failure first showed.</param>
-    /// <param name="Breaking">The event that broke the rule; without such an event, the same as <paramref name="Violation"/>.</param>
-    /// <param name="IsBrokenByEvent">Whether a single event broke the rule. That isn't so for a timeout, for example.</param>
+    /// <param name="Violation">The event at which a check first noticed something wrong.</param>
+    /// <param name="Breaking">The event on a node that led to <paramref name="Violation"/>. If there is none, as for a timeout, it equals
+    /// <paramref name="Violation"/>.</param>
+    /// <param name="IsBrokenByEvent">Whether there is such an event on a node.</param>
     /// <param name="Thrown">The event at which the student's code threw; <see cref="NoEvent"/> without a stack trace of that code.</param>
-    /// <param name="Accused">The operations that may have caused the failure.</param>
-    /// <param name="Silent">If the run timed out, the last request on each link from a caller to a target that had fallen silent.</param>
+    /// <param name="Accused">The operations that the page retraces, such as those that returned a wrong result or never finished.</param>
+    /// <param name="Silent">If the run timed out, the events at which a node last sent a request to a peer that it then stopped
+    /// calling.</param>
     /// <param name="IsStall">Whether the run failed for lack of progress, and the diagnosis has found what it was waiting for.</param>
     /// <param name="Opening">The event that is selected when the page opens.</param>
     /// <param name="FirstLanes">The nodes that are shown when the page opens.</param>
@@ -84,29 +93,40 @@ internal static partial class PageData
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JsonObject? Fields);
 
     /// <summary>The source excerpts and the strings to which the other parts refer by number.</summary>
+    /// <param name="Code">One <c>{ file, line, path, first, text }</c> per source line, from <see cref="SourceExcerpts"/>.</param>
     public sealed record Tables(JsonArray Code, string[] Texts);
 
     /// <summary>The status of a node, which lasts from the event <paramref name="From"/> until the node's next condition begins.</summary>
     /// <param name="Cut">Whether the node is cut off from so many others that its lane is tinted.</param>
     /// <param name="Epoch">The node's term, view or ballot.</param>
-    /// <param name="Role">A <see cref="Simulation.StateRole"/>. <c>elements.js</c> has a copy of that enum's numbers, which must
-    /// match.</param>
+    /// <param name="Role">Follower, candidate or leader, as a <see cref="Simulation.StateRole"/>. <c>elements.js</c> has a copy of that
+    /// enum's numbers, which must match.</param>
     public sealed record Condition(int From, bool Up, bool Paused, bool Cut, string Epoch, int Role);
 
     /// <summary>An operation of a client.</summary>
     /// <param name="To">The event at which it returned, or <see cref="NoEvent"/>.</param>
     /// <param name="Place">Its position in the longest legal order of operations that the consistency check found; 0 if it has
     /// none.</param>
+    /// <param name="IsWrong">Whether a check has found that its result is wrong.</param>
     public sealed record Operation(int From, int To, int Place, bool IsWrong);
 
-    /// <summary>An operation that may have caused the failure. <paramref name="Steps"/> are the events that belong to it.</summary>
+    /// <summary>An operation in <see cref="Panels.Accused"/>. <paramref name="Steps"/> are the events that belong to it.</summary>
     public sealed record Suspect(string Title, int[] Steps);
 
-    /// <summary>A row of the failure report's timeline. Most members mirror those of <see cref="Testing.Evidence"/>.</summary>
+    /// <summary>A row of the failure report's timeline, which states one fact that led to the failure.</summary>
+    /// <param name="At">The virtual time, formatted for display.</param>
+    /// <param name="Text">What the node does, without a subject, such as <c>restarts</c>.</param>
+    /// <param name="Details">The lines below the text, such as the changes of fields.</param>
+    /// <param name="Event">The event that a click on the row selects.</param>
+    /// <param name="Source">The submission's source line that the row points to.</param>
+    /// <param name="Outer">The source line shown as "called from", if <paramref name="Source"/> ran on behalf of another class.</param>
+    /// <param name="Paths">The student's fields that the row names, as indexes into the paths in <see cref="Panels.Fields"/>.</param>
+    /// <param name="Depth">The row's level of indentation.</param>
     /// <param name="IsLead">Whether the report marks this row as the likely cause.</param>
     public sealed record EvidenceRow(
         string At, int Node, string Text, string[] Details, int Event, int Source, int Outer, int[] Paths, int Depth, bool IsLead);
 
+    // The JSON source generator completes this class, which is why both it and PageData are partial.
     [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
     [JsonSerializable(typeof(Head))]
     [JsonSerializable(typeof(Diagram))]

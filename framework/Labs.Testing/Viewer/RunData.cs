@@ -8,7 +8,10 @@ namespace Labs.Testing;
 /// <summary>Turns a traced run and its <see cref="Diagnosis"/> into the JSON from which an HTML page draws the run and explains its
 /// failure.</summary>
 /// <remarks>
-/// <para><see cref="PageData"/> defines the format and explains each member.</para>
+/// <para>The diagnosis has two halves. Its <c>Scene</c> says what the failure is about: which events, operations and nodes. Its
+/// <see cref="Evidence"/> is the facts that led to the failure, each of which the page shows as a row.</para>
+/// <para><see cref="PageData"/> defines the format and explains each member. The JSON is one flat object, made of four parts (head,
+/// diagram, panels and tables) and one array for each property of the events.</para>
 /// <para>To keep the page small, the parts of that format refer to strings and source lines by number. Building a part adds entries to
 /// those two tables, <c>_texts</c> and <c>_excerpts</c>, so the tables must be built last. The page refers to an event by its index in the
 /// trace, and not by its <c>Id</c>, so convert each event with <see cref="EventIndex"/>.</para>
@@ -19,7 +22,7 @@ internal sealed class RunData
     private const int StoryMax = 200;
     private const int StoryWithNoiseMax = StoryMax / 4;
 
-    // The most suspect operations and silent links that the page lists.
+    // How many suspect operations the page lists, and how many silent links (pairs of nodes between which requests have stopped).
     private const int AccusedMax = 3;
     private const int SilentMax = 6;
 
@@ -28,6 +31,7 @@ internal sealed class RunData
     // Rewrites texts in the notation of reports, for example "raft/0" as "server 0".
     private readonly PhraseFormatter _wording;
 
+    // The table of source lines. Its WithPaths adds nothing to the table, but rewrites the file paths in a text so that they can be opened.
     private readonly SourceExcerpts _excerpts;
     private readonly PageTexts _texts;
 
@@ -41,6 +45,7 @@ internal sealed class RunData
 
     private RunResult Run => _page.Result.Run;
 
+    // Ids are consecutive and count from 1, but a long trace has dropped its beginning.
     private int FirstEventId => Run.Trace is [var first, ..] ? first.Id : 1;
 
     /// <summary>Returns the run's <i>story</i>, its account in plain sentences, or only the end of a very long story.</summary>
@@ -48,6 +53,7 @@ internal sealed class RunData
     /// only if the story stays short with them, as it usually does after shrinking.</remarks>
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
     {
+        // Deviations are the run's faults, delays and random steps. If there are many, drop the noise at once, before it is formatted.
         var sentences = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
         if (sentences.Count > StoryWithNoiseMax)
             sentences = [.. sentences.Where(sentence => !sentence.IsNoise)];
@@ -90,11 +96,14 @@ internal sealed class RunData
             member.WriteTo(json);
     }
 
+    // "during" is the scenario's own description of the phase in which the run went wrong, such as "the leader is cut off".
     private PageData.Head Head(Announcement? during)
     {
         var result = _page.Result;
         // A run that passed may still have broken an advisory rule. The page then shows that warning in place of a failure.
         var advice = Run is { Failure: null, Inconclusive: null } ? Advice.FindBrokenRule(result) : null;
+        // A violation is what a check has found: its text, the broken rule, and the section of the lab's README about it (FirstSection).
+        // Its Cause, if any, is an earlier wrong state inside a server. The page then leads with that cause, and puts the failure in After.
         var violation = (advice ?? ReasonPhrasing.Reword(result)).WithTexts(_excerpts.WithPaths);
         string verdict = Run.Failure is { } failure ? FailureReport.KindName(failure.Kind) : $"{result.Verdict}".ToLowerInvariant();
         return new PageData.Head(
@@ -137,12 +146,14 @@ internal sealed class RunData
             EventIndex(condition.Since),
             Up: !condition.IsDown,
             condition.IsPaused,
-            DiagramLanes.IsCutOff(index, condition),
-            condition.Epoch?.Text ?? "",
+            Cut: DiagramLanes.IsCutOff(index, condition),
+            Epoch: condition.Epoch?.Text ?? "",
             (int)condition.Role);
 
         PageData.Operation Operation(TracedOperation operation) => new(
-            EventIndex(operation.Begin), operation.End is { } end ? EventIndex(end) : PageData.NoEvent, operation.LegalOrderPosition,
+            From: EventIndex(operation.Begin),
+            To: operation.End is { } end ? EventIndex(end) : PageData.NoEvent,
+            Place: operation.LegalOrderPosition,
             operation.IsWrong);
     }
 
@@ -154,7 +165,8 @@ internal sealed class RunData
         foreach (var value in change.State)
         {
             yield return _texts.IndexOf(value.Name);
-            // A Cut value lists addresses, which get their names in reports. In other values, only records are compacted.
+            // A Cut value lists the addresses from which the node is cut off, and these become names such as "server 0". Other values keep
+            // their addresses, and only have their records shortened, as in Vote(Term=3).
             yield return _texts.IndexOf(value.Role == StateRole.Cut
                 ? _wording.Reword(value.Text)
                 : PhraseFormatter.CompactRecords(value.Text));
@@ -166,6 +178,8 @@ internal sealed class RunData
     {
         var scene = diagnosis.Scene;
         var stepEvents = new StepEvents(scene.Index);
+        // FirstSymptom is the event at which a check first noticed something wrong, and OffendingEvent is the event on a node that led to
+        // it. A timeout has no such event, but a Chain: what the late work waited for, what that waited for, and so on, one clue per link.
         return new PageData.Panels(
             Violation: EventIndex(scene.FirstSymptom),
             Breaking: EventIndex(scene.OffendingEvent ?? scene.FirstSymptom),
@@ -195,7 +209,8 @@ internal sealed class RunData
             evidence.Depth,
             IsLead: evidence == diagnosis.Lead);
 
-        // If the evidence describes a node's whole reaction to an input (a "turn"), link to the event that shows the resulting state.
+        // A "turn" is a node's whole reaction to an input, such as a message. For a turn, link to the event that shows the resulting state,
+        // which may be a separate event at the same instant.
         TraceEvent EventOf(Evidence evidence) => evidence.DescribesTurn ? stepEvents.ResultOf(evidence.Event) : evidence.Event;
     }
 
@@ -224,8 +239,11 @@ internal sealed class RunData
         return diagnosis.Lead ?? lastClue ?? diagnosis.ShownRows.FirstOrDefault();
     }
 
-    // Names an operation, given its first event. A client's operation (Invoke) describes itself. A direct call from the scenario (Called or
-    // Pending) is best described by the randomized step that made it (Deviates), if there is one.
+    // Names an operation by the kind of its first event:
+    // - Invoke begins a client's operation, and has a suitable text.
+    // - Called and Pending begin a direct call from the scenario to a node. If a random step made the call, the cause is a Deviates event
+    //   with that step's text.
+    // - Any other event begins work of the node itself.
     private string TitleOf(TraceEvent begin, RunIndex index)
     {
         if (begin.Event == EventKind.Invoke)

@@ -4,16 +4,21 @@ namespace Labs.Testing;
 
 /// <summary>Selects the events that the HTML page of a run presents around its failure, so that a student needn't search the whole
 /// trace.</summary>
-/// <remarks>For an operation that went wrong, the page lists the events that belong to it. For a <i>stall</i>, a failure for lack of
-/// progress, it lists the links on which requests have stopped. <see cref="CauseOf"/> adjusts the causes in the trace where they would
-/// mislead a reader.</remarks>
+/// <remarks>
+/// <para>For an operation that went wrong, the page lists the events that belong to it. For a <i>stall</i>, a failure for lack of progress,
+/// it lists the links on which requests have stopped.</para>
+/// <para>Events have Ids that grow with time, and each event has at most one earlier event as its <i>cause</i>. For example, the cause of a
+/// message's arrival is its sending. <c>_index.CauseOf</c> returns the recorded cause, whereas this class's <see cref="CauseOf"/> corrects
+/// it where it would mislead a reader.</para>
+/// </remarks>
 internal sealed class RunFocus(FailureScene scene)
 {
+    // A link counts as silent if its last request was sent more than this much virtual time before the end of the run.
     private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(0.5);
 
     private readonly RunIndex _index = scene.Index;
 
-    // An event of the kind Expects or Pending shows that the scenario was waiting for something.
+    // Expects marks a wait of the scenario that never ended, and Pending marks its call of a node that never returned.
     private bool HasStalledInWait => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
 
     /// <summary>Returns the event that the page shows as an event's cause; null if there is none.</summary>
@@ -27,14 +32,14 @@ internal sealed class RunFocus(FailureScene scene)
         bool isBegunByScenario = happened.Event is EventKind.Invoke or EventKind.Deviates;
         while (isBegunByScenario && cause?.Event == EventKind.Invoke)
             cause = _index.CauseOf(cause);
-        // A failure without a cause, such as a timeout, gets the last sentence in which the scenario said what it was doing.
+        // A failure without a cause, such as a timeout, gets the scenario's last sentence about what it was doing (a Story event).
         return cause ?? (happened.Event == EventKind.Failure ? _index.Last(EventKind.Story) : null);
     }
 
     /// <summary>Whether the page omits an event's row, because another row says the same.</summary>
     public bool IsHidden(TraceEvent happened) => happened.Event switch
     {
-        // A fault or delay also shows in the events that it affects, but a step of a randomized scenario always needs its row.
+        // Hide the record of a fault or delay, which shows in the events that it affects. Keep a step of a randomized scenario (PlanStep).
         EventKind.Deviates => happened.Type != PlanStep.Kind,
         // If a message is lost at the instant at which it is sent, the row of the send shows the loss.
         EventKind.Lost => _index.CauseOf(happened)?.At == happened.At,
@@ -50,12 +55,13 @@ internal sealed class RunFocus(FailureScene scene)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
         var causes = CausesBetween(begin, end);
+        // CallOf returns the remote call that an event belongs to, if any. Send is the event that sent the call's request.
         var earlierRequests = causes.Select(_index.CallOf).Where(call => call?.Caller == begin.Node && call.Send.Id < begin.Id)
             .Select(call => call!.Send);
         var crashes = _index.Events.Where(crash => crash.Event == EventKind.Crash && crash.Id > begin.Id && crash.Id < end.Id);
         var effects = _index.EffectsOf(begin).TakeWhile(effect => effect.Id < end.Id);
-        var steps = effects.Concat(causes).Concat(earlierRequests).Concat(crashes).Concat([begin, end]);
-        return [.. steps.Where(step => !IsHidden(step)).DistinctBy(step => step.Id).OrderBy(step => step.Id)];
+        var related = effects.Concat(causes).Concat(earlierRequests).Concat(crashes).Concat([begin, end]);
+        return [.. related.Where(happened => !IsHidden(happened)).DistinctBy(happened => happened.Id).OrderBy(happened => happened.Id)];
     }
 
     /// <summary>Returns the last request on each <i>link</i> (a caller and a target) that has been silent for a while at the end of a
@@ -66,8 +72,8 @@ internal sealed class RunFocus(FailureScene scene)
         .Where(call => callers.Contains(call.Caller)).GroupBy(call => (call.Caller, call.Target), (_, link) => link.Last().Send)
         .Where(last => _index.Events[^1].At - last.At > SilenceThreshold).OrderBy(last => last.Id);
 
-    // Follows the chain of causes from "end" back to "begin", and returns it latest first. The next cause in the chain is included too if
-    // it is the arrival of a reply (Answer) at the operation's node, so that EventsOf finds the request behind that reply.
+    // Returns the chain of causes of "end" that are later than "begin", latest first. It includes one more cause if that is the arrival of
+    // a reply (Answer) at the operation's node, so that EventsOf finds the request behind that reply.
     private List<TraceEvent> CausesBetween(TraceEvent begin, TraceEvent end)
     {
         var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();

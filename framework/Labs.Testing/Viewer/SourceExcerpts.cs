@@ -7,9 +7,14 @@ namespace Labs.Testing;
 
 /// <summary>Collects the source lines that the HTML page of a run refers to, so that the page can quote the code behind an event and link
 /// to it.</summary>
-/// <remarks>While the page's data is built, <see cref="NumberOf"/> gives each distinct line a number. At the end, <see cref="All"/> reads
-/// the files and returns the table of excerpts. Code may be quoted only if the page has a <see cref="RunPage.SourceFolder"/> and
-/// <see cref="RunPage.MayQuote"/> allows it, which keeps reference solutions secret. Otherwise, an entry has no text and no link.</remarks>
+/// <remarks>
+/// <para>While the page's data is built, <see cref="NumberOf"/> gives each distinct line a number. At the end, <see cref="All"/> reads the
+/// files and returns the table of excerpts.</para>
+/// <para>A line names its file as the compiler was given it. <see cref="RunPage.PathFor"/> converts that name into a path on the reader's
+/// machine, relative to <see cref="RunPage.SourceFolder"/>. A page that goes to another machine has no such folder.</para>
+/// <para>Code may be quoted only if the page has that folder and <see cref="RunPage.MayQuote"/> allows it, which keeps reference solutions
+/// secret. Otherwise, an entry has no text and no link.</para>
+/// </remarks>
 internal sealed partial class SourceExcerpts(RunPage page)
 {
     // The lines of context that an excerpt has before and after its line, and the number of characters at which each line is cut off.

@@ -15,7 +15,8 @@ internal sealed class StepEvents(RunIndex index)
         .ToLookup(change => (change.Node, change.At));
 
     /// <summary>Returns the event that shows a node's state after it has handled an input, such as a message.</summary>
-    /// <remarks>This is the input itself if the input carries the change of state, or if no State event belongs to it.</remarks>
+    /// <remarks>This is the input itself if it lists the changed values in its own <c>State</c> property, or if no separate State event
+    /// belongs to it.</remarks>
     public TraceEvent ResultOf(TraceEvent input)
     {
         if (input.State is not null)
@@ -32,10 +33,11 @@ internal sealed class StepEvents(RunIndex index)
         foreach (var step in steps)
         {
             int eventId = step.Event;
-            // A step that produced no event of its own is merely placed near one, and has no input to follow.
+            // IsOfEvent means that the step's event belongs to its code. Other steps, such as a timer's, are merely placed near an event.
             if (step.IsOfEvent && index.Find(eventId) is { } input)
                 eventId = ResultOf(input).Id;
-            // A step in which a state machine executes a command never moves to an earlier event, so that each command keeps its own.
+            // This pattern finds a step in which a state machine executes a command: the node has applied log entries, and the step began
+            // with a method of the lab's interface. Such a step never moves to an earlier event, so that each command keeps its own event.
             if (step is { Applied: > 0, Method: not null })
                 eventId = Math.Max(eventId, step.Event);
             // A node's steps must stay in order, so a step is never shown before the node's previous step.
