@@ -9,13 +9,13 @@ namespace Labs.Simulation;
 /// <param name="Failure">The failure; <see langword="null"/> if there was none.</param>
 /// <param name="Inconclusive">The reason why the run proves nothing; <see langword="null"/> if it passed or failed.</param>
 /// <param name="VirtualTime">The virtual time at which the run ended.</param>
-/// <param name="TraceHash">A fingerprint of the run's events, which shows whether a replay took the same course. Untraced runs have it
-/// too.</param>
-/// <param name="Events">The number of events that the event loop ran.</param>
+/// <param name="TraceHash">A fingerprint of what happened in the run, which shows whether a replay took the same course. Untraced runs have
+/// it too.</param>
+/// <param name="Events">The number of callbacks that the event loop ran, which is unrelated to the length of the trace.</param>
 /// <param name="Calls">The number of calls between nodes.</param>
 /// <param name="Bytes">The payload bytes of all requests and replies.</param>
 /// <param name="Margins">How close the run came to each limit of the scenario, in the order in which the limits were first used.</param>
-/// <param name="Trace">The recorded events; empty in an untraced run.</param>
+/// <param name="Trace">What happened, such as messages, crashes and log lines; empty in an untraced run.</param>
 public sealed record RunResult(
     Failure? Failure,
     string? Inconclusive,
@@ -27,8 +27,9 @@ public sealed record RunResult(
     IReadOnlyList<Margin> Margins,
     IReadOnlyList<TraceEvent> Trace)
 {
-    /// <summary>The faults, delays and unusual event orders that happened, oldest first. They are recorded only if the run had a
-    /// <see cref="Schedule"/>.</summary>
+    /// <summary>The <i>deviations</i> that happened, oldest first: the faults, delays and unusual event orders.</summary>
+    /// <remarks>They are recorded only if the run had a <see cref="Schedule"/>, which lists the keys of the deviations that may
+    /// happen.</remarks>
     public IReadOnlyList<Deviation> Deviations { get; init; } = [];
 
     /// <summary>A breakdown of the messages that exceeded a budget of calls or bytes; <see langword="null"/> if the run didn't fail in that
@@ -59,7 +60,7 @@ public sealed record RunResult(
 
     /// <summary>Whether the scenario recorded a history of client operations, but added no check with
     /// <see cref="World.AtAnyEnd"/>.</summary>
-    /// <remarks>This is a mistake of the lab's author: if the run ends early, the history is never checked.</remarks>
+    /// <remarks>This is a mistake of the lab's author: only such a check still looks at the history if the run ends early.</remarks>
     public bool HasUncheckedHistory { get; init; }
 
     /// <summary>The phases that the scenario announced with <see cref="World.Announce"/>, oldest first; empty in an untraced run.</summary>

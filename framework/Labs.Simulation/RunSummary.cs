@@ -16,26 +16,29 @@ internal static class RunSummary
         if (end is RunEnd.Aborted(var error))
             throw error is SetupException ? error : new SuiteException(error);
         var failure = (end as RunEnd.Failed)?.Failure;
-        var events = kernel.Trace.Final.ToList();
+        // The numbers of trace events are provisional during the run. Final renumbers them consecutively.
+        var traceEvents = kernel.Trace.Final.ToList();
         return new RunResult(
             WithCause(failure, kernel.Checks.Explanation),
-            (end as RunEnd.Undecided)?.Reason,
-            world.Now,
+            Inconclusive: (end as RunEnd.Undecided)?.Reason,
+            VirtualTime: world.Now,
             kernel.Trace.Hash,
             kernel.Events,
             world.Network.Calls,
             world.Network.Bytes,
             world.Margins.ToList(),
-            events)
+            Trace: traceEvents)
         {
-            Fields = kernel.FieldRecorder?.ToLog(events),
+            Fields = kernel.FieldRecorder?.ToLog(traceEvents),
             Announcements = kernel.Announcer?.ToList() ?? [],
             // The report of a stuck run compares the nodes' last states.
             FinalValues = failure?.Kind == FailureKind.Liveness ? kernel.StateRecorder.FinalValues : [],
             Deviations = kernel.DeviationFilter?.Recorded ?? [],
             UnusedKeys = kernel.DeviationFilter?.UnusedKeys ?? [],
+            // If the failure is an exceeded budget of calls or bytes, Explain lists the messages that were counted. Otherwise it is null.
             Traffic = world.Network.Recorder.Meter?.Explain(failure),
             Explanation = kernel.Checks.Explanation,
+            // The first violation of a rule that costs no points.
             Advice = kernel.Judge.Advice,
             Search = NotesOfSearch(world),
             // Reading the probes (see WithCause) takes time, so most runs skip it. If such a run fails, it is worth repeating with them.
@@ -56,9 +59,9 @@ internal static class RunSummary
     private static bool NeedsCause([NotNullWhen(true)] Failure? failure) =>
         failure is { Kind: FailureKind.Safety or FailureKind.Liveness or FailureKind.Budget };
 
-    // A search, which is a scenario with random steps, writes most of its notes to world.Search. Two facts are kept by the kernel instead,
-    // and are merged in here: whether the trial became a stress test (it is then called large), and the number of events after which the
-    // submission was found to be so slow that it got no more load.
+    // A search, which is a scenario with random steps, writes most of its notes to world.Search. The kernel keeps two more, added here:
+    // - IsLarge: whether the search has made the trial a stress test, to which budgets don't apply.
+    // - LoadCutoff, whose public name is SlowSince: the number of events after which a slow submission got no more load.
     private static SearchNotes? NotesOfSearch(World world)
     {
         bool isLarge = world.Kernel.Judge.Rules.IsLarge;

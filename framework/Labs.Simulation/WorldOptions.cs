@@ -4,18 +4,16 @@ namespace Labs.Simulation;
 
 /// <summary>Configures one run of a <see cref="World"/>: its seed, its limits, and what it records.</summary>
 /// <remarks>
-/// <para>The word <i>step</i> has two meanings here. In the limits, a step is a method call or a loop iteration (a backward branch) in the
-/// student's code, which measures computation independently of the machine. In a <i>search</i>, a scenario that generates a <i>plan</i> of
-/// random actions, a step is one such action, for example a crash.</para>
-/// <para>The simulator doesn't act on the options about plans and about the <i>host</i> (the process that runs the trial). It only carries
-/// them for the searches in Labs.Testing.</para>
+/// <para>The limits count work and not real time, so that they don't depend on the machine. An <i>event</i> is one callback of the event
+/// loop, such as a timer or the code after an await. A <i>step</i> is a method call or a loop iteration in the student's code.</para>
+/// <para>The limits can decide a verdict, and <c>grader/reference/limits.md</c> documents them. Keep that page in sync.</para>
 /// </remarks>
 public sealed record WorldOptions
 {
     /// <summary>The seed, which decides everything random in the run.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>Whether the run is traced, which means that it records its events and log lines.</summary>
+    /// <summary>Whether the run is traced, that is, records what happens, such as messages and log lines, for a report.</summary>
     /// <remarks>Tracing must not change the run, so <see cref="RunResult.TraceHash"/> is the same either way.</remarks>
     public bool KeepTrace { get; init; }
 
@@ -39,7 +37,7 @@ public sealed record WorldOptions
     /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
     public StopPoint? Stop { get; init; }
 
-    /// <summary>The longest virtual time of a run.</summary>
+    /// <summary>The longest virtual time of a run. A scenario that is still waiting then ends in a liveness failure.</summary>
     public TimeSpan TimeLimit { get; init; } = TimeSpan.FromSeconds(TimeLimits.ScenarioSeconds);
 
     /// <summary>The largest number of events in a run.</summary>
@@ -59,8 +57,8 @@ public sealed record WorldOptions
     /// <summary>The largest number of log lines of all nodes together. Later lines are dropped.</summary>
     public int LogLineLimit { get; init; } = 100_000;
 
-    /// <summary>The largest number of events that a trace keeps.</summary>
-    /// <remarks>If there are more, a long series of repeated messages is dropped, or else the oldest events.</remarks>
+    /// <summary>The largest number of entries that a trace keeps.</summary>
+    /// <remarks>If there are more, a long series of repeated messages is dropped, or else the oldest entries.</remarks>
     public int TraceLimit { get; init; } = 200_000;
 
     /// <summary>The assemblies whose objects have their fields recorded in a traced run. The assembly of the lab under test comes
@@ -71,20 +69,22 @@ public sealed record WorldOptions
     /// reason.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];
 
-    /// <summary>The number of events after which a stress test stops adding load; null to stop once the submission has used too many
+    /// <summary>The number of events after which a stress test stops adding load; null to decide by the submission's count of
     /// steps.</summary>
     /// <remarks>A replay may count slightly more steps than the original run, but must stop the load at the same event. So the replay is
-    /// given the original's <see cref="WorkLimits.LoadCutoff"/>.</remarks>
+    /// given the cutoff that the original run has found.</remarks>
     internal long? LoadCutoff { get; init; }
 
-    /// <summary>Returns whether the host is about to end the run for using too much real time or memory; null if the host has no such
-    /// limits.</summary>
+    /// <summary>Returns whether the <i>host</i>, the process that runs the trial, is about to end it for using too much real time or
+    /// memory; null if the host has no such limits.</summary>
+    /// <remarks>The simulator ignores this option and the next two. It only carries them for the <i>searches</i> in Labs.Testing: scenarios
+    /// that generate a <i>plan</i> of random actions, such as crashes.</remarks>
     internal Func<bool>? IsNearHostLimit { get; init; }
 
-    /// <summary>Whether a plan's steps run in full, instead of being cut short by the limits that keep random trials cheap.</summary>
+    /// <summary>Whether a plan's actions run in full, instead of being cut short by the limits that keep random trials cheap.</summary>
     internal bool IsFullSize { get; init; }
 
-    /// <summary>Whether a search checks that each step that it generates could be read back from a saved plan.</summary>
+    /// <summary>Whether a search checks that each of its actions (which plans call steps) could be read back from a saved plan.</summary>
     internal bool ChecksSteps { get; init; }
 
     /// <summary>The number by which the limits that detect endless loops are divided.</summary>

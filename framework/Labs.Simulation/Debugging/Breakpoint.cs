@@ -10,9 +10,10 @@ internal sealed class Breakpoint(StopPoint point)
     /// <param name="owner">The node whose code is about to run.</param>
     public void StopIfDue(Incarnation owner)
     {
-        if (_hasStopped || !point.IsDue(owner.Kernel.Events, owner.Node.Address, owner.Kernel.Now))
+        if (_hasStopped || !point.IsDue(iteration: owner.Kernel.Events, owner.Node.Address, owner.Kernel.Now))
             return;
         _hasStopped = true;
+        // Display is the node and the time, such as "raft/1 at 0.250000 s".
         point.Reached?.Invoke(owner.Display);
     }
 }

@@ -4,7 +4,7 @@ namespace Labs.Simulation;
 /// report.</summary>
 /// <remarks>The event's number in the trace would not work. It depends on log lines and on the instrumentation of the submission, which a
 /// debugged run lacks. So the event is identified by the iteration of the event loop, which is the same in both runs.</remarks>
-/// <param name="Iteration">The event's <see cref="TraceEvent.Iteration"/>.</param>
+/// <param name="Iteration">The iteration of the event loop in which the event was recorded (<see cref="TraceEvent.Iteration"/>).</param>
 /// <param name="Node">The address of the node in whose code to break; <see langword="null"/> for any node.</param>
 /// <param name="At">The event's virtual time. If the node runs no code at that time, the debugger breaks in the next code of any
 /// node.</param>

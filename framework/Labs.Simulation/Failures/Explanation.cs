@@ -9,7 +9,9 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Explanation(string Reason, TimeSpan At)
 {
-    /// <inheritdoc cref="Failure.Violation"/>
+    /// <summary>The description of the state in structured form, by default parsed from the constructor's sentence.</summary>
+    /// <remarks>Files saved by earlier releases contain only the sentence. So setting null is ignored, which keeps the parsed
+    /// violation.</remarks>
     public Violation Violation { get; init => field = value ?? field; } = Violation.Read(Reason);
 
     /// <summary>The <see cref="Violation"/> as one sentence. Setting it replaces the violation with one parsed from the sentence.</summary>

@@ -17,19 +17,21 @@ public sealed record Failure(FailureKind Kind, string Reason, TimeSpan At, strin
     /// <summary>The <see cref="Violation"/> as one sentence. Setting it replaces the violation with one parsed from the sentence.</summary>
     public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value, Details); }
 
-    /// <inheritdoc cref="Violation.See"/>
+    /// <summary>The section of the lab's README that explains the problem; <see langword="null"/> if there is none.</summary>
     public string? See => Violation.See;
 
-    /// <inheritdoc cref="Violation.Rule"/>
+    /// <summary>The id of the lab's rule that was broken; <see langword="null"/> if the check names none.</summary>
     public string? Rule => Violation.Rule;
 
-    /// <inheritdoc cref="Violation.Cause"/>
+    /// <summary>An earlier wrong state inside a server, which probably led to the failure; <see langword="null"/> if none was
+    /// seen.</summary>
     public Violation? Cause => Violation.Cause;
 
     /// <summary>The submission's line that threw, looped or left the simulation; <see langword="null"/> if none is known.</summary>
+    /// <remarks>It is parsed from the stack trace in <see cref="Details"/>.</remarks>
     public CodePlace? Place => CodePlace.In(Details);
 
     /// <summary>Creates a failure from a structured reason, without parsing any text.</summary>
     public static Failure Of(FailureKind kind, Violation violation, TimeSpan at, string details = "") =>
-        new(kind, "", at, details) { Violation = violation };
+        new(kind, Reason: "", at, details) { Violation = violation };
 }

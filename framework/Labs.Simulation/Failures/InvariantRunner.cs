@@ -7,6 +7,8 @@ namespace Labs.Simulation;
 /// looks for the cause of a failure.</para>
 /// <para>Probes are optional and may be buggy, and most runs don't read them. So code that reads probes must never change the verdict: it
 /// runs with <see cref="IsObserving"/> set, and its exceptions are caught here.</para>
+/// <para>The order after an event is <see cref="RecordState"/> (only in a traced run, which collects the details for a report), then
+/// <see cref="CheckProbes"/> (even if the event has failed the run), and then <see cref="CheckInvariants"/>.</para>
 /// </remarks>
 /// <param name="isProbed">Whether this run looks for wrong states in the probes. Most runs don't, because that takes time.</param>
 internal sealed class InvariantRunner(Kernel kernel, bool isProbed)
@@ -23,6 +25,8 @@ internal sealed class InvariantRunner(Kernel kernel, bool isProbed)
     public bool IsProbed => isProbed;
 
     /// <summary>Whether the running code only reads probes, so that its exceptions and side effects can't fail the run.</summary>
+    /// <remarks>While this is set, the simulator passes the student's exceptions on to the caller, and turns a side effect into an
+    /// exception.</remarks>
     public bool IsObserving { get; private set; }
 
     public void AddInvariant(Action<SimulatedNode> check) => _invariants.Add(check);
@@ -47,6 +51,7 @@ internal sealed class InvariantRunner(Kernel kernel, bool isProbed)
             }
             catch (FailureException failure)
             {
+                // This ends the run, unless the check is exempt: a rule that costs no points, or a budget in a stress test.
                 kernel.Judge.FailUnlessExempt(failure.Kind, failure.Violation);
             }
             catch (InconclusiveException inconclusive)
@@ -59,12 +64,13 @@ internal sealed class InvariantRunner(Kernel kernel, bool isProbed)
         }
     }
 
-    /// <summary>Records the changes of a node's fields and displayed state values in the trace.</summary>
-    /// <remarks>Errors in the node's probe can't fail the run.</remarks>
+    /// <summary>Records for the report how a node's fields have changed, and the values that the suite shows, such as the node's
+    /// term.</summary>
+    /// <remarks>The fields are read by reflection. The values may come from the node's probe, whose errors must not fail the run.</remarks>
     public void RecordState(SimulatedNode node)
     {
-        // The fields come first. Recording a changed state value may add a trace event, which then replaces the event that the trace
-        // regards as the cause of the node's current work.
+        // The fields must come first, because their changes are attributed to the trace's current cause. Recording a value may add a trace
+        // event, which then becomes the current cause.
         kernel.FieldRecorder?.Record(node);
         IsObserving = true;
         try
@@ -73,7 +79,7 @@ internal sealed class InvariantRunner(Kernel kernel, bool isProbed)
         }
         catch (Exception error) when (error is not SuiteException)
         {
-            // A state that can't be read is not shown.
+            // A state that can't be read is not shown. A SuiteException is an error of the lab's tests, which must not be hidden.
         }
 
         IsObserving = false;
@@ -117,7 +123,8 @@ internal sealed class InvariantRunner(Kernel kernel, bool isProbed)
                 // A FailureException describes a wrong state. Any other exception is reported as a broken probe.
                 var violation = (error as FailureException)?.Violation ?? Violation.Quoting(
                     $"the probe of {node.Address} can't be read: {error.GetType().Name}: ", ExceptionText.Message(error));
-                Explanation = new Explanation("", node.World.Now) { Violation = violation.WithTexts(ExceptionText.Shorten) };
+                // The texts may quote a student's values, so Shorten cuts the middle out of an overlong one.
+                Explanation = new Explanation(Reason: "", node.World.Now) { Violation = violation.WithTexts(ExceptionText.Shorten) };
                 kernel.Trace.Record(kernel.Now, "world", EventKind.Explanation, violation.ToString());
                 // Only the first wrong state is wanted. Clearing the list ends this loop, and all probing for the rest of the run.
                 _probeChecks.Clear();

@@ -9,8 +9,8 @@ namespace Labs.Simulation;
 /// <para>One mistake is so common that it gets its own reason: a remote call returns null if no reply came, and the code after the await
 /// dereferences that null. To recognize the mistake, this class tracks which code such a call resumes. The tracking must not add events to
 /// the queue, or existing seeds would give different runs.</para>
-/// <para>Two kinds of exception fail the run even if they are caught. They reveal state that the whole process shares, through which
-/// servers could communicate without the network.</para>
+/// <para>Two exceptions fail the run even if they are caught: a failed static initializer, and reading <c>Current</c> without an element.
+/// Both reveal state that the whole process shares, through which servers could communicate without the network.</para>
 /// </remarks>
 /// <param name="owner">The node, from one start until its crash.</param>
 internal sealed class NodeExceptions(Incarnation owner)
@@ -36,8 +36,9 @@ internal sealed class NodeExceptions(Incarnation owner)
         if (!owner.IsAlive || Kernel.IsOver)
             return;
         var suiteCode = owner.Node.World.SuiteCode;
-        // The lab's test suite also runs code on nodes, above all the scenario, which runs on the tester node. The suite's exceptions,
-        // including its failed checks, must not be reported as exceptions of the student's code.
+        // The lab's test suite also runs code on nodes, above all the scenario, which runs on the tester node. The suite's exceptions must
+        // not be reported as the student's. EndRunWithError ends the run as failed for a FailureException, as inconclusive for an
+        // InconclusiveException, and otherwise with an error of the suite.
         if (owner.IsTester || error is SetupException or FailureException or InconclusiveException || suiteCode.IsLabError(error))
             suiteCode.EndRunWithError(error, isScenario: owner.IsTester);
         else if (error is NotImplementedException or MessageException)
@@ -47,7 +48,8 @@ internal sealed class NodeExceptions(Incarnation owner)
     }
 
     /// <summary>Inspects an exception at the moment it is thrown, even if the node's code will catch it.</summary>
-    /// <remarks>A failure that is noted here is reported after the current event, unless the run has ended by then.</remarks>
+    /// <remarks><c>PendingFailures</c> fails the run only after the current event. So if the exception goes uncaught, <see cref="FailRun"/>
+    /// comes first and its reason wins. That is why the reasons here can say that the code caught the exception.</remarks>
     public void InspectFirstChance(Exception error)
     {
         // .NET remembers a failed static initializer, and throws the same exception to every server that uses the type.
@@ -73,6 +75,8 @@ internal sealed class NodeExceptions(Incarnation owner)
 
     /// <summary>Returns the work item to queue for a continuation: a tracking wrapper if an unanswered call is resuming it, and otherwise
     /// the item itself.</summary>
+    /// <remarks>Every continuation of the node passes through here. Those that are queued inside <see cref="WatchMissingReply"/> are the
+    /// ones that await the unanswered call.</remarks>
     public QueuedEvent WatchIfReplyIsMissing(in QueuedEvent work) =>
         _callBeingCompletedWithNull is { } call ? WrapWithCallTracking(work, call) : work;
 
@@ -102,13 +106,15 @@ internal sealed class NodeExceptions(Incarnation owner)
     private void FailWithOwnMessage(Exception error)
     {
         var topic = error is MessageException ? default : ViolationTopic.MissingMethod;
-        var violation = Violation.Quoting("", ExceptionText.Message(error)) with { Topic = topic };
+        // Quoting marks the message as a quotation, which reports never reword. MissingMethod lets them say that code is not written yet.
+        var violation = Violation.Quoting(introduction: "", ExceptionText.Message(error)) with { Topic = topic };
         Kernel.Judge.Fail(FailureKind.Exception, violation, $"{Address}: {ExceptionText.WithStackTrace(error)}");
     }
 
     private Violation Describe(Exception error, string from)
     {
         string introduction = $"{Address} threw {error.GetType().Name} from {from}: ";
+        // NoReplyText is, for example, "no reply to Vote from raft/2, sent at 1.250 s".
         return _causedByMissingReply is { } cause && ReferenceEquals(error, cause.Error)
             ? new Violation($"{introduction}{cause.Call.NoReplyText}, so the call returned null")
             : Violation.Quoting(introduction, MessageOf(error));

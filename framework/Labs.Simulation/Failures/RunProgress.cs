@@ -13,6 +13,7 @@ internal sealed class RunProgress(Kernel kernel)
         set
         {
             field = value;
+            // WaitRecorders exists only in a run that is repeated for a report. It remembers the waits, so that the report can show them.
             kernel.WaitRecorders?.Scenario.SetCurrent(value);
             if (value is null)
                 Completions++;
@@ -43,7 +44,9 @@ internal sealed class RunProgress(Kernel kernel)
 
     private void Fail(string reason)
     {
+        // Marks the current wait, and the calls that it is waiting for, as late in the report.
         kernel.WaitRecorders?.NoteStuck();
+        // This ends the run. If Labs has left out a current fault to simplify a failure, the run is inconclusive instead of failed.
         kernel.Judge.FailScenario(new FailureException(FailureKind.Liveness, reason));
     }
 }

@@ -7,8 +7,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para><see cref="ToString"/> joins the parts into the failure's <i>reason</i>, the sentence that a student reads. Its full form is
 /// <c>CAUSE; see LINK. After that: TEXT; see LINK</c>, in which the cause and the links are optional.</para>
-/// <para>Code that needs the rule or the link must read the member and never search the sentence, because a pattern can't tell our words
-/// from a student's values. Only <see cref="Read"/> parses sentences, so it must stay in step with that form.</para>
+/// <para>Code that needs the rule or the link must read the property and never search the sentence, because the sentence may quote a
+/// student's values. Only <see cref="Read"/> parses sentences, so it must stay in step with that form.</para>
 /// </remarks>
 /// <param name="Text">What was seen, without a link, such as 'term 3 has two leaders: servers 0 and 2'.</param>
 /// <param name="See">The section of the lab's README that explains the problem, such as <c>labs/NAME/README.md#votes</c>;
@@ -20,14 +20,14 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>An earlier wrong state inside a server, which probably led to this violation; <see langword="null"/> if none was
     /// seen.</summary>
-    /// <remarks>It comes from a probe (see <see cref="Explanation"/>).</remarks>
+    /// <remarks>It comes from a probe, an optional interface through which a student's server exposes its state.</remarks>
     public Violation? Cause { get; init; }
 
     /// <summary>The sentence with which the lab's README states the rule and its limit, in Markdown; <see langword="null"/> if it is not
     /// known.</summary>
     public string? Demand { get; init; }
 
-    /// <summary>The topic of the check, which decides how the failure is shown.</summary>
+    /// <summary>Marks the few violations that reports treat specially, such as code that is not written yet.</summary>
     public ViolationTopic Topic { get; init; }
 
     /// <summary>The message of the exception that is quoted at the end of <see cref="Text"/>; <see langword="null"/> if none is
@@ -37,8 +37,10 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>Parses a reason that exists only as text, because it comes from a stored file or from a check that writes its own
     /// link.</summary>
+    /// <remarks>It recovers only the text, the link, the cause and the topics for unwritten code. The other properties stay null.</remarks>
     /// <param name="reason">The failure's sentence.</param>
-    /// <param name="details">The failure's further lines. In files of release 1.2.0, they are what marks code as not written yet.</param>
+    /// <param name="details">The failure's further lines, such as a stack trace. Files of release 1.2.0 store no topic, so the topic is
+    /// inferred from the exception that these lines name.</param>
     public static Violation Read(string reason, string details = "")
     {
         ArgumentNullException.ThrowIfNull(reason);
@@ -47,6 +49,7 @@ public sealed partial record Violation(string Text, string? See = null, string? 
             : SplitOffLink(reason);
         return parsed with
         {
+            // The prefix must match the reason that OptionalPart, in Labs.Testing, gives if an optional part of the lab is not written.
             Topic = reason.StartsWith("no class implements ", StringComparison.Ordinal) ? ViolationTopic.MissingPart
                 : Missing().Match(details ?? "") is not { Success: true } missing ? ViolationTopic.Other
                 : missing.Groups["method"].Success ? ViolationTopic.MissingMethod
@@ -63,7 +66,7 @@ public sealed partial record Violation(string Text, string? See = null, string? 
     /// <summary>Returns the README section that the student should read first: that of the cause, or else the check's own.</summary>
     public string? FirstSection() => Cause?.See ?? See;
 
-    /// <summary>Returns the id of the rule, followed by its sentence without Markdown; empty if the check names no rule.</summary>
+    /// <summary>Returns the rule's id, followed by its <see cref="Demand"/> without Markdown; empty if the check names no rule.</summary>
     public string RuleText() => Demand is null ? Rule ?? "" : $"{Rule}: {InlineMarkdown().Replace(Demand, "${text}")}";
 
     /// <summary>Returns a copy with a function applied to <see cref="Text"/> and to the text of the cause, for example to rewrite

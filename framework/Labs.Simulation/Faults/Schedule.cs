@@ -7,6 +7,8 @@ namespace Labs.Simulation;
 /// crash of a node.</para>
 /// <para>A schedule is a filter: the deviations that it lists happen as the seed decides, and all others are left out. Leaving out a
 /// deviation doesn't change the others. A run without a schedule allows all deviations, and doesn't record which ones happened.</para>
+/// <para>A <i>search</i> is a scenario that generates a <i>plan</i> of random steps, and those steps are one kind of deviation. If the
+/// schedule allows that whole kind, the search generates its plan from the seed. Otherwise it replays the steps listed as keys.</para>
 /// </remarks>
 /// <param name="Keys">The keys of the allowed deviations; <see langword="null"/> for all. A key that is only a kind, such as <c>crash</c>,
 /// allows every deviation of that kind.</param>
@@ -18,12 +20,10 @@ public sealed record Schedule(IReadOnlyList<string>? Keys, int Variation = 0)
     /// <summary>A schedule that leaves nothing out. Use it to make a run record its deviations.</summary>
     public static Schedule Everything { get; } = new(Keys: null);
 
-    /// <summary>Whether a run that replays a plan (see <see cref="AllowsAll"/>) also reports which steps could come next. An exhaustive
-    /// search uses these steps to extend the plan.</summary>
+    /// <summary>Whether a run that replays a plan also reports which steps could come next.</summary>
+    /// <remarks>An exhaustive search extends the plan by each of these steps in turn, instead of choosing at random.</remarks>
     public bool ListsChoices { get; init; }
 
     /// <summary>Whether the schedule allows every deviation of a kind.</summary>
-    /// <remarks>A <i>search</i> is a scenario that generates a plan of random steps, and those steps are one kind of deviation. If all
-    /// steps are allowed, the search generates its plan from the seed. Otherwise it replays the steps in <see cref="Keys"/>.</remarks>
     public bool AllowsAll(string kind) => Keys is null || Keys.Contains(kind);
 }

@@ -1,10 +1,13 @@
 namespace Labs.Simulation;
 
 /// <summary>Recognizes timestamps and dates in a node's fields, so that a failure report can show them in the run's virtual time.</summary>
-/// <remarks>A node's clock has its own offset, so a raw timestamp means nothing to a reader, and it is just a <c>long</c> like any counter.
-/// This class therefore remembers the timestamps that the clock has returned. A number counts as a time if it equals one of them, or looks
-/// like a deadline computed from the latest. A wrong guess matters: the path is then marked <see cref="FieldPath.IsTime"/>, and the
-/// diagnosis ignores it when it compares states.</remarks>
+/// <remarks>
+/// <para>A node's clock has its own offset, so a raw timestamp means nothing to a reader. And a timestamp is just a <c>long</c>, like any
+/// counter. This class therefore remembers the timestamps that the clock has returned. A number counts as a time if it equals one of them,
+/// or looks like a deadline, as after <c>_deadline = GetTimestamp() + timeout</c>.</para>
+/// <para>Be careful about accepting more numbers. Reports ignore a field that holds a time when they compare states, so a counter that is
+/// mistaken for a time can hide a bug.</para>
+/// </remarks>
 internal sealed class ClockReadings(SimulatedNode node)
 {
     // A number counts as a deadline if it is at most this far after a timestamp that the code got at the current virtual time.
@@ -28,14 +31,14 @@ internal sealed class ClockReadings(SimulatedNode node)
     /// <summary>Formats a value as a virtual time, or returns null if it doesn't look like a time from this node's clock.</summary>
     public string? Describe(object value) => value switch
     {
-        long number when VirtualTimeOf(number) is { } time => Moment(time),
+        long number when VirtualTimeOf(number) is { } time => FormatTime(time),
         DateTimeOffset date => DescribeDate(date.UtcDateTime),
         DateTime date => DescribeDate(date),
         _ => null,
     };
 
     // Uses the same digits as the first column of the report's timeline, so that a reader can look the time up there.
-    private static string Moment(TimeSpan time) =>
+    private static string FormatTime(TimeSpan time) =>
         FormattableString.Invariant($"time {time.Ticks / TimeSpan.TicksPerMillisecond / 1000m:0.000} s");
 
     private TimeSpan? VirtualTimeOf(long number)
@@ -46,13 +49,13 @@ internal sealed class ClockReadings(SimulatedNode node)
         return isDeadline ? node.World.Now + TimeSpan.FromTicks(number - _lastTimestamp) : null;
     }
 
-    // A date counts only if it is near the node's current time of day. The raw time of day is shown too, because servers may compare it
-    // with a time from another node's clock.
+    // A date counts as a time only if it is near the node's current time of day. Its raw value is shown too, because servers may compare
+    // that value with a time from another node's clock.
     private string? DescribeDate(DateTime date)
     {
         var ahead = date - node.Clock.TimeOfDay.UtcDateTime;
         if (ahead.Duration() > TimeSpan.FromDays(2))
             return null;
-        return $"{Moment(node.World.Now + ahead)} ({date:HH:mm:ss.fff})";
+        return $"{FormatTime(node.World.Now + ahead)} ({date:HH:mm:ss.fff})";
     }
 }

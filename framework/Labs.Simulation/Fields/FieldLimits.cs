@@ -24,9 +24,9 @@ internal static class FieldLimits
     /// <summary>The longest text that a step records in full. In a longer text, a hash replaces the middle.</summary>
     public const int Characters = 160;
 
-    /// <summary>How many characters a run's <see cref="TextEditLog"/> may store. Long texts that no longer fit have unknown
-    /// content.</summary>
-    /// <remarks>A prefix shared with the text's previous version is charged too, but divided by <see cref="CharactersPerCost"/>.</remarks>
+    /// <summary>How many characters a run may store, in addition to the steps, to keep the exact content of shortened texts.</summary>
+    /// <remarks>Each version of a text is stored as what follows the prefix that it shares with the previous version. The length of that
+    /// prefix counts too, but divided by <see cref="CharactersPerCost"/>. The content of texts that no longer fit is unknown.</remarks>
     public const int EditedCharacters = 4_000_000;
 
     /// <summary>How many main objects of one node are recorded.</summary>
@@ -54,15 +54,16 @@ internal static class FieldLimits
     /// replay reaches its time limit.</remarks>
     public const int CostOfStepMin = 200;
 
-    /// <summary>How many of the submission's reads and writes are recorded in one step. Later ones are ignored.</summary>
+    /// <summary>How many <i>uses</i>, the submission's reads and writes, are recorded in one step. Later ones are ignored.</summary>
     public const int UsesOfStep = 4_000;
 
-    /// <summary>How many of the submission's reads and writes are recorded in one run. Later ones are ignored.</summary>
+    /// <summary>How many uses are recorded in one run. Later ones are ignored.</summary>
     public const int Uses = 5_000_000;
 
-    /// <summary>How many fields and items one <see cref="FieldReads"/> lists. The most recently read are kept.</summary>
+    /// <summary>How many of the fields and items that a node reads between two trace events are listed. The most recently read are
+    /// kept.</summary>
     public const int ReadsBetweenEvents = 40;
 
-    /// <summary>How many <see cref="FieldReads"/> a run keeps. The oldest are dropped.</summary>
+    /// <summary>How many such lists of reads (<see cref="FieldReads"/>) a run keeps. The oldest are dropped.</summary>
     public const int KeptReads = 20_000;
 }
