@@ -5,15 +5,15 @@ namespace Labs.Simulation;
 /// <para>There is a limit on lines and a limit on characters. Beyond either limit, the submission's further lines are dropped from the
 /// trace.</para>
 /// <para>Only a traced run (the replay from which a report is made) formats and keeps log lines, but it must have the same result as an
-/// untraced run. Excess lines count towards the limit that detects endless loops, and so can affect the result. Both kinds of run must
-/// therefore count lines. Only a traced run knows the number of characters, so that limit must do no more than hide lines.</para>
+/// untraced run. Both kinds of run count lines, so the limit on lines may affect the result. Only a traced run counts characters, so that
+/// limit must do no more than hide lines.</para>
 /// </remarks>
 internal sealed class LogLimits(Kernel kernel)
 {
     private const long CharactersMax = 50_000_000;
 
-    // Logging is slow, so each line over the limit is charged like this many loop iterations. An endless loop that logs is then stopped
-    // sooner.
+    // StepBudget stops a submission that runs too many loop iterations and calls (steps) while virtual time stands still. Logging is slow,
+    // so each line over the limit costs this many steps, and an endless loop that logs is stopped sooner.
     private const int StepsPerExcessLine = 100;
 
     private readonly int _linesMax = kernel.Options.LogLineLimit;
@@ -41,5 +41,6 @@ internal sealed class LogLimits(Kernel kernel)
             AddNoteToTrace($"log lines have over {CharactersMax:N0} characters; later ones are not shown");
     }
 
+    // The trace shows the note at the tester, the node that runs the scenario.
     private void AddNoteToTrace(string text) => kernel.Trace.Record(kernel.Now, "tester", EventKind.Note, text);
 }

@@ -38,7 +38,8 @@ internal sealed class NodeGuard(Incarnation owner)
     /// <summary>Fails the run if the running code belongs to another server, or to another incarnation of this server.</summary>
     public void FailIfOtherNodeCalls()
     {
-        // The tester is the node on which the scenario runs. It may use any node.
+        // Kernel.Current is the incarnation whose code is running. The tester, on which the scenario runs, may use any node. A wrong thread
+        // is left to CheckThread.
         if (Kernel.IsOver || Kernel.Current is not { IsTester: false } caller || caller == owner || !Kernel.Thread.IsCallingThread)
             return;
         string address = owner.IsAlive ? owner.Node.Address : $"{owner.Node.Address}, which has crashed";
@@ -51,13 +52,20 @@ internal sealed class NodeGuard(Incarnation owner)
 
     /// <summary>Runs an inspection: calls <paramref name="look"/> on the student's object immediately, as this node's code, without queuing
     /// an event. Inspections can't be nested.</summary>
-    /// <remarks>Usually, an exception from the student's code fails the run, and the result is the default value. But some inspections only
-    /// collect facts for a report (<see cref="InvariantRunner.IsObserving"/>), and must not change the verdict. Their exceptions propagate
-    /// to the caller, as a <see cref="FailureException"/> always does.</remarks>
+    /// <remarks>
+    /// <para>Usually, an exception from the student's code fails the run, and the result is the default value. An exception reaches the
+    /// caller instead in two cases:</para>
+    /// <list type="bullet">
+    /// <item>It is a <see cref="FailureException"/>, which means that a check has failed.</item>
+    /// <item>The inspection only collects facts for a report (<see cref="InvariantRunner.IsObserving"/>), and must not change the
+    /// verdict.</item>
+    /// </list>
+    /// </remarks>
     public TResult? Inspect<TService, TResult>(TService service, Func<TService, TResult> look)
     {
         IsInspected = true;
         _inspectionContext ??= new TurnContext(owner);
+        // Until Leave, the owner is Kernel.Current. The context detects code that blocks, or that continues after an await.
         var outer = Kernel.EventLoop.Enter(owner, _inspectionContext);
         try
         {

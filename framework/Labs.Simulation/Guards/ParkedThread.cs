@@ -9,8 +9,8 @@ namespace Labs.Simulation;
 /// <para>.NET can't abort a thread, and an exception would run the student's <c>catch</c> and <c>finally</c> blocks, which could change the
 /// run. So the thread first blocks in <see cref="Wait"/>. Once the run's result has been read, another thread calls <see cref="End"/>, and
 /// the parked thread unwinds its stack by throwing, which frees the run's memory.</para>
-/// <para>The submission may catch that exception. But Labs has instrumented its calls and loop iterations (its <i>steps</i>), and each of
-/// them now reaches <see cref="ContinueUnwinding"/>, which throws again where that is safe.</para>
+/// <para>The submission may catch that exception. But Labs has instrumented its calls and loop iterations (its <i>steps</i>), and each step
+/// now calls <see cref="ContinueUnwinding"/>. That method throws again in a loop iteration, but not at the start of a method.</para>
 /// <para>Unwinding is best effort. If it is risky or doesn't finish, the thread stays blocked forever, because a leaked thread is better
 /// than a crashed process.</para>
 /// </remarks>
@@ -42,6 +42,7 @@ internal sealed class ParkedThread
             .Sum(method => method.Value * (method.Key.GetMethodBody()?.ExceptionHandlingClauses.Count ?? 0));
         // If an exception left a static constructor, the runtime would cache it and throw it again in all later runs.
         _canUnwind = handlers <= HandlersMax && !StaticConstructorGuard.IsRunning;
+        // The thread may have been stopped at the very start of an async method, where throwing is unsafe (see ContinueUnwinding).
         _isInStateMachine = frames.FirstOrDefault()?.GetMethod()?.Name == nameof(IAsyncStateMachine.MoveNext);
         Interlocked.Increment(ref _count);
     }
@@ -56,7 +57,7 @@ internal sealed class ParkedThread
     /// <summary>Blocks the thread until <see cref="End"/> is called, and then begins to unwind its stack.</summary>
     public void Wait()
     {
-        // The current context is usually a TurnContext, which rejects blocking waits, so remove it while waiting.
+        // The simulator's context (TurnContext) throws if code blocks, so remove it while waiting.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         _released.Task.Wait();

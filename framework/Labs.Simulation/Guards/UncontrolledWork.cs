@@ -52,6 +52,7 @@ internal sealed class UncontrolledWork : EventListener
     }
 
     /// <summary>Ends the run because the code on the current stack has left the simulation.</summary>
+    /// <remarks>This only sets the run's verdict. It doesn't throw, so that code continues.</remarks>
     /// <param name="what">What the code did, as a phrase that follows "it", such as "blocked its thread".</param>
     /// <param name="fix">Advice for the student, in whole sentences.</param>
     public static void Fail(Incarnation node, string what, string fix)
@@ -79,6 +80,7 @@ internal sealed class UncontrolledWork : EventListener
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
         _isListenerActive |= _isTestingListener;
+        // This runs for events on every thread of the process. Only the code of a live node in an unfinished run is at fault.
         if (_kernel is not { IsOver: false, Current: { IsAlive: true } node })
             return;
         var what = string.Equals(eventData.EventName, "ThreadTransferSend", StringComparison.Ordinal)

@@ -5,12 +5,15 @@ namespace Labs.Simulation;
 /// <para>A <i>step</i> is a method call or a loop iteration in the submission. Each <i>instant</i> (one value of virtual time) gets a fresh
 /// budget of steps, which <see cref="StepBudget"/> counts down. This class adds up what the instants have used.</para>
 /// <para>The total has two thresholds. Above <see cref="WorldOptions.StepLimit"/>, the run is stopped. Above <see cref="SlowSteps"/>, the
-/// run continues, but a large trial (a stress test) stops adding load, so that it stays cheap.</para>
+/// run continues, but this class sets <see cref="LoadCutoff"/>. A large trial (a stress test) then stops adding load, so that it stays
+/// cheap.</para>
+/// <para>Labs replays a failed trial for its report, and the replay must take the same course. Its count of events is exactly the same, but
+/// its count of steps may not be.</para>
 /// </remarks>
 internal sealed class WorkLimits(WorldOptions options)
 {
     // The total of steps is sampled each time the number of events has grown by this fraction (1/n), so samples become ever rarer.
-    private const int SampleFraction = 8;
+    private const int SampleDivisor = 8;
 
     // KernelThread grants the steps of the first instant by the same formula. Keep the two in sync.
     private long _stepsPerInstant = options.StepLimitPerInstant / options.LoopLimitDivisor;
@@ -20,7 +23,7 @@ internal sealed class WorkLimits(WorldOptions options)
     /// <summary>The submission's steps before this instant.</summary>
     public long Steps => _steps;
 
-    /// <summary>The value of <see cref="Steps"/> at the last sample, for decisions that must be the same in a repeated run.</summary>
+    /// <summary>The value of <see cref="Steps"/> at the last sample, for decisions that must be the same in a replay.</summary>
     /// <remarks>Two runs of a trial can differ by a few steps, for example those of a static initializer. Samples are so far apart that
     /// both runs still cross a threshold at the same event.</remarks>
     public long SampledSteps { get; private set; }
@@ -43,10 +46,10 @@ internal sealed class WorkLimits(WorldOptions options)
 
     private void Sample(Kernel kernel)
     {
-        _eventsAtNextSample = kernel.Events + 1 + (kernel.Events / SampleFraction);
+        _eventsAtNextSample = kernel.Events + 1 + (kernel.Events / SampleDivisor);
         SampledSteps = _steps;
-        // A repeated run may count more steps, for example because it formats log lines. It must still cut off the load at the same event,
-        // so it is given the cutoff of the first run.
+        // A replay may count more steps, for example because it formats log lines. It must still cut off the load at the same event, so it
+        // is given the cutoff of the first run.
         bool isSlow = options.LoadCutoff is { } firstRunsCutoff ? kernel.Events >= firstRunsCutoff : _steps > SlowSteps;
         if (isSlow)
             LoadCutoff ??= kernel.Events;

@@ -30,7 +30,8 @@ internal sealed class EventLoop(Kernel kernel)
     public long Events { get; private set; }
 
     /// <summary>The incarnation whose code is running; null while the simulator's own code runs.</summary>
-    /// <remarks>It is also null while an invariant is checked, except while the invariant reads a server (<see cref="Enter"/>).</remarks>
+    /// <remarks>It is also null while an invariant (a scenario's check that runs after each turn) is running, except while the invariant
+    /// reads a server (<see cref="Enter"/>).</remarks>
     public Incarnation? Current { get; private set; }
 
     /// <summary>Whether a call of <see cref="RunUntil"/> is on the stack.</summary>
@@ -46,6 +47,7 @@ internal sealed class EventLoop(Kernel kernel)
         {
             if (!_queue.TryDequeue(out var work, out long time))
             {
+                // The scenario is still waiting, but nothing can happen anymore.
                 kernel.Progress.FailAtDeadlock();
                 return;
             }
@@ -63,8 +65,8 @@ internal sealed class EventLoop(Kernel kernel)
     /// <summary>Queues an event for an absolute virtual time, in ticks.</summary>
     public void Enqueue(long time, ulong priority, QueuedEvent work)
     {
-        // A segment identifies the stretch of code that is running, from which the trace learns what caused the new event. An event that is
-        // queued again after its node's pause keeps its original segment.
+        // Remember which stretch of code (segment) is queuing the event, so that the trace can show the event's cause. An event that is
+        // queued again after its node's pause already has a segment, and keeps it.
         if (kernel.IsTraced && work.Segment == CauseTracker.NoSegment)
             work = work with { Segment = kernel.Trace.Causes.Segment };
         _queue.Enqueue(time, priority, work);
@@ -73,7 +75,9 @@ internal sealed class EventLoop(Kernel kernel)
     /// <summary>Whether any event of an incarnation is queued, such as a timer or the end of a call.</summary>
     public bool HasWorkOf(Incarnation owner) => _queue.Any(work => work.Owner == owner && !work.IsObsolete);
 
-    /// <summary>Runs a callback as its owner's code, within the current turn. An exception that escapes is the owner's failure.</summary>
+    /// <summary>Runs a callback as its owner's code, within the current turn.</summary>
+    /// <remarks>An exception that escapes fails the run, unless the owner has crashed. Without an owner, the exception propagates. Calls
+    /// can be nested: the arrival of a message has no owner, and runs the target's handler through this method.</remarks>
     /// <param name="owner">The owner; null for the simulator's own callbacks, such as the arrival of a message.</param>
     /// <param name="runsNodeCode">Whether the callback runs the owner's code, instead of only completing a task that it awaits.</param>
     public void Execute(Incarnation? owner, SendOrPostCallback run, object? state, bool runsNodeCode)
@@ -84,9 +88,11 @@ internal sealed class EventLoop(Kernel kernel)
         ExecutionContext.Restore(kernel.Thread.InitialContext);
         var outer = Current;
         Current = owner;
-        // If code completes a task, .NET resumes its awaiters at once, but only those that began to wait in the current context. So each
-        // callback gets a new context. Every awaiter is then queued as an event, and the seed decides when it runs.
+        // When a task completes, .NET runs an awaiter inline if the awaiter began to wait in the current context. Otherwise it posts the
+        // awaiter to its context, and a TurnContext queues it as an event. A new context for each callback thus lets the seed decide when
+        // each awaiter runs.
         SynchronizationContext.SetSynchronizationContext(owner is null ? null : new TurnContext(owner));
+        // Test suites read this count to tell whether, or how often, a node has run.
         if (owner is not null)
             owner.Node.Turns++;
         try
@@ -95,7 +101,7 @@ internal sealed class EventLoop(Kernel kernel)
         }
         catch (Exception error) when (owner is not null)
         {
-            owner.Exceptions.FailRun(error, "an activity");
+            owner.Exceptions.FailRun(error, from: "an activity");
         }
         finally
         {
@@ -132,7 +138,8 @@ internal sealed class EventLoop(Kernel kernel)
         _nestedLoops++;
         while (!kernel.IsOver)
         {
-            // If no event is due by the end, 'next' is just after it. Time then moves to the end, and no event runs.
+            // 'next' is the time of the next event, or end + 1 if no event is due by the end. In the latter case, time moves to the end,
+            // and the loop stops without running an event.
             long next = Math.Min(_queue.NextTime, end + 1);
             if (next > Now)
             {
@@ -162,6 +169,7 @@ internal sealed class EventLoop(Kernel kernel)
             return;
         }
 
+        // Each instant (one value of virtual time) gets a fresh allowance of events and of computation, to detect endless loops.
         kernel.LoopLimits.BeginInstant(ticks: time - Now);
         Now = time;
         kernel.WorkLimits.BeginInstant(kernel);
@@ -178,7 +186,8 @@ internal sealed class EventLoop(Kernel kernel)
 
         BeginTurn(work);
         Execute(work.Owner, work.Run, work.State, work.RunsNodeCode);
-        // A thread that was blocked in an endless loop is released after the run, only to unwind its stack. It must not run checks.
+        // If this turn was stuck in an endless loop, its thread was blocked, and has been released after the run only to unwind its stack.
+        // Such a thread must not run checks.
         if (kernel.IsOver && ParkedThread.Unwinding is not null)
             return;
         RecordEndOfTurn();
@@ -189,6 +198,7 @@ internal sealed class EventLoop(Kernel kernel)
     private void BeginTurn(in QueuedEvent work)
     {
         Events++;
+        // Even in an untraced run, this adds the turn's time and node to the hash by which runs are compared.
         kernel.Trace.BeginTurn(Now, work);
         kernel.LineRecorders?.BeginTurn();
         kernel.FieldRecorder?.BeginTurn();
@@ -197,6 +207,7 @@ internal sealed class EventLoop(Kernel kernel)
 
     private void BeforeNodeCodeRuns(Incarnation owner)
     {
+        // The trace notes the places at which a debugger can stop, and the breakpoint stops at one of them in a replay.
         kernel.Trace.NoteCodeRuns(owner.Node.Address);
         _breakpoint?.StopIfDue(owner);
         // The scenario runs as a node too (the tester), but invariants concern only the submission's nodes.
@@ -208,18 +219,20 @@ internal sealed class EventLoop(Kernel kernel)
     {
         // Finish any partial line that the submission has written to the console.
         kernel.ConsoleTee?.EndLine();
+        // Add the changes of the node's state to the trace.
         if (kernel.IsTraced && _changedNode is not null)
             kernel.Checks.RecordState(_changedNode);
     }
 
-    // At most one branch ends the run, so their order decides which reason a student sees. A broken simulation comes before
-    // a broken invariant, because it makes the invariant meaningless.
+    // The first failure ends the run, so the order of the checks decides which reason a student sees. The invariants come last, because
+    // they are meaningless if the code has left the simulation or is looping.
     private void CheckAfterTurn(Incarnation? owner, SimulatedNode? changed)
     {
-        // Probes read a server's state to explain a failure. They run even if this turn has failed the run, because the cause may have
-        // become visible only now.
+        // Probes show a server's internal state, and checking them only helps to explain a failure. They are checked even if this turn has
+        // failed the run, because the cause may have become visible only now.
         if (changed is not null)
             kernel.Checks.CheckProbes(changed);
+        // A pending failure could not end the run when it was detected, such as code that ran on another thread.
         if (kernel.PendingFailures.ToReport is { } pending)
         {
             kernel.Judge.Fail(pending.Kind, pending.Reason);

@@ -13,12 +13,12 @@ namespace Labs.Simulation;
 /// <list type="number">
 /// <item>Usually, it runs all events, then the checks of the finished run (such as linearizability), and wakes the caller.</item>
 /// <item>If a live node's code must be stopped, the thread fails the run, wakes the caller, and is parked.</item>
-/// <item>The code of a crashed node still runs until its next await, but must not fail the run. If that code must be stopped, the thread is
-/// parked, and a new thread continues with the next event. Inside a nested event loop that is impossible, and case 2 applies.</item>
+/// <item>A node that crashes in the middle of an event still runs until its next await, but must not fail the run. If that code must be
+/// stopped, the thread is parked, and a new thread continues with the next event (if possible; else case 2 applies).</item>
 /// </list>
-/// <para>After the run's result has been read, <see cref="EndParkedThreads"/> lets each parked thread unwind its stack, to free its memory.
-/// By then an exception does no harm, so <see cref="Park"/> throws one. If the submission catches it, its next loop iteration throws
-/// another, until the stack is empty. <see cref="ParkedThread"/> decides when to give up, and then the thread stays blocked.</para>
+/// <para>After the run's result has been read, <see cref="EndParkedThreads"/> releases each parked thread to free its memory. The thread
+/// then <i>unwinds</i> its stack by throwing, which does no harm by then. <see cref="ParkedThread.Unwinding"/> identifies such a thread.
+/// If unwinding is risky or takes too long, the thread stays blocked.</para>
 /// <para>A change must keep two rules. Once a thread has started its replacement or woken the caller, it must touch nothing but its own
 /// <see cref="ParkedThread"/> until it is released; that is why no lock is needed. And an unwinding thread must run none of the scenario's
 /// checks.</para>
@@ -69,20 +69,20 @@ internal sealed class KernelThread(Kernel kernel)
     /// <remarks>The call returns or throws only after <see cref="EndParkedThreads"/>.</remarks>
     public void Park(bool isStackFull)
     {
-        // LoopLimits also takes away the remaining steps when code exceeds another limit, such as too many sends without an await. The
-        // overrun then describes that limit, and is otherwise null. Read it before RemoveHooks clears it.
+        // If the code has exceeded a limit other than that on steps, such as by too many sends without an await, the overrun describes that
+        // limit. Otherwise it is null. Read it before RemoveHooks clears it.
         var overrun = StepBudget.Overrun;
-        // Leave the budget at 0, so that each step during the later unwinding reaches ParkedThread.ContinueUnwinding.
+        // Leave no steps, so that during the later unwinding, each loop iteration throws again if the submission has caught the exception.
         RemoveHooks(stepsLeft: 0);
         var frames = StudentFrames.OnStack(needsLines: !isStackFull);
         var parked = new ParkedThread(frames);
         _parked.Add(parked);
-        // Only a crashed node's code can be abandoned. Even then, if the scenario has called the event loop itself, the scenario's code is
-        // on this stack, and no other thread could continue the run.
+        // Another thread can continue the run if the stuck code belongs to a crashed node (case 3), and the scenario is not on this stack.
+        // The scenario is on it if it has called the event loop itself, as a nested loop.
         bool canContinue = kernel.Current is { IsAlive: false } && !kernel.EventLoop.IsInNestedLoop;
         if (canContinue)
         {
-            // A later report must not blame this loop's lines.
+            // The Finder collects the loops that may be endless. A later failure must not be blamed on the loop that is abandoned here.
             kernel.LoopLimits.Finder.Clear();
             StartThread();
         }
@@ -149,8 +149,11 @@ internal sealed class KernelThread(Kernel kernel)
     // reference to the kernel that is set here must be cleared in RemoveHooks.
     private void InstallHooks()
     {
+        // Notes the submission's source lines in a traced run, which is the replay from which a report is made.
         SourceMarks.Kernel = kernel.IsTraced ? kernel : null;
+        // Fails the run if the code uses the thread pool or a real timer.
         UncontrolledWork.Watch(kernel);
+        // Sees each exception when it is thrown, even one that the submission catches.
         FirstChanceExceptions.Watch(kernel);
         // This budget covers the first instant of virtual time, and WorkLimits renews it by the same formula. A traced run is slow, so it
         // may get only a fraction of the steps.
@@ -163,7 +166,7 @@ internal sealed class KernelThread(Kernel kernel)
         UncontrolledWork.Watch(null);
         FirstChanceExceptions.Watch(null);
         SourceMarks.Kernel = null;
-        StepBudget.Grant(null, stepsLeft);
+        StepBudget.Grant(kernel: null, stepsLeft);
     }
 
     private void FailRun(TurnOverrun? overrun, StackFrame[] frames, bool isStackFull)

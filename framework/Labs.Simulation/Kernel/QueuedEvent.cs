@@ -19,7 +19,7 @@ internal readonly record struct QueuedEvent(
 /// where <see cref="QueuedEvent.IsObsolete"/> looks for it.</remarks>
 internal sealed class CancelableCallback(SendOrPostCallback callback, object? state)
 {
-    public static readonly SendOrPostCallback Fire = static alarm => ((CancelableCallback)alarm!).FireNow();
+    public static readonly SendOrPostCallback Fire = static cancelable => ((CancelableCallback)cancelable!).FireNow();
 
     private SendOrPostCallback? _callback = callback;
     private object? _state = state;

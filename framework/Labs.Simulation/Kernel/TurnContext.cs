@@ -18,9 +18,11 @@ internal sealed class TurnContext : SynchronizationContext
         SetWaitNotificationRequired();
     }
 
+    /// <summary>Queues the callback as an event for the current virtual time, unless the node has crashed or the run is over.</summary>
     public override void Post(SendOrPostCallback d, object? state) => _owner.Scheduler.Post(d, state);
 
     /// <summary>Runs a callback immediately, for example a cancellation token's registration that captured the context.</summary>
+    /// <remarks>This is allowed only while the running code (<c>Kernel.Current</c>) is that of the same node.</remarks>
     public override void Send(SendOrPostCallback d, object? state)
     {
         if (_owner.Kernel.Current != _owner)
@@ -33,7 +35,7 @@ internal sealed class TurnContext : SynchronizationContext
     /// <summary>Fails the run when a node's code blocks, because all nodes share one thread and nothing could run to unblock it.</summary>
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
-        if (IsLockContention(new StackTrace(1)))
+        if (IsLockContention(new StackTrace(skipFrames: 1)))
             return WaitHelper(waitHandles, waitAll, millisecondsTimeout);
 
         if (_owner.IsAlive)

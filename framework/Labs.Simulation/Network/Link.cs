@@ -13,13 +13,14 @@ internal sealed class Link
     // How many messages have been sent so far with each content hash.
     private readonly Dictionary<ulong, ulong> _messageCountsByContent = [];
 
-    // A Fault remembers whether it is in force or was suppressed by shrinking.
+    // Each Fault is absent, in force, or suppressed (injected by the scenario, but left out by shrinking).
     private readonly Fault _cut;
     private readonly Fault _latency;
 
-    // For LastArrivalAfterCrash: the incarnation number of the source when it sent its newest request (each restart increments it), the
-    // latest arrival time of any request, and the latest among the requests of earlier incarnations. Times are in ticks.
+    // The source's incarnation number, which each restart increments, at the time of its newest request on this link.
     private int _lastSenderIncarnation;
+
+    // The latest arrival time, in ticks, among all requests, and among the requests that were sent before that incarnation.
     private long? _lastArrival;
     private long? _lastArrivalOfEarlierIncarnations;
 
@@ -27,6 +28,7 @@ internal sealed class Link
     {
         (Source, Target) = (source, target);
         Id = ((ulong)source.Index << 32) | (uint)target.Index;
+        // The judge must know the faults, because a scenario's failed check proves nothing while a fault that it relies on is suppressed.
         _cut = source.Kernel.Judge.AddFault(Describe);
         _latency = source.Kernel.Judge.AddFault(Describe);
 
@@ -50,8 +52,9 @@ internal sealed class Link
     public bool? HasJitter { get; set; }
 
     /// <summary>Lets a report mark a message that was overtaken by the message of a later call. Only a traced run fills it.</summary>
-    /// <remarks>Among the calls from <see cref="Source"/> to <see cref="Target"/>, it holds the newest whose request has arrived, and the
-    /// newest whose reply has arrived. The key is the kind of arrival, and the value is the number of the call's send event.</remarks>
+    /// <remarks>It has two entries about the calls from <see cref="Source"/> to <see cref="Target"/>: the newest call whose request has
+    /// arrived, and the newest whose reply has arrived. It maps the kind of arrival to the number of the trace event that sent the
+    /// call.</remarks>
     public Dictionary<EventKind, int> NewestArrived => field ??= [];
 
     /// <summary>The latest arrival, in ticks, of any request sent before the source's last crash; null if there was none.</summary>
@@ -73,7 +76,7 @@ internal sealed class Link
     /// <summary>Ends a cut.</summary>
     public void Restore() => _cut.End();
 
-    /// <summary>Replaces the link's delay. If <paramref name="happens"/> is false, the profile's delay applies instead.</summary>
+    /// <summary>Replaces the link's delay. If <paramref name="happens"/> is false (suppressed), the profile's delay applies.</summary>
     public void SetLatency(NetworkProfile.Range latency, bool happens)
     {
         ResetLatency();

@@ -3,11 +3,12 @@ namespace Labs.Simulation;
 /// <summary>Makes the network's random decisions: how long each message takes, and whether it is lost, late or duplicated.</summary>
 /// <remarks>
 /// <para>There is no shared random sequence. Each random number (a <i>draw</i>) is a hash of the seed, the decision's purpose
-/// (<see cref="RandomPurpose"/>), and the <i>key</i> that identifies the message. So the decisions about one message don't disturb those
-/// about another. The probabilities and ranges come from the network's current <see cref="NetworkProfile"/>. All times are in ticks.</para>
+/// (<see cref="RandomPurpose"/>), and the message's <i>key</i>. The key depends only on the link, the content, and the number of equal
+/// messages before it. So the decisions about one message don't disturb those about another.</para>
+/// <para>The probabilities and ranges come from the network's current <see cref="NetworkProfile"/>. All times are in ticks.</para>
 /// <para>In an ordinary run, whatever is drawn happens. To shrink a failure, Labs repeats the run with an allowlist of faults and unusual
-/// delays (<see cref="DeviationFilter"/>). A drawn fault then happens only if its name is on the list, such as <c>lost request
-/// raft/0&gt;raft/1</c> followed by the key.</para>
+/// delays (<see cref="DeviationFilter"/>). A drawn fault then happens only if its name is on the list. The name consists of the kind of
+/// fault, the word 'request' or 'reply', the link, and the key.</para>
 /// <para>Old seeds must keep producing the same runs, and students keep allowlists in files. So don't change an existing draw or the format
 /// of a name. A new kind of fault needs a new purpose, and a probability of 0 in the existing profiles.</para>
 /// </remarks>
@@ -70,7 +71,8 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     /// <summary>Returns the priority that orders a message's arrival among the events that are due at the same time.</summary>
     public ulong PriorityOfArrival(SimulatedNode target, ulong key)
     {
-        // Some runs give all events of a node the same priority, so a running target may replace the random number.
+        // The target, if it is up, adapts the draw to the run's strategy for ordering events. One strategy, for example, ignores the draw
+        // and gives all events of a node the same priority.
         ulong draw = Draw(RandomPurpose.Arrival, key);
         return target.LiveIncarnation?.Scheduler.Priorities.OfArrival(draw) ?? draw;
     }
@@ -86,19 +88,21 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     // Returns the basic delay of a message, before any extra delay for being late.
     private long TravelTime(in Transmission message, NetworkProfile.Range range, RandomPurpose purpose)
     {
-        // A latency that the scenario has set is a single fault for the whole link, and has already passed the allowlist.
+        // If the scenario has slowed down the link, use that range. The allowlist was asked when the latency was set, so it isn't asked
+        // again for each message.
         if (message.Link.Latency is { } latency)
             return Delay(message, latency, purpose);
         long delay = Delay(message, range, purpose);
         if (kernel.DeviationFilter is null)
             return delay;
+        // The allowlist has one entry for each unusual delay, but only one for all the usual delays on a link.
         bool isUsual = delay >= UsualDelay.Least.Ticks && delay <= UsualDelay.Most.Ticks;
         bool isAllowed = isUsual ? AllowsJitter(message.Link) : AllowsDelay(message, delay);
         return isAllowed ? delay : Midpoint(UsualDelay);
     }
 
     // Returns the extra delay of a late reply. Like labrpc, the network of MIT's course, this first draws an upper bound, and then a delay
-    // up to that bound, which favors short delays. Exploration.Delay excludes its max, hence the added 1.
+    // up to and including that bound (hence the added 1). This favors short delays.
     private long DelayOfLateReply(in Transmission message)
     {
         long bound = KeyedRandom.Between(Draw(RandomPurpose.ReplyLateRange, message.Key), 0, Profile.LateReplySpread.Ticks);
@@ -106,8 +110,8 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
         return Profile.LateReplyMin.Ticks + extra;
     }
 
-    // Exploration picks one distribution of delays for the whole run. It needs the link because with Timing.Steady, a delay depends on the
-    // link and the purpose instead of the message.
+    // Returns a delay from range.Least up to, but not including, range.Most. Exploration applies the distribution that the seed has chosen
+    // for the whole run: uniform, near the ends of the range, or constant for each link and purpose.
     private long Delay(in Transmission message, NetworkProfile.Range range, RandomPurpose purpose) =>
         kernel.Exploration.Delay(purpose, message.Key, message.Link.Id, range.Least.Ticks, range.Most.Ticks);
 
@@ -127,8 +131,8 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     private bool AllowsDelay(in Transmission message, long ticks) =>
         Allows(new MessageFault("delay", $"takes {TimeSpan.FromTicks(ticks).TotalMilliseconds:0.###} ms"), message);
 
-    // Even the small variation among usual delays (jitter) can change a run, so shrinking can remove it too. The allowlist has a single
-    // entry for all jitter on a link.
+    // Even the small variation among usual delays (jitter) can change a run, so shrinking can remove it too. The answer for a link doesn't
+    // change during a run, so the link caches it.
     private bool AllowsJitter(Link link)
     {
         link.HasJitter ??= kernel.DeviationFilter?.TryRecord(

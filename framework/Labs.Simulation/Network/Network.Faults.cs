@@ -5,8 +5,9 @@ namespace Labs.Simulation;
 /// <para>To shrink a failure, Labs repeats the run with some faults suppressed. So each public method that injects a fault must first ask
 /// <c>Happens</c>. A suppressed fault is still passed to the link, which notes it but keeps working, and is left out of the trace. Ending a
 /// suppressed fault changes nothing for the nodes.</para>
-/// <para>The keys that are passed to <c>Happens</c> are stored in files, and each <c>FaultRecorder.Record</c> enters the hash by which runs
-/// are compared. Keep both as they are for existing faults.</para></content>
+/// <para>Old seeds and saved failures must keep producing the same runs. So for an existing fault, don't change the key that is passed to
+/// <c>Happens</c>, because keys are stored in files. And don't add, remove or reorder calls of <c>FaultRecorder.Record</c>, which writes to
+/// the trace and also changes the hash by which runs are compared. The text of such a call may change.</para></content>
 public sealed partial class Network
 {
     /// <summary>Cuts a link in one direction.</summary>
@@ -73,11 +74,12 @@ public sealed partial class Network
             }
         }
 
-        // Even a suppressed partition has restored the links within its sides, and the trace must show that.
+        // Even a suppressed partition has restored the links within its sides. RecordCuts shows those changes in the trace, without
+        // recording a fault or changing the hash.
         if (happens)
-            _world.FaultRecorder.Record(null, EventKind.Partition, FormatSides(" "));
+            _world.FaultRecorder.Record(node: null, EventKind.Partition, FormatSides(" "));
         else
-            _world.FaultRecorder.RecordCuts(Trace.NoEvent);
+            _world.FaultRecorder.RecordCuts(cause: Trace.NoEvent);
 
         // For example, "raft/0 raft/1 | raft/2".
         string FormatSides(string separator) =>
@@ -93,7 +95,7 @@ public sealed partial class Network
             link.ResetLatency();
         }
 
-        _world.FaultRecorder.Record(null, EventKind.Heal, "every link");
+        _world.FaultRecorder.Record(node: null, EventKind.Heal, "every link");
     }
 
     /// <summary>Sets the range of delays of a link in one direction, in place of the profile's range.</summary>
@@ -147,8 +149,9 @@ public sealed partial class Network
     internal bool IsCut(SimulatedNode source, SimulatedNode target) =>
         _links.TryGetValue((source.Index, target.Index), out var link) && link.IsCut;
 
-    // Returns whether a fault takes effect, which it always does unless shrinking has supplied a list of allowed faults (Deviations). The
-    // key names the fault on that list, and the text describes it in a report.
+    // Returns whether a fault takes effect, which it always does unless shrinking has supplied a list of allowed faults (DeviationFilter).
+    // The key names the fault on that list, and the text describes it in a report. The filter numbers the faults that have the same key, so
+    // ask exactly once for each.
     private bool Happens(string key, Func<string> text) =>
         Kernel.DeviationFilter is not { } deviations || deviations.TryRecordFault(key, text);
 
