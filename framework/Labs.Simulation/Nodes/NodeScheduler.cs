@@ -4,8 +4,9 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>The events belong to an <see cref="Incarnation"/>, one life of the node. After a crash, the kernel skips the incarnation's queued
 /// events, and this class queues no new ones, so the crashed code never continues.</para>
-/// <para>The incarnation's <see cref="NodeGuard"/> also refuses events from a thread outside the simulation. And it fails the run if an
-/// event is queued during an <i>inspection</i>, in which the scenario is only reading the node's state.</para>
+/// <para>The incarnation's <see cref="NodeGuard"/> is consulted before an event is queued. <c>CheckMayAct</c> returns false after a crash.
+/// On a thread outside the simulation it returns false too, and fails the run of a live node. <c>FailIfInspected</c> fails the run during
+/// an <i>inspection</i>, in which the scenario is only reading the node's state.</para>
 /// <para>Each queued event takes the next number from the node's sequence of random priorities, which order events at the same virtual
 /// time. So queuing one event more or less shifts all later priorities of the node, and old seeds would no longer reproduce their
 /// runs.</para>
@@ -26,13 +27,15 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         if (!mayAct)
             return;
         owner.Guard.FailIfInspected("it resumed a task");
-        // If this code resumes because a call returned null, wrap it, so that a report can explain an exception that the null causes.
+        // Returns the event unchanged, unless the code resumes because a remote call got no reply and returned null. In that case the event
+        // is wrapped, so that a report can explain an exception that the null causes.
         var work = owner.Exceptions.WatchIfReplyIsMissing(new QueuedEvent(owner, run, state, RunsNodeCode: true));
         Kernel.EventLoop.Enqueue(Kernel.Now, priorities.Next(), work);
     }
 
     /// <summary>Queues an event for an absolute virtual time, regardless of the node's own clock.</summary>
     /// <param name="time">The time, in ticks.</param>
+    /// <param name="alarm">The callback. If it is canceled, the event stays in the queue, but is skipped.</param>
     /// <param name="runsNodeCode">Whether the event runs the node's code, as a timer's callback does, instead of only completing a task. If
     /// so, invariants are checked afterwards.</param>
     public void Schedule(long time, CancelableCallback alarm, bool runsNodeCode = false)
@@ -47,8 +50,8 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
     /// <summary>Like <see cref="Schedule"/>, but after a number of ticks on the node's own clock, which may run fast or slow.</summary>
     public void SetTimer(long ticks, CancelableCallback alarm, bool runsNodeCode = false)
     {
-        // A scenario can stop the node's clock, which then holds new timers until the scenario advances it. But setting a timer during an
-        // inspection is an error even then, so that case goes to Schedule, which reports it.
+        // A scenario can stop the node's clock, which then holds new timers until the scenario advances it. During an inspection, treat the
+        // clock as running, so that the timer goes to Schedule, which fails the run.
         var stoppedClock = owner.Guard.IsInspected ? null : owner.Node.Clock.StoppedClock;
         if (stoppedClock is null)
         {
@@ -69,7 +72,8 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         var done = new TaskCompletionSource();
         // Even a delay of zero or less takes a tick, so that a loop around it lets virtual time pass.
         long ticks = Math.Max(1, time.Ticks);
-        // If the run gets stuck, this lets the report say what the task is waiting for.
+        // If the run gets stuck, this lets the report say what the task is waiting for. WaitRecorders is null unless Labs is repeating the
+        // run for a report.
         Kernel.WaitRecorders?.Targets.SetDescription(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
         if (cancel.CanBeCanceled)
             StartCancelableDelay(done, ticks, cancel);

@@ -20,6 +20,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
     // Returns a copy, because the array is shared with the node's real disk, and must never change.
     public ReadOnlyMemory<byte> Snapshot => (byte[])_disk.Snapshot.Clone();
 
+    // The nominal size on which the labs set limits, which is not the length of the encoded bytes.
     public long Size => _disk.State?.Size ?? 0;
 
     public T? Load<T>()
@@ -31,7 +32,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
     }
 
     public void Save<T>(T state)
-        where T : class => Save(state, null);
+        where T : class => Save(state, snapshot: null);
 
     public void Save<T>(T state, ReadOnlyMemory<byte> snapshot)
         where T : class => Save(state, snapshot.ToArray());
@@ -51,7 +52,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
             return;
         owner.Node.Disk = saved;
         owner.Node.Saves++;
-        // The saved bytes enter the run's hash, by which Labs checks that a seed repeats exactly.
+        // The saved bytes enter the run's hash, by which Labs checks that a seed repeats exactly. The nested call chains the two pieces.
         var contentHash = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
         owner.Kernel.Trace.AddToHash(HashedAction.Save, owner.Node.Index, contentHash);
         if (owner.Kernel.IsTraced)
@@ -59,14 +60,17 @@ internal sealed class Persister(Incarnation owner) : IPersister
         owner.EndEffect(EffectKind.Save);
     }
 
-    // Saving the same snapshot bytes again is not a new snapshot.
+    // Describes a save for the failure report. Only a traced run, which repeats a failed seed, needs that. hasNewSnapshot is false if the
+    // save has no snapshot, or the same snapshot bytes as before.
     private void Record<T>(T state, byte[]? snapshot, bool hasNewSnapshot)
         where T : class
     {
         var text = new StringBuilder();
+        // The type's serializer formats the state, as in 'State { Term = 3 }', without calling the student's ToString.
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
         string description = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
+        // TakeEffectOrigin gives the student's line that called Save. The lambda adds details to the trace event.
         int saveEvent = owner.Record(EventKind.Save, description, owner.Kernel.LineRecorders?.Sources.TakeEffectOrigin(), save => save with
         {
             Value = value,

@@ -29,6 +29,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         where TReply : class
     {
         ArgumentNullException.ThrowIfNull(handler);
+        // Gets the request's serializer. It throws if the request or its reply has a member that can't be serialized.
         var type = MessageType.Of(typeof(TRequest));
         var registeredAt = RecordRegistration(handler);
         Register(type, request => Reply(request, handler((TRequest)type.DecodeRequest(request.Payload)), registeredAt));
@@ -48,6 +49,7 @@ internal sealed class RequestHandlers(Incarnation owner)
     /// <summary>Runs the handler for a request that has arrived. The run fails if there is no handler, or if it throws.</summary>
     public void Receive(Envelope request)
     {
+        // In the trace, this makes the request the cause of whatever the handler does.
         Network.Recorder.RequestReceived(request);
         if (!_handlers.TryGetValue(request.Type.Request, out var handler))
         {
@@ -76,6 +78,7 @@ internal sealed class RequestHandlers(Incarnation owner)
 
     private void Register(MessageType type, Action<Envelope> handler)
     {
+        // The simulator isn't thread-safe. On a foreign thread, CheckThread also fails the run, unless the node has crashed.
         bool isOnSimulationThread = owner.Guard.CheckThread();
         if (!isOnSimulationThread)
             return;
@@ -87,6 +90,7 @@ internal sealed class RequestHandlers(Incarnation owner)
                 throw new InvalidOperationException($"{type.Name} already has a handler; call {type.HandleMethod} only once for each type of request.");
         }
 
+        // Scenarios aim faults at types of request, and learn from this set which types the submission uses.
         Network.HandledRequests.Add(type.Name);
     }
 
@@ -108,7 +112,8 @@ internal sealed class RequestHandlers(Incarnation owner)
     // Nobody awaits this method, so it must catch every exception. A null task is treated like a null reply.
     private async void ReplyWhenDone<TReply>(Envelope request, Task<TReply>? replyTask, Origin? registeredAt)
     {
-        // These two calls let a report show where the handler is waiting, and which line completed its task.
+        // RecordReturn lets a report show where the handler is waiting. TrackCompleter watches for the line that completes the task, which
+        // CompleterOf returns below.
         Kernel.WaitRecorders?.Awaits.RecordReturn(replyTask);
         Kernel.LineRecorders?.Tasks.TrackCompleter(owner, replyTask);
         try

@@ -26,7 +26,8 @@ public sealed class DeterministicRandom : Random
     public DeterministicRandom(ulong seed)
         : base(0) // Without a seed, the base class would choose a random one.
     {
-        // The state is the first four outputs of the SplitMix64 generator, which advances by adding Golden.
+        // The state is the first four outputs of the SplitMix64 generator, whose increment is Golden. KeyedRandom.Mix(x) is one output: it
+        // equals Mix(x + Golden), with the Mix of this class.
         _s0 = KeyedRandom.Mix(seed);
         _s1 = KeyedRandom.Mix(seed += KeyedRandom.Golden);
         _s2 = KeyedRandom.Mix(seed += KeyedRandom.Golden);

@@ -5,34 +5,37 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>The lowest number runs first. The seed chooses one strategy for the whole run (<see cref="Interleaving"/>). Usually, each event
 /// gets its own random priority. In probabilistic concurrency testing (PCT), all events of a node share one priority instead, so that a
-/// node can be starved. That priority changes at a few random points, and the time between two of them is an <i>epoch</i>. This class
-/// supplies both candidates, and <see cref="SchedulingStrategy.Priority"/> applies the run's strategy to them.</para>
+/// node can be starved. That priority changes at a few random events, the <i>change points</i>, and the time between two of them is an
+/// <i>epoch</i>. This class supplies both the event's own random number and the epoch's priority. <see cref="SchedulingStrategy.Priority"/>
+/// makes the event's priority from one of them, according to the run's strategy.</para>
 /// <para>A node gets a new object of this class at each start. Each random number is a hash of the seed, the node, the number of its
 /// starts, and the number of its events since the last start. So the events of other nodes don't shift this node's priorities. Stored seeds
 /// must still replay their runs, so don't change what goes into these hashes.</para>
 /// </remarks>
 internal sealed class EventPriorities
 {
-    private readonly SchedulingStrategy _exploration;
+    private readonly SchedulingStrategy _strategy;
 
     // Identifies this start of this node in the hashes: the node's index in the high half, and the number of the start in the low half.
     private readonly ulong _incarnationKey;
-    private readonly ulong _seedOfPriorities;
+
+    // The hash of the seed and _incarnationKey. KeyedRandom.Draw hashes it with an event's number to get that event's random number.
+    private readonly ulong _prioritySeries;
     private readonly bool _isFirstInFirstOut;
     private ulong _eventCount;
     private ulong _epoch;
     private ulong _priorityOfEpoch;
 
-    public EventPriorities(SimulatedNode node, int life)
+    public EventPriorities(SimulatedNode node, int startNumber)
     {
         var kernel = node.Kernel;
-        _exploration = kernel.Exploration;
-        _incarnationKey = ((ulong)node.Index << 32) | (uint)life;
-        _seedOfPriorities = KeyedRandom.Series(kernel.Seed, RandomPurpose.Priority, _incarnationKey);
-        _priorityOfEpoch = _exploration.PriorityOfEpoch(_incarnationKey, _epoch);
-        // To shrink a failure, Labs repeats its run with a list of the disturbances that may happen (Deviations, which is null in an
-        // ordinary run). A node's random order is one such disturbance. If the list leaves it out, the node's events run in the order in
-        // which they were queued. The lists are stored in files, so the key 'order ...' must not change.
+        _strategy = kernel.Exploration;
+        _incarnationKey = ((ulong)node.Index << 32) | (uint)startNumber;
+        _prioritySeries = KeyedRandom.Series(kernel.Seed, RandomPurpose.Priority, _incarnationKey);
+        _priorityOfEpoch = _strategy.PriorityOfEpoch(_incarnationKey, _epoch);
+        // To shrink a failure, Labs repeats its run with a list of the disturbances that may happen. A node's random order is one of them,
+        // and TryRecord returns whether the list allows it. If not, the node's events run in the order in which they were queued. An
+        // ordinary run has no filter. The lists are stored in files, so the key 'order ...' must not change.
         bool isOrderRandom = kernel.DeviationFilter?.TryRecord(
             $"order {node.Address}", () => $"activities of {node.Address} that are ready at the same time run in a random order") ?? true;
         _isFirstInFirstOut = !isOrderRandom;
@@ -44,18 +47,18 @@ internal sealed class EventPriorities
         ulong eventNumber = _eventCount++;
         if (_isFirstInFirstOut)
             return SchedulingStrategy.FirstInFirstOut;
-        if (_exploration.IsChangePoint(_incarnationKey, eventNumber))
+        if (_strategy.IsChangePoint(_incarnationKey, eventNumber))
         {
             _epoch++;
-            _priorityOfEpoch = _exploration.PriorityOfEpoch(_incarnationKey, _epoch);
+            _priorityOfEpoch = _strategy.PriorityOfEpoch(_incarnationKey, _epoch);
         }
 
-        return _exploration.Priority(KeyedRandom.Draw(_seedOfPriorities, eventNumber), _priorityOfEpoch);
+        return _strategy.Priority(KeyedRandom.Draw(_prioritySeries, eventNumber), _priorityOfEpoch);
     }
 
     /// <summary>Returns the priority of a message's arrival at the node. Unlike <see cref="Next"/>, it doesn't count as an event.</summary>
     /// <param name="draw">A random number derived from the message.</param>
     public ulong OfArrival(ulong draw) => _isFirstInFirstOut
         ? SchedulingStrategy.FirstInFirstOut
-        : _exploration.Priority(draw, _priorityOfEpoch);
+        : _strategy.Priority(draw, _priorityOfEpoch);
 }

@@ -8,7 +8,7 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>Labs shrinks a failure by repeating its run with fewer faults. With a single sequence of random numbers, removing a fault would
 /// shift all later decisions, and the failure would probably be gone. Here the key names the decision, so its draw doesn't depend on other
-/// decisions. For example, <c>Chance(Next(seed, RandomPurpose.RequestLoss, messageKey), 100)</c> loses a tenth of all requests, and always
+/// decisions. For example, <c>Chance(Draw(seed, RandomPurpose.RequestLoss, messageKey), 100)</c> loses a tenth of all requests, and always
 /// gives the same answer for the same seed and message.</para>
 /// <para>Stored seeds rely on these functions, so their results must never change.</para>
 /// </remarks>
@@ -24,8 +24,8 @@ internal static class KeyedRandom
     /// <summary>Returns the draw at a given position of a <see cref="Series"/>.</summary>
     public static ulong Draw(ulong series, ulong number) => Mix(series + (number * Golden));
 
-    /// <summary>Hashes the seed, the purpose and the first part of the key. A caller that needs many draws which differ only in the second
-    /// part can keep the result, to save time.</summary>
+    /// <summary>Hashes the seed, the purpose and the first part of the key.</summary>
+    /// <remarks>A caller that needs many draws which differ only in the second part can keep the result, to save time.</remarks>
     public static ulong Series(ulong seed, RandomPurpose purpose, ulong key) =>
         Mix(Mix(seed ^ ((ulong)purpose * Golden)) ^ key);
 
@@ -48,8 +48,9 @@ internal static class KeyedRandom
     /// <summary>Turns a draw into a decision that is true with the given chance, in thousandths.</summary>
     public static bool Chance(ulong draw, int perMille) => Between(draw, 0, 1000) < perMille;
 
-    /// <summary>Returns the number that SplitMix64 generates next from a state. It also turns one draw into a second, unrelated
-    /// draw.</summary>
+    /// <summary>Turns one draw into a second, unrelated draw.</summary>
+    /// <remarks>This is one step of SplitMix64: it adds the increment, and then applies the finalizer, which is all that
+    /// <see cref="DeterministicRandom.Mix"/> does.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Mix(ulong state) => DeterministicRandom.Mix(state + Golden);
 

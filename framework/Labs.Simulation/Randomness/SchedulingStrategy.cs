@@ -14,7 +14,10 @@ internal sealed class SchedulingStrategy
     // Interleaving and Timing each have two strategies besides their default. Each of those is used in this share of the runs.
     private const int UnusualStrategyPerMille = 150;
 
+    // Under Interleaving.PriorityBased, all events of a node share one priority. This share of its events, the change points, redraw it.
     private const int ChangePointsPerMille = 2;
+
+    // Under Interleaving.DelayBounded, events run first in, first out, except that this share of them waits until the end of the instant.
     private const int PostponedEventsPerMille = 20;
 
     /// <summary>The priority of events that must run before the others of their instant, such as a node's constructor.</summary>
@@ -25,7 +28,7 @@ internal sealed class SchedulingStrategy
 
     private const ulong EndOfInstant = ulong.MaxValue;
 
-    // Timing.Steady chooses among this many evenly spaced delays, beginning with the shortest.
+    // Timing.Steady gives each link a constant delay. It chooses among this many evenly spaced delays, beginning with the shortest.
     private const int SteadyLevels = 4;
 
     // Timing.Extremes divides the range into this many parts, and uses only the first part or, less often, the last.
@@ -37,8 +40,8 @@ internal sealed class SchedulingStrategy
     public SchedulingStrategy(WorldOptions options)
     {
         _seed = options.Seed;
-        Interleaving = options.Interleaving ?? (Interleaving)Choose(0);
-        Timing = options.Timing ?? (Timing)Choose(1);
+        Interleaving = options.Interleaving ?? (Interleaving)Choose(key: 0);
+        Timing = options.Timing ?? (Timing)Choose(key: 1);
     }
 
     public Interleaving Interleaving { get; }
@@ -52,10 +55,10 @@ internal sealed class SchedulingStrategy
     public ulong PriorityOfEpoch(ulong incarnation, ulong epoch) =>
         KeyedRandom.Draw(_seed, RandomPurpose.NodePriority, incarnation, epoch) | 1;
 
-    /// <summary>Whether a new epoch begins with the event that the node is queuing, whose number is <paramref name="post"/>.</summary>
-    public bool IsChangePoint(ulong incarnation, ulong post) =>
+    /// <summary>Whether a new epoch begins with the event that the node is queuing.</summary>
+    public bool IsChangePoint(ulong incarnation, ulong eventNumber) =>
         Interleaving == Interleaving.PriorityBased
-        && KeyedRandom.Chance(KeyedRandom.Draw(_seed, RandomPurpose.PriorityChange, incarnation, post), ChangePointsPerMille);
+        && KeyedRandom.Chance(KeyedRandom.Draw(_seed, RandomPurpose.PriorityChange, incarnation, eventNumber), ChangePointsPerMille);
 
     /// <summary>Returns the priority of an event or of a message's arrival, according to the run's strategy.</summary>
     /// <param name="draw">A random number that belongs to this event.</param>
@@ -89,7 +92,8 @@ internal sealed class SchedulingStrategy
             : KeyedRandom.Between(KeyedRandom.Mix(draw), min, Math.Min(min + edgeWidth, max));
     }
 
-    // Returns a member of Interleaving or Timing by its number, of which 0 is the default. The key makes the two choices independent.
+    // Returns a member of Interleaving or Timing by its number, so both enums must have three members, of which 0 is the default. The key
+    // makes the two choices independent.
     private int Choose(ulong key)
     {
         var draw = KeyedRandom.Between(KeyedRandom.Draw(_seed, RandomPurpose.Exploration, key), 0, 1000);
