@@ -5,15 +5,13 @@ namespace Labs.Simulation;
 
 /// <summary>Takes snapshots of a node's fields by reflection, so that a failure report can show how the student's state changed.</summary>
 /// <remarks>
-/// <para>A snapshot is a tree of <see cref="FieldValue"/>s. It starts at the <see cref="MainObjects"/>, the student's top-level objects. A
+/// <para>A snapshot is a tree of <see cref="FieldValue"/>s. It starts at the <i>main objects</i>, the student's top-level objects. A
 /// value's fields and items are its <i>parts</i>: for example, <c>Server</c> has the part <c>_log</c>, which has the parts <c>[0]</c> and
-/// <c>[1]</c>. A value's <see cref="TypeLayout"/> says how to read it.</para>
+/// <c>[1]</c>. A value's <see cref="TypeLayout"/> says how to read it, and which of its fields a student may see.</para>
 /// <para>Taking a snapshot must not affect the run, so never call the submission's code here: no getter, <c>ToString</c>, <c>Equals</c>,
 /// comparer or enumerator.</para>
-/// <para>For an unchanged value, return the very same <see cref="FieldValue"/> as in the previous snapshot, because the diff skips subtrees
-/// that are reference-equal. A <i>frozen</i> (immutable) object is unchanged if it is the same instance, a scalar if it is equal, a buffer
-/// if it has the same bytes, and a leaf if it has the same text. A composite must have the same parts and, unless it is a struct, be the
-/// same instance.</para>
+/// <para>For an unchanged value, return the very same <see cref="FieldValue"/> as in the previous snapshot, because the diff of two
+/// snapshots skips subtrees that are reference-equal. So each method that reads a value also compares it with <c>place.Before</c>.</para>
 /// </remarks>
 internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, ClockReadings clock)
 {
@@ -31,8 +29,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     // The number of values that may still be read below the current main object.
     private int _valuesLeft;
 
-    /// <summary>The work that the last snapshot spent on long texts and collections, beyond its <see cref="FieldValue.Cost"/>. It counts
-    /// towards <see cref="FieldLimits.Cost"/>.</summary>
+    /// <summary>The work that the last snapshot spent on long texts and collections, beyond its <see cref="FieldValue.Cost"/>.</summary>
+    /// <remarks>Recording stops once the costs of a run's snapshots add up to more than <see cref="FieldLimits.Cost"/>.</remarks>
     public long ExtraCost { get; private set; }
 
     private int Depth => _ancestors.Count;
@@ -41,8 +39,11 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     /// <param name="before">The previous snapshot, or null if there is none. It is returned itself if nothing has changed.</param>
     public FieldValue ReadAll(FieldValue? before)
     {
+        // Forget the main objects that the last snapshot found in fields, because the code may have replaced them since.
         objects.BeginReading();
         ExtraCost = 0;
+        // A PartList collects the new parts and compares them with the old ones. For each part, call ReserveName, which makes the name
+        // unique among its siblings, and then Add.
         var parts = new PartList(before);
         // The list can grow during this loop, because the fields of one main object lead to others.
         for (int i = 0; i < objects.All.Count; i++)
@@ -59,20 +60,22 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         return before is not null && parts.IsUnchanged ? before : new FieldValue("", "", parts.ToArray());
     }
 
-    private static FieldValue Leaf(Place place, string text, bool isCut = false, bool isWait = false)
+    // Creates a value that is only a text, with no link to a live object. isTruncated marks a placeholder for omitted content. isWait marks
+    // something that code waits for, such as a task, whose changes a report treats as noise.
+    private static FieldValue Leaf(Place place, string text, bool isTruncated = false, bool isWait = false)
     {
         if (place.Before is { Parts: [], Source: null } before && before.Text == text)
             return before;
-        return new FieldValue(place.Name, text, []) { IsTruncated = isCut, IsWait = isWait };
+        return new FieldValue(place.Name, text, []) { IsTruncated = isTruncated, IsWait = isWait };
     }
 
     // Adds a placeholder for parts that a limit has excluded.
-    private static void AddGap(PartList parts, string text) => AddLeaf(parts, GapName, text, isCut: true);
+    private static void AddGap(PartList parts, string text) => AddLeaf(parts, GapName, text, isTruncated: true);
 
-    private static void AddLeaf(PartList parts, string wantedName, string text, bool isCut = false)
+    private static void AddLeaf(PartList parts, string wantedName, string text, bool isTruncated = false)
     {
         string name = parts.ReserveName(wantedName);
-        parts.Add(Leaf(new Place(name, parts.FindPrevious(name), TupleNames: null), text, isCut));
+        parts.Add(Leaf(new Place(name, parts.FindPrevious(name), TupleNames: null), text, isTruncated));
     }
 
     private FieldValue ReadBuffer(Place place, object buffer)
@@ -82,12 +85,13 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         if (isSameBuffer && bytes.SequenceEqual(place.Before!.Bytes))
             return place.Before;
         ExtraCost += bytes.Length / FieldLimits.CharactersPerCost;
-        // A buffer is mutable, but may count as frozen because StillDescribes compares its content with this copy.
+        // A buffer is mutable, but may be marked as frozen (immutable), because StillDescribes compares its content with this copy.
         return new FieldValue(place.Name, FieldText.OfBytes(bytes), []) { Source = buffer, IsFrozen = true, Bytes = bytes.ToArray() };
     }
 
     private FieldValue Read(Place place, object? value)
     {
+        // An immutable object needn't be read again if it is still the same instance. Its whole subtree counts towards the limit.
         if (place.Before is { } before && before.StillDescribes(value))
         {
             _valuesLeft -= before.Size;
@@ -105,12 +109,15 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             // A main object has its own tree, so other places only refer to it.
             LayoutKind.Composite when layout.IsFromSubmission && objects.Contains(value) => Leaf(place, $"(the {layout.Name})"),
             LayoutKind.Composite => ReadComposite(place, value, layout),
+            // A wrapper, such as a read-only view of a list, is shown as the content of its one listed field.
             LayoutKind.Wrapper => Read(place, layout.Fields[0].Read(value)),
+            // The compiler's class for a collection expression such as [x] is shown as an array of that item.
             LayoutKind.SingleItem => Read(place, new[] { layout.Fields[0].Read(value) }),
             LayoutKind.Wait => Leaf(place, WaitText.Of(value), isWait: true),
             LayoutKind.Summarized when value is Peer peer => Leaf(place, peer.Address),
             LayoutKind.Summarized => ReadStringBuilder(place, (StringBuilder)value),
-            LayoutKind.Unreadable => Leaf(place, $"({layout.Name}, left out)", isCut: true),
+            LayoutKind.Unreadable => Leaf(place, $"({layout.Name}, left out)", isTruncated: true),
+            // What remains is Foreign: a delegate, a timer, or an object of the suite, whose type name may be secret.
             _ => Leaf(place, "(not shown)"),
         };
     }
@@ -130,6 +137,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             return before;
         if (value is string text)
             ExtraCost += text.Length / FieldLimits.CharactersPerCost;
+        // A date or a long that seems to come from the node's clock is shown as a virtual time. Describe returns null for other values.
         string? time = clock.Describe(value);
         return new FieldValue(place.Name, time ?? FieldText.OfScalar(value), [])
         {
@@ -139,14 +147,15 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         };
     }
 
+    // Reads an object with fields, a collection, or a student's subclass of a collection, which has both.
     private FieldValue ReadComposite(Place place, object value, TypeLayout layout)
     {
         if (_ancestors.Contains(value))
             return Leaf(place, $"(the {layout.Name} that contains it)");
         if (Depth >= FieldLimits.Depth)
-            return Leaf(place, "(too deep, left out)", isCut: true);
+            return Leaf(place, "(too deep, left out)", isTruncated: true);
         if (_valuesLeft <= 0)
-            return Leaf(place, "(too many values, left out)", isCut: true);
+            return Leaf(place, "(too many values, left out)", isTruncated: true);
 
         var parts = new PartList(place.Before);
         string text = layout.Summary;
@@ -162,14 +171,16 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
         _ancestors.Remove(value);
 
-        // If an equal object has replaced the old one, the snapshot must point to the new instance. The next snapshot, and the lookup of
-        // the objects that the code has read or written, both recognize objects by reference.
+        // If an equal object has replaced the old one, Source must point to the new instance. The code's reads and writes are later matched
+        // with the snapshot by reference, and so is the next snapshot.
         bool isReplaced = value is not ValueType && !ReferenceEquals(place.Before?.Source, value);
         if (parts.IsUnchanged && place.Before?.Text == text && !isReplaced)
             return place.Before;
-        var all = parts.ToArray();
-        bool isFrozen = layout.IsReadOnly && all.Length == layout.Fields.Length && Array.TrueForAll(all, part => part.IsFrozen);
-        return new FieldValue(place.Name, text, all) { Source = value, IsFrozen = isFrozen };
+
+        var allParts = parts.ToArray();
+        // A value is frozen (deeply immutable) if it is no collection, and each field is read-only, is shown, and holds a frozen value.
+        bool isFrozen = layout.IsReadOnly && allParts.Length == layout.Fields.Length && Array.TrueForAll(allParts, part => part.IsFrozen);
+        return new FieldValue(place.Name, text, allParts) { Source = value, IsFrozen = isFrozen };
     }
 
     private void AddFields(PartList parts, Place place, object owner, TypeLayout layout)
@@ -198,8 +209,11 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         parts.Add(Leaf(new Place(name, parts.FindPrevious(name), TupleNames: null), FieldText.OpaqueObject, isWait: true));
     }
 
-    // Registers any further main objects that a field's value leads to. Only a main object's own fields are searched: deeper down, an
-    // object that implements an interface of the lab's contract is just data, such as a command.
+    // Registers any further main objects that a field's value leads to:
+    // - a student's object that implements an interface of the lab (its contract);
+    // - a student's object that is the target of a delegate;
+    // - the student's objects inside a foreign object, such as a wrapper that the suite has put around them.
+    // Only a main object's own fields are searched. Deeper down, an object with such an interface is just data, such as a command.
     private void FindMainObjects(object? value)
     {
         if (value is null || Depth > 1)
@@ -216,6 +230,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         else if (layout.Kind == LayoutKind.Foreign && value is not ValueType && !_searchedWrappers.Contains(value))
         {
             _searchedWrappers.Add(value);
+            // AddFound lasts for this snapshot only, but AddGiven lasts until the node crashes. So one search of a wrapper is enough.
             objects.AddGiven(value);
         }
     }
@@ -230,13 +245,13 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         return layout.IsFromSubmission ? !objects.Contains(value) : layout.Kind != LayoutKind.Foreign;
     }
 
-    private void AddItems(PartList parts, Place place, CollectionItems read, CollectionKind kind)
+    private void AddItems(PartList parts, Place place, CollectionItems content, CollectionKind kind)
     {
         InstanceField[]? keyAndValue = null;
         int added = 0;
-        for (; added < read.Items.Count && _valuesLeft > 0; added++)
+        for (; added < content.Items.Count && _valuesLeft > 0; added++)
         {
-            object? item = read.Items[added];
+            object? item = content.Items[added];
             if (kind == CollectionKind.Dictionary)
             {
                 // Each item is a boxed KeyValuePair, whose two fields are the key and the value.
@@ -251,11 +266,12 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             }
             else
             {
-                AddPart(parts, ItemName(read.FirstIndex + added), item, place.TupleNames);
+                AddPart(parts, ItemName(content.FirstIndex + added), item, place.TupleNames);
             }
         }
 
-        if (added < read.Count)
+        // Count is the size of the whole collection. Items holds only a window of a long one, which starts at FirstIndex.
+        if (added < content.Count)
             AddGap(parts, "the other items are left out");
     }
 
@@ -265,6 +281,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         parts.Add(Read(new Place(name, parts.FindPrevious(name), tupleNames), value));
     }
 
+    // Names an item by its key or index, as in [3] or ["a"]. A composite key is read like any value, and named as in [(1, "a")].
     private string ItemName(object? key)
     {
         if (key is null || layouts.Of(key).Kind != LayoutKind.Scalar)

@@ -3,8 +3,11 @@ using System.Collections.ObjectModel;
 namespace Labs.Simulation;
 
 /// <summary>The changes that one uninterrupted stretch of a node's code (a <i>step</i>) has made to the node's fields.</summary>
-/// <remarks>A step ends when the node's code yields, when a method of the lab's contract is called, or when the node's state machine is
-/// about to get an entry of the replicated log.</remarks>
+/// <remarks>
+/// <para>A <see cref="FieldLog"/> lists the steps of a run, and a failure report rebuilds a node's state by applying them in order.</para>
+/// <para>A step ends when the node's code yields, when a method of the lab's contract (the interfaces that the student implements) is
+/// called, or when the node's state machine is about to get an entry of the replicated log.</para>
+/// </remarks>
 /// <param name="Node">The node's address.</param>
 /// <param name="At">The virtual time.</param>
 /// <param name="Changes">The new text of each changed field or item, by its index in <see cref="FieldLog.Paths"/>. The text is
@@ -12,11 +15,11 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int, string?> Changes)
 {
-    /// <summary>The number of the first event after which the node has the new values.</summary>
+    /// <summary>The number of the first trace event after which the node has the new values.</summary>
     public int Event { get; init; }
 
-    /// <summary>Whether <see cref="Event"/> belongs to the step's code. Some code, such as a timer's callback, may run without any event,
-    /// and its step is then only placed at a nearby one.</summary>
+    /// <summary>Whether <see cref="Event"/> started the step's code, or was recorded by that code.</summary>
+    /// <remarks>If not, the step was only placed at a nearby event. For example, a timer's callback may run without any event.</remarks>
     public bool IsOfEvent { get; init; }
 
     /// <summary>Which start of the node the step belongs to, counted from 1.</summary>
@@ -25,7 +28,8 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     /// <summary>The last index of the replicated log that the suite has passed to the node since its start; 0 if there is none.</summary>
     public int Applied { get; init; }
 
-    /// <summary>The log index of the last snapshot that the node has got since its start; 0 if there is none.</summary>
+    /// <summary>The log index of the last Raft snapshot that the node's state machine has restored since the node's start; 0 if there is
+    /// none.</summary>
     public int Restored { get; init; }
 
     /// <summary>Whether the step covers the node's whole start-up. After a restart, its changes are relative to the state at the
@@ -45,6 +49,7 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     /// <summary>The source line that changed each field or collection, where known, by its index in <see cref="FieldLog.Paths"/>.</summary>
     public IReadOnlyDictionary<int, SourceLine> Lines { get; init; } = ReadOnlyDictionary<int, SourceLine>.Empty;
 
-    /// <summary>Whether the step sums up all that has changed since <see cref="FieldLog.FullAt"/>.</summary>
+    /// <summary>Whether this is the node's final step after the log became full, which sums up all changes since
+    /// <see cref="FieldLog.FullAt"/>.</summary>
     public bool IsSummary { get; init; }
 }

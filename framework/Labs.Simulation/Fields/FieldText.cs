@@ -10,8 +10,11 @@ namespace Labs.Simulation;
 
 /// <summary>Formats the simple values in a student's fields, such as numbers, strings and bytes, as short texts for a failure
 /// report.</summary>
-/// <remarks>Changes are detected by comparing these texts, so different values must look different even when shortened. Formatting must
-/// never call the submission's code, which could change the run.</remarks>
+/// <remarks>
+/// <para>Changes are detected by comparing these texts, so different values must look different even when shortened. Reports also find a
+/// key or value in the recorded fields by formatting it here, and searching for the result.</para>
+/// <para>Formatting must never call the submission's code, which could change the run.</para>
+/// </remarks>
 internal static partial class FieldText
 {
     /// <summary>The value shown for each item of a set. A set is recorded like a dictionary, with its items as the keys.</summary>
@@ -38,7 +41,7 @@ internal static partial class FieldText
 
     public static string OfScalar(object value) => value is string text ? Quote(text) : SafeText.Escape(Shorten(Notation.OfScalar(value)));
 
-    /// <summary>Returns the name of the item that has a scalar as its key or index.</summary>
+    /// <summary>Names a collection's item by its key or index, as in <c>["a"]</c> or <c>[3]</c>. The key must be a scalar.</summary>
     public static string OfKey(object key) => $"[{OfScalar(key)}]";
 
     /// <summary>Formats bytes as the text that they encode, or else as hexadecimal digits.</summary>
@@ -49,11 +52,13 @@ internal static partial class FieldText
         // The limits are in characters, and each byte takes two digits.
         if (2 * bytes.Length <= FieldLimits.Characters)
             return Notation.FormatHex(bytes);
+        // FormatHex writes "0x" before the digits, and HexDigits doesn't.
         return $"{Notation.FormatHex(bytes[..(Head / 2)])}{GapNote(2L * bytes.Length, bytes)}{Notation.HexDigits(bytes[^(Tail / 2)..])}";
     }
 
-    /// <summary>Formats bytes that are passed to a method, such as a command or a snapshot. Long words, such as encoded data, are cut so
-    /// that the other values still fit.</summary>
+    /// <summary>Formats bytes that are passed to a method, such as a command or a Raft snapshot.</summary>
+    /// <remarks>Long words, such as encoded data, are cut so that the other values still fit. The result only labels the call, and isn't
+    /// used to detect changes, so it needs no hash.</remarks>
     public static string OfCommand(ReadOnlySpan<byte> bytes)
     {
         if (!Notation.IsText(bytes))
@@ -75,16 +80,19 @@ internal static partial class FieldText
         return MemoryMarshal.TryGetMemoryManager<byte, MemoryManager<byte>>(memory, out _) ? [] : memory.Span;
     }
 
-    /// <summary>Returns an object's <see cref="TypeLayout.Summary"/> if it names a subtype, such as <c>Command.Put</c>; otherwise
+    /// <summary>Returns an object's recorded type name if it has the form <c>Base.Subtype</c>, such as <c>Command.Put</c>; otherwise
     /// empty.</summary>
     /// <remarks>A plain type name can be omitted when the members are shown. But two subtypes may have the same members, and then only
     /// their names tell them apart.</remarks>
     public static string SubtypeNameIn(string summary) => summary.Contains('.', StringComparison.Ordinal) ? summary : "";
 
+    /// <summary>Shortens a text, and formats it as a string literal, except that JSON gets no quotation marks.</summary>
+    /// <remarks><see cref="Notation"/> makes a value look the same as in a traced message. <see cref="SafeText"/> then escapes any
+    /// remaining invisible characters, so that a student's text can't control a terminal.</remarks>
     public static string Quote(string text) => SafeText.Escape(Notation.Of(Shorten(text)));
 
-    /// <summary>Undoes <see cref="Quote"/>, provided that it escaped and left out nothing. Returns empty for a value that is not a
-    /// text.</summary>
+    /// <summary>Removes the quotation marks that <see cref="Quote"/> added, or returns empty if the value is not a text.</summary>
+    /// <remarks>The result equals the original only if no character was escaped or cut.</remarks>
     public static string PlainContentOf(string recorded) => recorded switch
     {
         ['"', .. var content, '"'] => content,
@@ -111,7 +119,8 @@ internal static partial class FieldText
     private static string GapNote(long length, ReadOnlySpan<byte> whole) =>
         $"...({length - Head - Tail} more, hash {(uint)MessageCodec.Hash(whole):x8})...";
 
-    // Matches a long run of word characters, Base64 symbols and backslashes. The lookahead spares decimal numbers of up to 40 digits.
+    // Matches a long run of word characters, Base64 symbols and backslashes. The minimum length spares 128 bits in hexadecimal (32 digits),
+    // and the lookahead spares them in decimal (up to 39 digits).
     [GeneratedRegex(@"(?![0-9]{1,40}\b)[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongWord();
 }

@@ -26,7 +26,8 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     /// <summary>The number of values in this subtree, including its root.</summary>
     public int Size { get; } = 1 + parts.Sum(part => part.Size);
 
-    /// <summary>The work of reading this value again, for <see cref="FieldLimits.Cost"/>.</summary>
+    /// <summary>The work of reading this value again, which counts towards the run's budget for snapshots,
+    /// <see cref="FieldLimits.Cost"/>.</summary>
     public long Cost => 1 + _costOfParts + ((Bytes?.Length ?? 0) / BytesPerCost);
 
     /// <summary>The live object that was read, which may have changed since. It is null if only a text was kept.</summary>
@@ -41,13 +42,13 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     /// <summary>A copy of the content, if the object is a <see cref="StringBuilder"/>.</summary>
     public string? BuilderText { get; init; }
 
-    /// <inheritdoc cref="FieldPath.IsTime"/>
+    /// <summary>Whether the value is a time or a duration.</summary>
     public bool IsTime { get; init; }
 
-    /// <inheritdoc cref="FieldPath.IsWait"/>
+    /// <summary>Whether the value is something that code waits for, such as a task or a channel.</summary>
     public bool IsWait { get; init; }
 
-    /// <inheritdoc cref="FieldPath.IsCut"/>
+    /// <summary>Whether this is a placeholder for content that was left out, for example because of a size limit.</summary>
     public bool IsTruncated { get; init; }
 
     /// <summary>Returns the whole content of a string, a builder, or a buffer that encodes a text; null for other values.</summary>
@@ -66,6 +67,7 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     public bool StillDescribes(object? value) => IsFrozen && ReferenceEquals(Source, value) && AreBuffersUnchanged();
 
     /// <summary>Formats the value with all of its parts, as in <c>(1, "a")</c>, to name an item whose key is not a scalar.</summary>
+    /// <remarks>The type's name is included only for a subtype, as in <c>Command.Put("a")</c>.</remarks>
     public string OnOneLine() =>
         Parts.Length == 0 ? text : $"{FieldText.SubtypeNameIn(text)}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
 

@@ -56,11 +56,13 @@ internal sealed class KnownCollection
     /// Of other collections, the first are read.</summary>
     public CollectionItems Read(object collection)
     {
-        // Indexing is unsafe for a subclass, and doesn't work for a multidimensional array.
+        // Index an ordinary list or array. A subclass may have its own indexer, and a multidimensional array (IsVariableBoundArray) can't
+        // be read with a single index, so those are enumerated.
         bool canUseIndexer = Kind == CollectionKind.List && collection.GetType() == _type && !_type.IsVariableBoundArray;
         if (canUseIndexer && collection is IList list)
             return ReadLast(list);
 
+        // Few items of a queue or stack are read, because removing one shifts all others, and each shift is logged as a change.
         int itemsMax = Kind == CollectionKind.Queue ? FieldLimits.QueuedItems : FieldLimits.Items;
         // Some types, such as ImmutableQueue, have no Count property, and must be enumerated an extra time.
         int? knownCount = (int?)_count?.GetValue(collection);

@@ -1,11 +1,12 @@
 namespace Labs.Simulation;
 
-/// <summary>Tracks a node's <i>main objects</i>: the student's objects from which each snapshot (<i>reading</i>) of its fields
-/// starts.</summary>
+/// <summary>Tracks a node's <i>main objects</i>: the student's objects from which each snapshot of the node's fields starts, when the
+/// fields are recorded for a failure report.</summary>
 /// <remarks>
-/// <para><i>Given</i> objects are those that the test suite has created or received, such as the server or the target of a request handler.
-/// They stay until the node crashes. <i>Found</i> objects are discovered in the fields of other main objects, for example because they
-/// implement an interface of the lab's contract. They last for one snapshot, except that an object behind a wrapper counts as given.</para>
+/// <para><i>Given</i> objects stay until the node crashes. One example is the target of a request handler. Another is a student's object
+/// behind a <i>wrapper</i>, which is an object of the test suite that holds it.</para>
+/// <para><i>Found</i> objects last for one snapshot. They are discovered in the fields of other main objects, for example because they
+/// implement one of the lab's interfaces.</para>
 /// <para>Objects must be compared by reference, because calling a student's <c>Equals</c> could change the run.</para>
 /// </remarks>
 internal sealed class MainObjects(TypeLayouts layouts)
@@ -22,7 +23,8 @@ internal sealed class MainObjects(TypeLayouts layouts)
     /// <summary>Whether an object has ever been left out because of <see cref="FieldLimits.Objects"/>.</summary>
     public bool IsTruncated { get; private set; }
 
-    /// <summary>Forgets the objects that the last snapshot found in fields, because the code may have replaced them since.</summary>
+    /// <summary>Begins a snapshot by forgetting the found objects, because the code may have replaced them since the last
+    /// snapshot.</summary>
     public void BeginReading()
     {
         _all.Clear();
@@ -71,8 +73,8 @@ internal sealed class MainObjects(TypeLayouts layouts)
         }
     }
 
-    // A wrapper can refer to a student's object only through an interface or a delegate. Its other fields must not be followed, because
-    // they lead to the cluster, and from there to the objects of other nodes.
+    // Lists the values of a wrapper's interface and delegate fields, which are its only ways to refer to a student's object. Other fields
+    // must not be followed, because they lead to the whole simulated cluster, and from there to the objects of other nodes.
     private static IEnumerable<object?> WrappedBy(object wrapper)
     {
         for (var type = wrapper.GetType(); CanWrap(type); type = type.BaseType!)
@@ -85,6 +87,7 @@ internal sealed class MainObjects(TypeLayouts layouts)
         }
     }
 
+    // Classes of .NET and of the simulator (the assembly of World) are not searched. This also ends the walk up to System.Object.
     private static bool CanWrap(Type type) => !TypeLayout.IsOfBaseLibrary(type) && type.Assembly != typeof(World).Assembly;
 
     private void AddTo(List<object> objects, object value)

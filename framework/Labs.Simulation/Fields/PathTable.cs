@@ -1,9 +1,12 @@
 namespace Labs.Simulation;
 
 /// <summary>Diffs two snapshots of a node's fields, and numbers the paths in them so that a log can refer to each by an integer.</summary>
-/// <remarks>A snapshot (or <i>reading</i>) is a tree of <see cref="FieldValue"/>s, and a path is a position in that tree, such as
-/// <c>Server._log[3]</c>. The topmost paths are the <i>main objects</i>, here <c>Server</c>. A path gets its number when
-/// <see cref="Compare"/> first meets it, and has the same number on all nodes.</remarks>
+/// <remarks>
+/// <para>A snapshot is a tree of <see cref="FieldValue"/>s. Each value has a name, a formatted text, and its fields or items as
+/// <c>Parts</c>. A path is a position in that tree, such as <c>Server._log[3]</c>. The tree's root has no path, and its parts are the
+/// <i>main objects</i>, here <c>Server</c>.</para>
+/// <para>A path gets its number when <see cref="Compare"/> first meets it, and has the same number on all nodes.</para>
+/// </remarks>
 internal sealed class PathTable
 {
     private const int NoParent = -1;
@@ -36,11 +39,11 @@ internal sealed class PathTable
     /// path.</summary>
     /// <remarks>The snapshot must have been passed to <see cref="Compare"/>, so that its paths have numbers. Objects nested inside an
     /// immutable value are not found.</remarks>
-    public Dictionary<object, int> Locate(FieldValue? reading, HashSet<object> objects)
+    public Dictionary<object, int> Locate(FieldValue? snapshot, HashSet<object> objects)
     {
         var found = new Dictionary<object, int>(ReferenceEqualityComparer.Instance);
-        if (reading is not null && objects.Count > 0)
-            Locate(NoParent, reading, objects, found);
+        if (snapshot is not null && objects.Count > 0)
+            Locate(NoParent, snapshot, objects, found);
         return found;
     }
 
@@ -58,6 +61,7 @@ internal sealed class PathTable
     {
         foreach (var part in value.Parts)
         {
+            // Source is the live object that was read. Structs and strings are skipped, because their identity means nothing.
             bool isWanted = part.Source is not (null or ValueType or string) && objects.Contains(part.Source);
             if (isWanted)
                 found.TryAdd(part.Source!, _numbers[(parent, part.Name)]);
@@ -71,6 +75,7 @@ internal sealed class PathTable
     {
         foreach (var (index, part) in (now?.Parts ?? []).Index())
         {
+            // Find matches by name. The index is only a hint that saves a lookup.
             var old = before?.Find(part.Name, index);
             // Snapshots share their unchanged subtrees.
             if (old == part)
@@ -91,7 +96,8 @@ internal sealed class PathTable
         }
     }
 
-    // Returns the number of a value's path, adding the path if it is new. The value's flags are merged into the path, and never cleared.
+    // Returns the number of a value's path, adding the path if it is new. All nodes share the path, so each of its flags stays set once any
+    // value at that path has had it.
     private int InternPath(int parent, FieldValue value)
     {
         if (!_numbers.TryGetValue((parent, value.Name), out int number))

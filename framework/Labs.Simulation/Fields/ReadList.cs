@@ -3,11 +3,13 @@ namespace Labs.Simulation;
 /// <summary>Reduces the raw reads and writes of one step (an uninterrupted stretch of a node's code) to the earlier state that the step
 /// depended on, so that a failure report can trace an action back to its causes.</summary>
 /// <remarks>
-/// <para>Reading back a field that the step itself has assigned is no such dependency.</para>
-/// <para>Neither is a read that only leads to something inside the value. For <c>_next[2]</c>, the code reads the field and then the item,
-/// but it doesn't depend on the other items. So each read is tentative, and is canceled by a later use of the value's content. If no such
-/// use is reported, as for a LINQ query, the read stays, and the step depends on the whole value.</para>
-/// <para>Fields and items are identified by their path numbers in <see cref="PathTable"/>.</para>
+/// <para>A <i>path</i> is the number of a field or item, such as <c>Server._next[2]</c>. Two kinds of read are dropped:</para>
+/// <list type="bullet">
+/// <item>A read of a field that the step itself has already assigned.</item>
+/// <item>A read that only leads to something inside the value. For <c>_next[2]</c>, the code reads the field and then the item, but it
+/// doesn't depend on the other items. So each read is tentative, and is canceled by a later use of the value's content. If no such use is
+/// reported, as for a LINQ query, the read stays, and the step depends on the whole value.</item>
+/// </list>
 /// </remarks>
 /// <param name="changed">The paths that the step has changed, and those that contain them.</param>
 internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
@@ -24,14 +26,16 @@ internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
     public void Add(FieldUse use, int owner)
     {
         CancelReadsLeadingTo(owner);
+        // The path of the accessed field or item. It is null for a use of a whole collection, for a key that is not a simple value, and for
+        // a field or item that was never recorded.
         int? part = paths.Find(owner, use.PartName);
         switch (use.Kind)
         {
             case UseKind.WritesField when part is { } field:
                 _written.Add(field);
                 break;
-            // The collection was written, yet ends up unchanged, as when an item is added and removed again. No snapshot shows what it held
-            // in between, so later reads of the collection as a whole are ignored.
+            // The collection was written, yet ends up unchanged, as when an item is added and removed again. Fields are recorded only
+            // between steps, so its temporary content is unknown. Ignore later reads of the collection as a whole.
             case UseKind.WritesItems when !changed.Contains(owner):
                 _written.Add(owner);
                 break;

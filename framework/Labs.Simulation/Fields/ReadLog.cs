@@ -2,7 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Remembers which fields the student's code has read between trace events, so that a failure report can say what an action
 /// depended on.</summary>
-/// <remarks>Memory is limited, and a failure comes at the end of a run, so the oldest reads are dropped first.</remarks>
+/// <remarks>Reads are added after each <i>step</i>, an uninterrupted stretch of a node's code. Each read names a field or item by a number,
+/// its <i>path</i>. Memory is limited, and a failure comes at the end of a run, so the oldest reads are dropped first.</remarks>
 internal sealed class ReadLog
 {
     // Events are renumbered when the run ends, so AfterEvent can't be set yet. Until then, each batch of reads is stored with the
@@ -33,8 +34,8 @@ internal sealed class ReadLog
         int lastFinalNumber = 0;
         foreach (var (reads, nextEvent) in _kept.OrderBy(kept => kept.NextEvent))
         {
-            // Find the highest final number among the events recorded before these reads. It need not belong to the one recorded last,
-            // because the trace moves a change of state in front of the events that it caused.
+            // Find the highest final number among the events recorded before these reads. It need not belong to the event recorded last: an
+            // event that shows a node's new state is recorded late, and inserted before the actions that the node took with that state.
             while (provisionalNumbers.Count > 0 && provisionalNumbers.Peek() < nextEvent)
                 lastFinalNumber = Math.Max(lastFinalNumber, finalNumbers[provisionalNumbers.Dequeue()]);
             placed.Add(reads with { AfterEvent = lastFinalNumber });

@@ -2,8 +2,9 @@ namespace Labs.Simulation;
 
 /// <summary>Tracks how the student's currently running code was entered, so that a failure report can label the field changes it
 /// makes.</summary>
-/// <remarks>A <i>turn</i> is a node's code from one <c>await</c> to the next. Its changes are labeled with the method of the lab's contract
-/// that was called last, as in <c>Put("k", "v")</c>, or else with the line at which the turn resumed.</remarks>
+/// <remarks>A <i>turn</i> is a node's code from one <c>await</c> to the next. If the turn has called a method of the lab's <i>contract</i>
+/// (the interfaces that the student implements), the latest such call is the label, as in <c>Put("k", "v")</c>. Otherwise, the label is the
+/// line at which the turn resumed.</remarks>
 internal sealed class RunningCode
 {
     private readonly List<object?> _arguments = [];
@@ -36,7 +37,7 @@ internal sealed class RunningCode
 
     public void AddArgument(object? value) => _arguments.Add(value);
 
-    /// <inheritdoc cref="FieldStep.Arguments"/>
+    /// <summary>Formats the arguments of <see cref="Method"/>; null if there is no method, or if an argument can't be formatted.</summary>
     public string? Arguments()
     {
         if (Method is null)
@@ -45,7 +46,8 @@ internal sealed class RunningCode
         return texts.Contains(null) ? null : string.Join(", ", texts);
     }
 
-    // Returns null for an argument that is neither null, bytes nor a scalar, because formatting it could run the submission's code.
+    // Formats null, bytes, or a scalar such as a number or a string. Returns null for any other argument, because formatting it could run
+    // the submission's code.
     private static string? Describe(object? argument)
     {
         if (argument is null)

@@ -6,6 +6,8 @@ namespace Labs.Simulation;
 /// one <c>await</c> to the next, consists of one or more steps.</para>
 /// <para>A step belongs to the event that started its code. For example, a new term belongs to the arrival of the request whose handler set
 /// it. A step without such an event, as in a timer's callback, is placed at the next event of the run.</para>
+/// <para>Don't mix the two numberings of events. A <see cref="RecordedStep"/> holds the numbers from during the run, and <c>events</c> is
+/// searched by those. An event's <c>Id</c> and a step's <c>Event</c> are final numbers, given after events were dropped or inserted.</para>
 /// </remarks>
 internal sealed class StepPlacer(RenumberedEvents events)
 {
@@ -22,9 +24,11 @@ internal sealed class StepPlacer(RenumberedEvents events)
 
         var eventsOfStep = EventsOf(recorded);
         var startingEvent = StartingEvent(recorded, eventsOfStep.FirstOrDefault());
+        // Without a starting event, take the first event that follows the step and is not earlier in time, or else the run's last event.
         int preferred = startingEvent?.Id ?? events.FinalNumberFollowing(recorded.NextEvent - 1, step.At);
 
-        // A node's steps must stay in order, even if the events that caused them happened in a different order.
+        // A node's steps must stay in order, even if the events that caused them happened in a different order. IsOfEvent is false if that
+        // moves the step away from its starting event.
         int number = Math.Max(preferred, _lastEventOfNode.GetValueOrDefault(step.Node));
         _lastEventOfNode[step.Node] = number;
         return step with
@@ -53,23 +57,26 @@ internal sealed class StepPlacer(RenumberedEvents events)
         return found;
     }
 
+    // Returns the event that started the step's code or, failing that, the step's first event; null if there is neither.
     private TraceEvent? StartingEvent(RecordedStep recorded, TraceEvent? firstOfStep)
     {
         if (firstOfStep is not null && DirectlyInvokedStep(firstOfStep, recorded.Step))
             return firstOfStep;
-        // Other events, such as the end of a remote call, only queue the code. Such an event is not part of the step's turn, but its cause.
+        // An event such as the end of a remote call only queues the code. That event is the turn's cause, and not one of its own events.
         return FindAtNodeAndTimeOf(recorded.Step, recorded.Cause) ?? firstOfStep;
     }
 
     private static bool DirectlyInvokedStep(TraceEvent happened, FieldStep step)
     {
-        // A Call event is a call from the node to the test suite. Here it has delivered an entry of the replicated log, which the suite has
-        // then passed to the student's state machine.
+        // A Call event is a call from the node to the test suite. It starts a step in this sequence:
+        // 1. The node delivers an entry of the replicated log to the suite, which is the Call.
+        // 2. The suite notes the entry's index (Applied).
+        // 3. The suite passes the entry to a method of the student's state machine (Method).
         bool deliversLogEntry = happened.Event == EventKind.Call && step is { Applied: > 0, Method: not null };
         return !step.IsStart && (IsInput(happened) || deliversLogEntry);
     }
 
-    // An input is the arrival of a request, or a call of a method of the lab's contract.
+    // An input is the arrival of a request (Receive), or a call into the student's code through one of the lab's interfaces (Enter).
     private static bool IsInput(TraceEvent happened) => happened.Event is EventKind.Receive or EventKind.Enter;
 
     // Picks a source line to represent the step: that of its first event with a line. Waits are skipped, because a wait for a lock precedes
@@ -80,6 +87,7 @@ internal sealed class StepPlacer(RenumberedEvents events)
         return first?.Event == EventKind.Save ? first.Caller ?? first.Source : first?.Source;
     }
 
+    // Returns null if the event was dropped from the trace, or happened on another node or at another time than the step.
     private TraceEvent? FindAtNodeAndTimeOf(FieldStep step, int numberInRun) =>
         events.Find(numberInRun) is { } happened && happened.Node == step.Node && happened.At == step.At ? happened : null;
 }

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>Records the exact content of the texts in a student's fields that a <see cref="FieldStep"/> shows only shortened or
-/// escaped.</summary>
+/// <summary>Records the exact content of the texts in a student's fields that a <see cref="FieldStep"/> (the changes made by one stretch of
+/// a node's code) shows only shortened or escaped.</summary>
 /// <remarks>A report about a lost append must find the step at which the appended text vanished, but a step omits the middle of a long
 /// value. Keeping every version of a growing value would take quadratic space. So each version is stored as the length of the prefix that
 /// it shares with the previous version, plus the rest: "abc" followed by "abcde" is stored as (3, "de").</remarks>
@@ -13,9 +13,11 @@ internal sealed class TextEditLog
 
     public IReadOnlyList<TextEdit> Edits => _edits;
 
-    /// <summary>Records the new value of a path, if it is a text whose content the step doesn't show exactly.</summary>
+    /// <summary>Records the new value of a field or item, if it is a text whose content the step doesn't show exactly.</summary>
+    /// <param name="path">The number that identifies the field or item.</param>
     public void Add(string node, int stepIndex, int path, FieldValue value)
     {
+        // ReadContent returns the whole text, or null for another kind of value. PlainContentOf is what the step shows, without quotes.
         if (value.ReadContent() is not { } text || FieldText.PlainContentOf(value.Text) == text)
             return;
         int kept = text.AsSpan().CommonPrefixLength(_lastTexts.GetValueOrDefault((node, path)));

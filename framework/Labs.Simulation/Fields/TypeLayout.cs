@@ -11,10 +11,13 @@ namespace Labs.Simulation;
 
 /// <summary>Says how <see cref="FieldReader"/> reads the values of one type when it records a student's fields for a failure
 /// report.</summary>
-/// <remarks>This classification decides what a student gets to see. A student's fields can point into the test suite or a reference
-/// solution, whose fields and even class names must stay secret. So only the types of the submission and of the lab's contract (its public
-/// interfaces and data types) are expanded, along with tuples and known collections. No layout may require running the submission's
-/// code.</remarks>
+/// <remarks>
+/// <para>This classification decides what a student gets to see. A student's fields can point into the test suite or a reference solution,
+/// whose fields and even class names must stay secret. So only <i>visible</i> types have their fields shown: tuples, the submission's
+/// types, and those of the lab's <i>contract</i> (the interfaces and data types in its <c>*.Api</c> assembly). Known .NET collections have
+/// their items shown.</para>
+/// <para>No layout may require running the submission's code, because that could change the run.</para>
+/// </remarks>
 internal sealed record TypeLayout(LayoutKind Kind, string Name)
 {
     // Types that are shown as the content of their first field, such as the underlying list or task. This relies on private details of
@@ -27,6 +30,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     /// <summary>The text shown for an object with fields: its type's name, prefixed by a visible base type or a student's interface if it
     /// has one, as in <c>Role.Leading</c>.</summary>
+    /// <remarks>Reports recognize such a subtype by the dot.</remarks>
     public string Summary { get => field ?? Name; private init; }
 
     /// <summary>The fields to read, those of base classes first. For a wrapper, this is the one field that holds its content.</summary>
@@ -56,7 +60,8 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             return new(LayoutKind.Buffer, name);
         if (KnownCollection.For(type) is { } collection)
             return new(LayoutKind.Composite, name) { Collection = collection };
-        // Delegates and wrappers must be tested before visibility, because the student's assembly can declare them too.
+        // Test for delegates and wrappers before visibility. The student's assembly can declare them too, and they would then be expanded
+        // like ordinary classes.
         if (type.IsAssignableTo(typeof(Delegate)))
             return new(LayoutKind.Foreign, name);
         if (WrappedField(type) is { } wrapped)
@@ -87,8 +92,10 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         return IsTuple(type) ? "tuple" : type.Name.Split('`')[0];
     }
 
+    // Returns the field that is shown in place of a wrapper; null if the type is no wrapper.
     private static InstanceField? WrappedField(Type type)
     {
+        // For "IReadOnlyList<int> list = [1, 2]", the compiler generates a class whose only field is an array or a list (HoldsList).
         if (Wrappers.Contains(DefinitionOf(type)) || CollectionExpression.HoldsList(type))
             return InstanceField.Of(type)[0];
         // A channel's reader and writer are shown as the channel itself, which .NET keeps in their private field "_parent".
@@ -99,6 +106,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
 
     private static TypeLayout OfVisibleType(Type type, IReadOnlyList<Assembly> own)
     {
+        // For a collection expression with a single item, the compiler's class holds that item directly.
         if (CollectionExpression.HoldsOneItem(type))
             return new(LayoutKind.SingleItem, "list") { Fields = InstanceField.Of(type) };
 
@@ -139,19 +147,21 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         return family ?? type.GetInterfaces().Where(known => own.Contains(known.Assembly)).MinBy(NameOf, StringComparer.Ordinal);
     }
 
+    // Classifies a type whose fields are not shown.
     private static LayoutKind KindOfOpaqueType(Type type)
     {
+        // Peer (a handle for remote calls to another node) and AsyncLock are the framework's types for students.
         if (type == typeof(Peer) || type == typeof(StringBuilder))
             return LayoutKind.Summarized;
         if (type == typeof(AsyncLock))
             return LayoutKind.Wait;
-        // Even the name of a class of the suite, a model or a reference solution stays secret.
+        // Any other type from outside .NET may belong to the suite or a reference solution, so even its name stays secret.
         if (!IsOfBaseLibrary(type))
             return LayoutKind.Foreign;
         bool isCancellation = type.IsAssignableTo(typeof(CancellationTokenSource)) || type == typeof(CancellationToken);
         if (type.IsAssignableTo(typeof(Task)) || isCancellation || type.Assembly == typeof(Channel).Assembly)
             return LayoutKind.Wait;
-        // A .NET type that may hold some of the student's data is marked as left out. Any other is not considered state at all.
+        // A .NET type that may hold some of the student's data is shown as "left out" (Unreadable). Other types are not state at all.
         bool holdsValues = type.IsValueType || type.IsGenericType || type.IsAssignableTo(typeof(IEnumerable));
         return holdsValues || type.IsAssignableTo(typeof(Exception)) ? LayoutKind.Unreadable : LayoutKind.Foreign;
     }

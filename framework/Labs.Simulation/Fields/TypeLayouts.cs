@@ -23,14 +23,16 @@ internal sealed class TypeLayouts(IReadOnlyList<Assembly> own)
 
     /// <summary>Recovers the source names of a tuple's fields, such as <c>Term</c> for <c>Item1</c>, with one entry for each
     /// field.</summary>
-    /// <param name="names">The element names that the compiler has recorded for the enclosing declaration. The tuple's own names must come
-    /// last, as they do for the values of a dictionary.</param>
+    /// <param name="names">The compiler's flat list of all tuple element names in the enclosing declaration. The tuple's names are taken
+    /// from its end. For example, <c>Dictionary&lt;(int A, int B), (int Term, int Index)&gt;</c> gives <c>A, B, Term, Index</c>, which
+    /// works for the dictionary's values.</param>
     public TupleItem[] ItemsOf(Type tuple, IList<string?> names)
     {
         if (_tuples.TryGetValue((tuple, names), out var items))
             return items;
+        // DeclaredType splits the list into the tuple's own ItemNames ("" if unnamed), and the Names nested in each type argument.
         var declared = DeclaredType.AtEndOf(names, tuple);
-        // A tuple with more than seven items keeps the remainder in an eighth field, which has no name in the source. The "" stands for it.
+        // A tuple holds seven (TupleRest) items directly, and any others in an eighth, unnamed field. The added "" stands for that field.
         string[] itemNames = [.. declared.ItemNames.Take(WireForms.TupleRest), ""];
         items = [.. declared.Arguments.Select((item, i) => new TupleItem(itemNames[i].Length > 0 ? itemNames[i] : null, item.Names))];
         _tuples.Add((tuple, names), items);

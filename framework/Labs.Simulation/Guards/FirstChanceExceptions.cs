@@ -5,9 +5,12 @@ namespace Labs.Simulation;
 
 /// <summary>Observes each exception on a simulation's thread at the moment it is thrown, so that the simulator also learns of exceptions
 /// that are caught, or that end up in a task that is never awaited.</summary>
-/// <remarks>.NET raises <see cref="AppDomain.FirstChanceException"/> on the throwing thread, before any catch block runs. That event is
-/// shared by the whole process, in which runs execute in parallel, so a thread-static field says which run an exception belongs to. A
-/// traced run also records a node's exceptions as events, and that extra work must not change the run's result.</remarks>
+/// <remarks>
+/// <para>.NET raises <see cref="AppDomain.FirstChanceException"/> on the throwing thread, before any catch block runs. That event is shared
+/// by the whole process, in which runs execute in parallel, so a thread-static field says which run an exception belongs to.</para>
+/// <para>A <i>traced</i> run, the replay from which a failure report is made, also records a node's exceptions as events. That extra work
+/// must not change the run's result.</para>
+/// </remarks>
 internal static class FirstChanceExceptions
 {
     /// <summary>What an exception costs in the <see cref="StepBudget"/>, which detects endless loops by counting calls and loop iterations
@@ -24,7 +27,7 @@ internal static class FirstChanceExceptions
 
     static FirstChanceExceptions() => AppDomain.CurrentDomain.FirstChanceException += OnThrown;
 
-    /// <summary>Assigns the exceptions of the calling thread to a kernel; null for none.</summary>
+    /// <summary>Assigns the exceptions of the calling thread to the run that has this kernel; null for no run.</summary>
     public static void Watch(Kernel? kernel) => _kernel = kernel;
 
     private static void OnThrown(object? sender, FirstChanceExceptionEventArgs args)
@@ -33,8 +36,9 @@ internal static class FirstChanceExceptions
             return;
         if (!_isRecording)
             StepBudget.Charge(Steps);
-        // The tester is the node that runs the scenario. The announcer remembers in which phase the scenario threw, for the report. A
-        // node's exception is ignored after its crash, and while its state is being read only for a report (IsObserving).
+        // Current is the node whose code is running:
+        // - The tester runs the scenario. For the report, remember the phase in which it threw, such as "the leader is cut off".
+        // - Any other node runs the student's code. Ignore it after its crash, and while its state is only being read (IsObserving).
         if (kernel.Current is { IsTester: true })
             kernel.Announcer?.RememberPhaseOf(args.Exception);
         else if (!_isRecording && kernel is { Current: { IsAlive: true } node, Checks.IsObserving: false })
@@ -43,12 +47,13 @@ internal static class FirstChanceExceptions
 
     private static void OnThrownInNode(Kernel kernel, Incarnation node, Exception error)
     {
-        // This can affect the verdict, because a few exceptions fail the run even if they are caught. So untraced runs do it too.
+        // A few exceptions, such as that of a failed static initializer, fail the run even if they are caught. So untraced runs must make
+        // this call too.
         node.Exceptions.InspectFirstChance(error);
-        // A FailureException is a failed check of the suite, and the trace shows the failure itself.
+        // Don't record a FailureException: it is a failed check of the suite, which the trace already shows as the failure.
         if (!kernel.IsTraced || error is FailureException)
             return;
-        // A traced run keeps a stack of the submission's calls in progress, and the exception may skip the code that pops them.
+        // Empty the traced run's stack of the submission's calls in progress, because the exception may skip the code that pops them.
         ClassCall.Abandon();
         _isRecording = true;
         try
@@ -63,6 +68,7 @@ internal static class FirstChanceExceptions
 
     private static void RecordThrowEvent(Kernel kernel, Incarnation node, Exception error)
     {
+        // The innermost frame that belongs neither to .NET nor to the framework.
         var frame = new StackTrace(fNeedFileInfo: true).GetFrames().FirstOrDefault(StudentFrames.IsStudentFrame);
         var where = frame is null ? "" : $"at {StudentFrames.Describe(frame)}";
         string text = $"{error.GetType().Name} {where}".TrimEnd();
