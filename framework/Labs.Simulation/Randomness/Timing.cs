@@ -12,8 +12,8 @@ public enum Timing
     /// <summary>Mostly near the shortest delay, sometimes near the longest.</summary>
     Extremes,
 
-    /// <summary>Constant for each direction of a link and each kind of delay.</summary>
-    /// <remarks>There are only a few different delays. So messages arrive in the order in which they were sent, and many events
+    /// <summary>Constant for each sender, receiver and kind of delay, such as the travel time of a request.</summary>
+    /// <remarks>So messages arrive in the order in which they were sent. The constants are chosen from only a few values, so many events
     /// coincide.</remarks>
     Steady,
 }

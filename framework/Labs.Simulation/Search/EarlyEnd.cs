@@ -9,14 +9,14 @@ public enum EarlyEnd
     /// <summary>The trial did not end early.</summary>
     None,
 
-    /// <summary>The trial reached the cap on the total work of a large trial (see <c>WorkCap</c>).</summary>
+    /// <summary>The trial reached the cap on simulated events and bytes that keeps a large trial affordable (see <c>WorkCap</c>).</summary>
     Cap,
 
-    /// <summary>The submission exceeded a budget, such as a number of messages. That doesn't fail a large trial, but the scenario could not
-    /// go on.</summary>
+    /// <summary>The submission exceeded a budget, such as a number of messages, and the scenario could not go on.</summary>
+    /// <remarks>This would fail an ordinary trial.</remarks>
     Budget,
 
-    /// <summary>The run reached the simulator's limit on its total of events, or of the submission's calls and loop iterations.</summary>
+    /// <summary>The run reached a limit that the simulator puts on every run: on events, or on calls and loop iterations.</summary>
     SimulationLimit,
 
     /// <summary>A check could not reach a verdict, for example because the history of operations was too long to analyze.</summary>

@@ -7,6 +7,8 @@ namespace Labs.Simulation;
 /// <c>World.Search</c> during the run, and the grader reads them from <see cref="RunResult.Search"/>.</para>
 /// <para>Most notes on coverage are collected only in a <i>probed</i> run, which reads the servers' state through their optional inspection
 /// methods, the probes.</para>
+/// <para>The grader stores the public properties by name with a trial's result, and reads the results of earlier releases. So don't rename
+/// them.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SearchNotes
@@ -19,33 +21,35 @@ public sealed record SearchNotes
     /// of its plan.</summary>
     public IReadOnlyList<StepNote> Steps { get; init; } = [];
 
-    /// <summary>For a lab whose scenarios are generated from a protocol's declaration, the ids of the properties and budgets that demanded
-    /// something of the servers in this run.</summary>
-    /// <remarks>A rule that no run lists holds only vacuously.</remarks>
+    /// <summary>The ids of the rules, which are properties and budgets, that demanded something of the servers in this run.</summary>
+    /// <remarks>It is filled only for a lab whose scenarios are generated from a <i>declaration</i>, a class that specifies the protocol.
+    /// A rule that no run lists has never been put to the test.</remarks>
     public IReadOnlyCollection<string> AppliedRules { get; init; } = [];
 
-    /// <summary>The combinations that the run covered: for each kind of fault or load that the lab's declaration allows, the kinds that
-    /// began during it or shortly after it (see <c>PairCoverageMeter</c>); empty unless the run was probed.</summary>
+    /// <summary>For each kind of fault or load that the lab's declaration allows, the kinds that began during it or shortly after it; empty
+    /// unless the run was probed.</summary>
+    /// <remarks>This shows a lab's author which combinations were never tested (see <c>PairCoverageMeter</c>).</remarks>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Pairs { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
-    /// <summary>The steps that could come next after the run's plan, with which an exhaustive search extends that plan; empty unless
-    /// <see cref="Schedule.ListsChoices"/> is set.</summary>
+    /// <summary>The texts of the steps that could follow the run's plan; empty unless <see cref="Schedule.ListsChoices"/> asks for
+    /// them.</summary>
+    /// <remarks>An exhaustive search enumerates plans by extending each plan with each of its choices.</remarks>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
     /// <summary>Whether a step has made the trial large, so that budgets, such as a limit on messages, don't apply to it.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>The ways in which the trial is large, such as <c>Lengths</c>; empty if only a step that the lab itself defines made it
-    /// large.</summary>
+    /// <summary>The ways in which the trial is large, such as <c>Lengths</c> for long values or <c>Losses</c> for many lost messages; empty
+    /// if only a step that the lab itself defines made it large.</summary>
     /// <remarks>Setting it to null leaves it empty.</remarks>
     public IReadOnlyList<string> Dimensions { get; init => field = value ?? field; } = [];
 
     /// <summary>The reason why a large trial ended without a verdict, if it did.</summary>
     public EarlyEnd EarlyEnd { get; init; }
 
-    /// <summary>The number of events after which the trial stopped growing, because the submission's code had made too many calls and loop
-    /// iterations; <see langword="null"/> if that never happened.</summary>
-    /// <remarks>Elsewhere, this is called the load cutoff.</remarks>
+    /// <summary>The <i>load cutoff</i>: the number of events after which the search gave a slow submission less work;
+    /// <see langword="null"/> if that never happened.</summary>
+    /// <remarks>Slowness is measured by counting the submission's calls and loop iterations, not by real time.</remarks>
     public long? SlowSince { get; init; }
 
     /// <summary>Whether a large trial repaired the network's faulty links ahead of time, because the nodes had done much work over them
@@ -56,8 +60,8 @@ public sealed record SearchNotes
     /// operations.</summary>
     internal bool IsCutShort { get; init; }
 
-    /// <summary>Whether a generated step has a value that couldn't be parsed back from a saved plan; always false without
-    /// <see cref="WorldOptions.ChecksSteps"/>.</summary>
+    /// <summary>Whether a generated step has a value that couldn't be parsed back from a saved plan; always false unless
+    /// <see cref="WorldOptions.ChecksSteps"/> turns that check on.</summary>
     internal bool HasUnreadableStep { get; init; }
 
     /// <summary>The number of a step in a replayed plan that the search can't parse, which makes the run inconclusive; 0 if there is

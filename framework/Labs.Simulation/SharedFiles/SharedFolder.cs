@@ -23,7 +23,7 @@ public sealed class SharedFolder(World world)
 
     /// <summary>The callback that runs after a node has changed a file, with the node and the file's name.</summary>
     /// <remarks>It runs after each of the two stages of a write. A rename calls it twice: for the old name, once that file is gone, and
-    /// then for the new name. It can fail the run with <c>Expect</c>.</remarks>
+    /// then for the new name. A failed check in the callback, such as one of <c>Expect</c>, fails the run.</remarks>
     public Action<SimulatedNode, string>? Changed { get; set; }
 
     /// <summary>The time that each operation takes.</summary>
@@ -39,13 +39,15 @@ public sealed class SharedFolder(World world)
     /// <summary>Writes a whole file at once, for example an input before the nodes start. It doesn't call <see cref="Changed"/>.</summary>
     public void Put(string name, string text)
     {
+        // Throws for a name that a real shared folder would reject too, such as a path that leads out of the folder.
         SharedFileName.Check(name);
         _files[name] = text;
         _lastChangeEvents.Remove(name);
     }
 
     /// <summary>Returns the folder as the student's code on a node uses it, until that node's next crash.</summary>
-    /// <remarks>Call this inside the group's program, the function that creates the student's object at each start.</remarks>
+    /// <remarks>Call this anew at each start of the node, inside the function that creates the student's object.</remarks>
+    /// <exception cref="NodeDownException">The node is down.</exception>
     public ISharedFolder Open(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
@@ -63,6 +65,8 @@ public sealed class SharedFolder(World world)
             _lastChangeEvents[name] = change;
     }
 
+    // Write and Rename only change the files. The latency, the crashes and the two stages of a write are in SharedFolderHandle, which also
+    // checks that a renamed file exists.
     internal void Write(SimulatedNode writer, string name, string text)
     {
         _files[name] = text;
@@ -76,7 +80,8 @@ public sealed class SharedFolder(World world)
         Write(writer, newName, text!);
     }
 
-    // The student's code is on the stack here. SuiteCode keeps the callback's exceptions from reaching that code, which could catch them.
+    // The student's code is on the stack here, and could catch an exception from the callback. SuiteCode.Run ends the run instead of
+    // letting the exception through.
     private void Notify(SimulatedNode writer, string name)
     {
         if (Changed is { } changed)

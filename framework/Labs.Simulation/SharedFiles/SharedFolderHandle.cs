@@ -7,22 +7,25 @@ namespace Labs.Simulation;
 /// <see cref="SharedFolder"/>.</summary>
 /// <remarks>
 /// <para>Writes and renames are <i>effects</i>: they are bracketed by <c>BeginEffect</c> and <c>EndEffect</c>, at either of which a
-/// scenario can crash the node. The object belongs to one life of a node, its owner. A crash throws no exception, so the owner's code may
-/// run on for a moment, but its operations then change nothing and never complete.</para>
-/// <para>Each operation first takes its <c>origin</c>, the student's source line that called it, for the trace. That must happen before the
-/// first await, because later code replaces the line.</para>
+/// scenario can crash the node. A crash throws no exception, so the node's code may run on for a moment. From then on, <c>BeginEffect</c>
+/// returns false and <c>Delay</c> never completes, so the operations change nothing and never return.</para>
+/// <para>A run is recorded in two ways. <c>AddToHash</c> feeds the hash that identifies the run, and old seeds must keep their hashes, so
+/// don't change these calls. <c>Record</c> adds an event for the failure report, and its texts can change freely. Only a <i>traced</i> run
+/// keeps events. In other runs, <c>Record</c> returns 0 instead of the event's number, and <c>LineRecorders</c> is null.</para>
 /// </remarks>
+/// <param name="owner">The life of the node, from a start to the next crash, that uses this handle.</param>
 internal sealed class SharedFolderHandle(Incarnation owner, SharedFolder folder) : ISharedFolder
 {
     public async Task<IReadOnlyList<string>> ListAsync(string prefix)
     {
         ArgumentNullException.ThrowIfNull(prefix);
+        // The origin is the student's source line that made this call. It is forgotten at the next await, so take it first.
         var origin = owner.Kernel.LineRecorders?.Sources.TakeEffectOrigin();
         await owner.Delay(folder.Latency);
         IReadOnlyList<string> names = [.. folder.Names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))];
         owner.Record(
             EventKind.Read, $"the names that begin with \"{prefix}\"", origin, read => read with { Variant = EventVariant.Listing });
-        // A read is not an effect, but a search's interceptor may still inject a fault after it.
+        // A read is not an effect, but a scenario with random steps may still inject a fault after it, through its interceptor.
         owner.Kernel.Interceptor?.AfterEffect(owner.Node, effect: null);
         return names;
     }
@@ -36,6 +39,7 @@ internal sealed class SharedFolderHandle(Incarnation owner, SharedFolder folder)
         owner.Record(EventKind.Read, text is null ? $"{name}, which is missing" : name, origin, read => read with
         {
             Variant = text is null ? EventVariant.Incomplete : EventVariant.None,
+            // The number of the event that last changed the file, so that a report can follow the text back to its writer.
             WrittenIn = folder.LastChangeOf(name),
         });
         owner.Kernel.Interceptor?.AfterEffect(owner.Node, effect: null);
@@ -66,7 +70,7 @@ internal sealed class SharedFolderHandle(Incarnation owner, SharedFolder folder)
         if (!owner.BeginEffect(EffectKind.Rename))
             return;
         owner.Kernel.Trace.AddToHash(HashedAction.Rename, owner.Node.Index, BoxedValues.Hash([name, newName]));
-        // Link the rename to the event that wrote the file, so that a report can follow the text back to its writer.
+        // The rename points to the file's previous change, and NoteChange makes later reads of either name point to the rename.
         int lastChange = folder.LastChangeOf(name);
         int renameEvent = owner.Record(
             EventKind.Rename, $"{name} to {newName}", origin, rename => rename with { WrittenIn = lastChange });
@@ -76,6 +80,7 @@ internal sealed class SharedFolderHandle(Incarnation owner, SharedFolder folder)
         owner.EndEffect(EffectKind.Rename);
     }
 
+    // Performs one of the two stages of a write. Each stage is an effect of its own.
     private void Write(string name, string text, EventVariant variant, Origin? origin)
     {
         if (!owner.BeginEffect(EffectKind.Write))

@@ -12,13 +12,14 @@ namespace Labs.Simulation;
 /// <see cref="Typed{T}"/>, which casts the value and calls the serializer.</remarks>
 internal abstract class BoxedValues
 {
-    private static readonly ConcurrentDictionary<Type, BoxedValues> Known = new();
+    private static readonly ConcurrentDictionary<Type, BoxedValues> InstancesByType = new();
 
     /// <summary>Hashes the serialized values in order. Null counts as no bytes.</summary>
+    /// <remarks>The result enters the hash that identifies a run. Old seeds must keep their hashes, so don't change the formula.</remarks>
     public static ulong Hash(IEnumerable<object?> values) => values.Aggregate(
         0UL, (hash, value) => MessageCodec.Hash(value is null ? [] : For(value.GetType()).Encode(value), hash));
 
-    /// <summary>Formats the values like an argument list, separated by commas.</summary>
+    /// <summary>Formats the values like an argument list, separated by commas. Long values are shortened.</summary>
     public static string Describe(IEnumerable<object?> values)
     {
         var text = new StringBuilder();
@@ -39,14 +40,15 @@ internal abstract class BoxedValues
 
     protected abstract void Describe(object value, StringBuilder text);
 
-    // The constructor throws a MessageException if the type can't be serialized. DoNotWrapExceptions lets it reach the caller as it is.
+    // Typed's constructor throws a MessageException if the type can't be serialized. DoNotWrapExceptions passes that exception on as it is.
     private static BoxedValues For(Type type) =>
-        Known.GetOrAdd(type, static type => (BoxedValues)typeof(Typed<>).MakeGenericType(type).GetConstructor([])!.Invoke(
+        InstancesByType.GetOrAdd(type, static type => (BoxedValues)typeof(Typed<>).MakeGenericType(type).GetConstructor([])!.Invoke(
             BindingFlags.DoNotWrapExceptions, binder: null, parameters: null, culture: null));
 
     private sealed class Typed<T> : BoxedValues
     {
-        // A shape is the serializer's description of a type. A "part" is any type that a message can contain, not only a whole message.
+        // A shape is the serializer for one type. The methods for a "part" accept not only whole messages, but also numbers, lists and all
+        // else that a message can contain.
         private readonly Shape<T> _shape = Shape.OfPart<T>();
 
         protected override byte[] Encode(object value) => MessageCodec.EncodePart((T)value);

@@ -20,14 +20,16 @@ internal static class DeepCopy
 
     private static object? Untyped<T>(object? value) => Of((T)value!);
 
+    // MessageCodec throws a MessageException if the type or the value could not be sent as a message.
     private static T ByCodec<T>(T value)
         where T : class => value is null ? null! : MessageCodec.Decode<T>(MessageCodec.Encode(value));
 
+    // Caches one copying function for each type.
     private static class ForType<T>
     {
-        public static readonly Func<T, T> Instance = Make();
+        public static readonly Func<T, T> Instance = CreateCopier();
 
-        private static Func<T, T> Make()
+        private static Func<T, T> CreateCopier()
         {
             var type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
             if (type.IsPrimitive || type.IsEnum || type == typeof(string) || type == typeof(decimal) || type == typeof(TimeSpan))

@@ -20,15 +20,18 @@ internal class EffectProxy<TContract> : DispatchProxy
     private static readonly MethodInfo[] Methods =
         [.. typeof(TContract).GetInterfaces().Prepend(typeof(TContract)).SelectMany(contract => contract.GetMethods())];
 
+    // For each method, one function per parameter that makes a deep copy of the argument.
     private static readonly Dictionary<MethodInfo, Func<object?, object?>[]> Copiers = Methods
         .ToDictionary(m => m, m => m.GetParameters().Select(p => DeepCopy.CopierFor(p.ParameterType)).ToArray());
 
     private static readonly MethodInfo? NonVoidMethod = Methods.FirstOrDefault(m => m.ReturnType != typeof(void));
 
-    // The life of the node that makes the calls. DispatchProxy needs a parameterless constructor, so Around sets these two fields.
+    // DispatchProxy needs a parameterless constructor, so Wrap sets these two fields.
     private Incarnation _owner = null!;
     private TContract _target = null!;
 
+    /// <summary>Returns the proxy that the student's code gets in place of the suite's object, <paramref name="target"/>.</summary>
+    /// <param name="owner">The life of the node, from a start to the next crash, that makes the calls.</param>
     public static TContract Wrap(Incarnation owner, TContract target)
     {
         if (NonVoidMethod is not null)
@@ -45,24 +48,29 @@ internal class EffectProxy<TContract> : DispatchProxy
         var copies = new object?[copiers.Length];
         for (var i = 0; i < copies.Length; i++)
             copies[i] = copiers[i](args![i]);
-        // BeginEffect returns false if the node has crashed, whether earlier or just now.
+        // BeginEffect and EndEffect are where a planned crash happens. BeginEffect returns false if the node has crashed, now or earlier.
         if (!_owner.BeginEffect(EffectKind.Callback))
             return null;
         var trace = _owner.Kernel.Trace;
+        // The hash identifies the run, and old seeds must keep their hashes, so don't change what is added here.
         trace.AddToHash(HashedAction.Callback, _owner.Node.Index, BoxedValues.Hash(copies));
-        // While the suite's method runs, the call's own event is the cause of whatever that method adds to the trace.
+        // A traced run records events for a report, each with the earlier event that caused it. While the suite's method runs, the call's
+        // own event is the cause of whatever that method records.
         int outerCause = trace.Causes.Current;
         if (_owner.Kernel.IsTraced)
         {
             string text = $"{targetMethod!.Name}({BoxedValues.Describe(copies)})";
+            // The student's source line that made the call.
             var origin = _owner.Kernel.LineRecorders?.Sources.TakeEffectOrigin();
             trace.Causes.Current = _owner.Record(EventKind.Call, text, origin, static call => call with { Value = call.Text });
         }
 
-        _owner.Node.World.SuiteCode.Run(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
+        // SuiteCode.Run doesn't throw. An exception from the suite's method, such as a failed check, ends the run instead.
+        _owner.Node.World.SuiteCode.Run(
+            () => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, binder: null, copies, culture: null));
         trace.Causes.Current = outerCause;
-        // The suite may next pass the call on to a student's method of the same name. The call is already in the trace, so this keeps it
-        // from being recorded a second time.
+        // The suite may next pass the call on to a student's method of the same name, which would normally be recorded as an event too.
+        // ExpectInternalCall suppresses that second event.
         _owner.Kernel.LineRecorders?.Entries.ExpectInternalCall(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);
         return null;

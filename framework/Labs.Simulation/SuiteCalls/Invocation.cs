@@ -2,14 +2,16 @@ namespace Labs.Simulation;
 
 /// <summary>A direct call from the scenario to the student's object on a node, without the network.</summary>
 /// <remarks>
-/// <para>The call runs as an event of the node, so a pause of the node delays it. It can end in three ways. Usually, <see cref="Task"/>
-/// completes with a copy of the result, so that neither side can later change what the other has seen. If the node crashes first, the task
-/// fails with <see cref="NodeDownException"/>. If the student's code throws, the exception is reported as the node's failure, and is not
-/// passed to the scenario.</para>
+/// <para>The call runs as an event of the node, so a pause of the node delays it. It can end in three ways:</para>
+/// <list type="bullet">
+/// <item>It returns. <see cref="Task"/> gets a copy of the result, so that neither side can later change what the other has seen.</item>
+/// <item>The node crashes first. The node then calls <see cref="Abandon"/>, and the task fails with <see cref="NodeDownException"/>.</item>
+/// <item>The student's code throws. That ends the run, and the task never completes.</item>
+/// </list>
 /// <para>Always complete the task through <see cref="SuiteCode.CompleteTask"/>, which queues the completion. The scenario must not continue
 /// in the middle of the node's code.</para>
 /// </remarks>
-/// <param name="target">The life of the node that is called. Its <c>Service</c> is the student's object.</param>
+/// <param name="target">The called node's current life, from a start to the next crash. Its <c>Service</c> is the student's object.</param>
 /// <param name="call">Calls that object. The node awaits the returned task.</param>
 internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TService, Task<TResult>> call) : IInvocation
     where TService : class
@@ -28,8 +30,10 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
             throw new SetupException($"{target.Node.Address} runs {target.Service?.GetType().Name ?? "nothing yet"}, which is not a {typeof(TService).Name}.");
         }
 
+        // Lets a failure report show this call if it never returns, or returns a wrong result. The recorders are null unless the run
+        // records events for such a report.
         target.Kernel.WaitRecorders?.Calls.Begin(Task, target);
-        Await(service);
+        CallAndDeliverResult(service);
         _hasWaited = true;
     }
 
@@ -40,28 +44,28 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
     }
 
     // Names the call in the report of an exception, in terms that the student knows: preferably by the lab's interface.
-    private static string Describe(TService service)
+    private static string DescribeCall(TService service)
     {
         if (typeof(TService).IsInterface)
             return $"a call of {typeof(TService).Name}";
-        // A suite can't name the student's classes. So this class is a wrapper of the suite, whose name would mean nothing to the student.
+        // A suite can't refer to the student's classes. So any class here is the suite's own wrapper, whose name the student doesn't know.
         if (typeof(TService) != typeof(object))
             return "a method that the tests called";
-        // A suite that is generated from a declaration calls its nodes as plain objects. Name the lab's interface that the object
-        // implements, if there is exactly one, and otherwise the object's class.
+        // A generated suite calls its nodes as plain objects. If the object implements exactly one of the lab's interfaces (IsOfContract),
+        // name that interface, and otherwise the object's class.
         var type = service.GetType();
         return $"a call of {(type.GetInterfaces().Where(ValueText.IsOfContract).ToList() is [var contract] ? contract.Name : type.Name)}";
     }
 
-    // Tells the recorders of a failure report that the call has ended; they are null in an ordinary run. Poll first records the results of
-    // the node's finished tasks.
+    // Records the end of the call for a failure report. Poll first records the results of the node's finished tasks, so that the event of
+    // the student's method returning comes before the end of the call.
     private void RecordReturn()
     {
         target.Kernel.LineRecorders?.Tasks.Poll();
         target.Kernel.WaitRecorders?.Calls.End(Task, _hasWaited);
     }
 
-    private async void Await(TService service)
+    private async void CallAndDeliverResult(TService service)
     {
         TResult result;
         try
@@ -71,16 +75,17 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         catch (Exception error)
         {
             RecordReturn();
-            target.Exceptions.FailRun(error, Describe(service));
+            target.Exceptions.FailRun(error, from: DescribeCall(service));
             return;
         }
 
         // A crashed node's code may run on until its next await, and so get here. But Abandon has already ended the call.
         if (!target.IsAlive)
             return;
+        // Removes the call from the node's list, so that a later crash doesn't abandon it.
         target.EndInvocation(this);
-        // Completions count as progress, for example in the detection of endless loops. A call that returns at once doesn't count, because
-        // the scenario may only be polling.
+        // The detection of endless loops takes a growing Completions as a sign of progress. A call that returns at once doesn't count,
+        // because the scenario may only be polling.
         if (_hasWaited)
             target.Kernel.Progress.Completions++;
         RecordReturn();

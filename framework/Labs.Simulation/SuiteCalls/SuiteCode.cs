@@ -8,17 +8,20 @@ namespace Labs.Simulation;
 internal sealed class SuiteCode(SimulatedNode tester)
 {
     /// <summary>Says whether an exception that escapes from a server came from the lab's own code, and not from the submission.</summary>
+    /// <remarks>Generated suites set it, so that a bug in the lab is not reported as the student's failure.</remarks>
     public Func<Exception, bool> IsLabError { get; set; } = _ => false;
 
     private Kernel Kernel => tester.Kernel;
 
-    // The tester never crashes, so its incarnation is never null.
+    // An incarnation is one life of a node, from a start to a crash. The tester never crashes, so it always has one.
     private Incarnation Tester => tester.LiveIncarnation!;
 
     /// <summary>Runs the suite's code synchronously, with the tester as the current node. An exception ends the run, and doesn't reach the
     /// caller.</summary>
     public void Run(Action code)
     {
+        // Until Leave, the running code counts as the tester's. A TurnContext is the synchronization context that makes the code after an
+        // await resume as an event of that node.
         var previousContext = Kernel.EventLoop.Enter(Tester, new TurnContext(Tester));
         try
         {
@@ -41,15 +44,16 @@ internal sealed class SuiteCode(SimulatedNode tester)
 
     /// <summary>Ends the run because the suite's code has thrown an exception: as failed after a failed check, as undecided after a check
     /// that can't tell, and otherwise as aborted.</summary>
-    /// <param name="isScenario">Whether the scenario's own body threw it, and not, for example, an invariant. The scenario's checks may
-    /// rely on the faults that it has injected. So if Labs has left out such a fault to shrink a failure, a failed check only makes the run
-    /// undecided.</param>
+    /// <param name="isScenario">Whether the scenario's own body threw the exception, and not, for example, an invariant.</param>
     public void EndRunWithError(Exception error, bool isScenario = false)
     {
-        // The report must name the scenario's phase in which the exception was thrown, although unwinding may have ended that phase by now.
+        // A scenario announces its phases, such as "the leader is cut off", in using blocks. The report must name the phase in which the
+        // exception was thrown, although unwinding may have left that block by now.
         Kernel.Announcer?.RestorePhaseOf(error);
         switch (error)
         {
+            // To minimize a failure, Labs repeats the run with some faults left out. Even correct code may then fail a check of the
+            // scenario that relies on such a fault. In that case, FailScenario ends the run as undecided instead of as failed.
             case FailureException failure when isScenario:
                 Kernel.Judge.FailScenario(failure);
                 break;
@@ -59,6 +63,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
             case InconclusiveException inconclusive:
                 Kernel.Judge.Stop(new RunEnd.Undecided(inconclusive.Message, inconclusive.IsAtLimit));
                 break;
+            // Any other exception is an error in the suite, in the run's setup or in Labs itself.
             default:
                 Kernel.Judge.Stop(new RunEnd.Aborted(error));
                 break;

@@ -24,7 +24,8 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     public static IEnumerable<CodePlace> WithCallersIn(string stackTrace)
     {
         ArgumentNullException.ThrowIfNull(stackTrace);
-        // StudentFrames judges a frame only by its method's name, which lets some of the lab's own code through. So check the path too.
+        // IsStudentFrame rejects the namespaces of .NET, Labs and the tests, but lets some of the lab's own code through. LabFile rejects
+        // that code by its path.
         return stackTrace.Split('\n').Where(StudentFrames.IsStudentFrame).Select(line => Frame().Match(line)).Where(match => match.Success)
             .Select(FromFrame).Where(place => !LabFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line))
             .Take(FramesMax);
@@ -44,6 +45,7 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     {
         string[] names = ConstructorDot().Replace(InterfacePrefix().Replace(method, ""), "").Split('.', '+');
         int firstGenerated = Array.FindIndex(names, name => name.StartsWith('<'));
+        // An ordinary method has no generated name.
         if (firstGenerated < 1)
             return string.Join('.', names.TakeLast(2));
         // Take the first name in angle brackets that isn't empty. The class that holds lambdas, '<>c', has none.
@@ -57,7 +59,7 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     [GeneratedRegex(@"(?<=<)(?:\w+[.-])+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex InterfacePrefix();
 
-    // Matches the leading dot of '.ctor' or '.cctor', which is no separator either, and may likewise be written as a hyphen.
+    // Matches the leading dot of '.ctor' or '.cctor', which would be mistaken for a separator. In a generated class's name, it is a hyphen.
     [GeneratedRegex(@"[.-](?=c?ctor\b)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ConstructorDot();
 

@@ -23,12 +23,14 @@ internal static class ExceptionText
         : $"{text[..(CharactersMax / 2)]} ... {text[^(CharactersMax / 2)..]}";
 
     // Like ToString, with one correction. When .NET cancels a wait, it prepends the stack of the cancelling code to the exception's
-    // StackTrace. That code is not at fault, so the trace is replaced by a new StackTrace, which has only the frames from the await on.
+    // StackTrace property, although that code is not at fault. A StackTrace object made from the exception has only the frames from the
+    // await on, so its text is used instead.
     private static string WithoutCancellerFrames(Exception error)
     {
         string text = error.ToString();
         for (var inner = error; inner is not null; inner = inner.InnerException)
         {
+            // Only for .NET's own exception types. A student's subclass could override StackTrace.
             if (inner.GetType().Assembly == typeof(object).Assembly && inner is OperationCanceledException { StackTrace: { } fullTrace })
                 text = text.Replace(fullTrace, new StackTrace(inner, fNeedFileInfo: true).ToString().TrimEnd(), StringComparison.Ordinal);
         }

@@ -17,13 +17,14 @@ namespace Labs.Simulation;
 /// <param name="mayRunCode">Whether formatting may run the submission's code.</param>
 internal sealed class ValueText(bool mayRunCode)
 {
-    /// <summary>The text of a null. Recorded fields and results show strings in quotes, so there it can't be confused with a
-    /// string.</summary>
+    /// <summary>The text of a null.</summary>
+    /// <remarks>The diagnosis of a failure compares recorded values with this text. <see cref="OfPlainData"/> puts strings in quotes, so
+    /// the string "null" doesn't match.</remarks>
     public const string Null = "null";
 
     private const int DepthMax = 4;
 
-    // Formats byte buffers in the same notation as messages, with these limits on their length.
+    // Formats byte buffers as they appear in messages. The numbers are how many characters to show of a long text, bytes or JSON.
     private static readonly Notation ByteNotation = new(TextMax: 200, BytesMax: 200, StructureMax: 200);
 
     // The generic types of .NET that OfPlainData looks into.
@@ -61,23 +62,27 @@ internal sealed class ValueText(bool mayRunCode)
 
     private string Write(object? value)
     {
-        Append(value, 0);
+        Append(value, depth: 0);
+        // AppendAll stops only after passing the limit. AtEnd cuts the text to the limit, adds "...", and closes open brackets.
         return Ellipsis.AtEnd(_text.ToString(), CharactersMax);
     }
 
     private void Append(object? value, int depth)
     {
+        // For a collection expression such as [1, 2], the compiler generates a class, which IsPlainData would reject. Use its items.
         value = CollectionExpression.Unwrap(value);
+        // The order matters: the cases that look into a value must stay below the two that write "...".
         switch (value)
         {
             case null:
                 _text.Append(Null);
                 break;
-            // A string that a student chooses to display, as with INode.Show, is a label, and needs no quotes.
+            // A top-level string needs no quotes here, because it is typically a label that the student displays with INode.Show.
             case string { Length: > 0 } text when mayRunCode && depth == 0:
                 _text.Append(text);
                 break;
             case string or char or bool or TimeSpan or DateTime or DateTimeOffset:
+                // OfScalar formats these as they appear in messages, which includes the quotes around a string.
                 _text.Append(Notation.OfScalar(value));
                 break;
             case byte[] bytes:
@@ -121,7 +126,7 @@ internal sealed class ValueText(bool mayRunCode)
             _text.Append(": ");
             Append(type.GetProperty("Value")!.GetValue(value), depth);
         }
-        // For OfPlainData, only types that IsPlainData accepts get here, so IFormattable selects numbers and enums.
+        // Use the value's own ToString. For OfPlainData, only plain data gets here, so IFormattable selects numbers and enums.
         else if (mayRunCode ? HasCustomToString(type) : value is IFormattable)
         {
             _text.Append(value);
@@ -151,7 +156,8 @@ internal sealed class ValueText(bool mayRunCode)
             property is { CanRead: true, PropertyType.IsByRefLike: false } && property.GetIndexParameters().Length == 0
             && (mayRunCode || property.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))));
         foreach (var property in properties.OrderBy(property => property.MetadataToken))
-            yield return ($"{property.Name}=", property.GetValue(value, BindingFlags.DoNotWrapExceptions, null, null, null));
+            yield return ($"{property.Name}=",
+                property.GetValue(value, BindingFlags.DoNotWrapExceptions, binder: null, index: null, culture: null));
     }
 
     private void AppendAll(char open, IEnumerable<(string Name, object? Value)> parts, char close, int depth)

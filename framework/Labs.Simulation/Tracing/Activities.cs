@@ -2,9 +2,11 @@ namespace Labs.Simulation;
 
 /// <summary>Tracks which <i>activity</i> the running code belongs to, so that the report of a timeout can find the code that is
 /// stuck.</summary>
-/// <remarks>An activity is a logical thread: one chain of awaits, such as the handling of a request. Each recorded event carries the number
-/// of its activity. The event's cause isn't enough to identify that code, because one event can wake many background tasks. Only a traced
-/// run (one that records events for a report) tracks activities, so their numbers must never affect the run.</remarks>
+/// <remarks>
+/// <para>An activity is a logical thread: one chain of awaits, such as the handling of a request. Each recorded event carries the number of
+/// its activity. Following the events' causes would not be enough, because one event can wake many background tasks.</para>
+/// <para>Only a traced run (one that records events for a report) tracks activities, so their numbers must never affect the run.</para>
+/// </remarks>
 internal sealed class Activities(bool isTraced)
 {
     /// <summary>The number for code that belongs to no activity, such as a constructor.</summary>
@@ -25,5 +27,6 @@ internal sealed class Activities(bool isTraced)
             Running.Value = activity > None ? activity : NewNumber();
     }
 
+    /// <summary>Reserves a number for an activity, without assigning the running code to it.</summary>
     public int NewNumber() => ++_count;
 }

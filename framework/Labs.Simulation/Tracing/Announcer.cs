@@ -4,11 +4,12 @@ namespace Labs.Simulation;
 
 /// <summary>Tracks the phases that a scenario announces, such as "the leader is cut off", so that a failure report can say in which phase
 /// each event happened.</summary>
-/// <remarks>Phases nest like <c>using</c> blocks, and the innermost one is current. Changes of phase are kept in a list beside the trace,
-/// and not as events, so that adding an announcement to a scenario doesn't renumber its events.</remarks>
+/// <remarks>Phases nest like <c>using</c> blocks, and the innermost one is current. Changes of phase are not events of the trace, so that
+/// adding an announcement to a scenario doesn't renumber its events. They are kept in a separate list, each with the number of the event
+/// that it follows.</remarks>
 internal sealed class Announcer(Trace trace)
 {
-    private static readonly Announcement NoPhase = new("", null);
+    private static readonly Announcement NoPhase = new("", Source: null);
 
     private readonly List<Phase> _openPhases = [];
     private readonly List<Announcement> _changes = [];
@@ -16,11 +17,13 @@ internal sealed class Announcer(Trace trace)
 
     /// <summary>A do-nothing substitute for the result of <see cref="Begin"/>, for runs that record no events and so have no
     /// announcer.</summary>
-    public static IDisposable Unrecorded { get; } = new Phase(null, NoPhase);
+    public static IDisposable Unrecorded { get; } = new Phase(announcer: null, NoPhase);
 
     private Announcement Current => _openPhases is [.., var last] ? last.Announcement : NoPhase;
 
     /// <summary>Begins a phase. Disposing of the result ends the phase, along with any later phases that are still open.</summary>
+    /// <param name="text">The description for the report. If it is blank, the scenario is in no phase meanwhile.</param>
+    /// <param name="source">The line of the test suite that begins the phase, if any.</param>
     public IDisposable Begin(string text, SourceLine? source)
     {
         var phase = new Phase(this, string.IsNullOrWhiteSpace(text) ? NoPhase : new Announcement(text, source));
@@ -29,9 +32,8 @@ internal sealed class Announcer(Trace trace)
         return phase;
     }
 
-    /// <summary>
-    /// Remembers the current phase for <see cref="RestorePhaseOf"/> when the scenario throws. A rethrow keeps the original phase.
-    /// </summary>
+    /// <summary>Remembers the current phase for <see cref="RestorePhaseOf"/>. A rethrow keeps the original phase.</summary>
+    /// <remarks>It must be called at the moment when the scenario throws, before any unwinding (as a first-chance exception).</remarks>
     public void RememberPhaseOf(Exception error) => _phaseOfException.TryAdd(error, Current);
 
     /// <summary>Restores the phase in which the exception that ends the run was thrown.</summary>
@@ -49,7 +51,9 @@ internal sealed class Announcer(Trace trace)
         ChangeTo(NoPhase);
     }
 
-    /// <summary>Returns the changes of phase, oldest first, with event numbers as renumbered by <see cref="FinalTrace"/>.</summary>
+    /// <summary>Returns the changes of phase, oldest first, once the run has ended.</summary>
+    /// <remarks>The trace renumbers its events at the end. <c>NumberOfLastUpTo</c> gives the new number of an event or, if the trace
+    /// doesn't contain that event, of the nearest earlier one.</remarks>
     public IReadOnlyList<Announcement> ToList() =>
         _changes.ConvertAll(change => change with { AfterEvent = trace.Final.NumberOfLastUpTo(change.AfterEvent) });
 

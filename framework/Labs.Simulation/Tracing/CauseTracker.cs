@@ -5,10 +5,14 @@ namespace Labs.Simulation;
 /// <para>Causes propagate through the kernel's queue. A <i>turn</i> is the execution of one queue entry, and it inherits its cause from the
 /// code that queued the entry. For example, the arrival of a reply queues the continuation of an await. If that continuation sends a
 /// message, the message's cause is the reply's arrival.</para>
-/// <para>A cause may become known only after work has been queued. Suppose a timer callback starts a task and changes the node's state. The
-/// change is detected at the end of the turn, and must then become the task's cause retroactively. So a queue entry stores its cause
-/// indirectly, as a <i>segment</i>: the number of a stretch of execution, whose cause this class can still overwrite. Each turn begins a
-/// new segment.</para>
+/// <para>A cause may become known only after work has been queued:</para>
+/// <list type="number">
+/// <item>A timer's callback makes its node a candidate, and starts a task that will ask for votes.</item>
+/// <item>The simulator detects the change of state only at the end of the turn, and records an event for it.</item>
+/// <item>That event must become the cause of the task, which is already in the queue.</item>
+/// </list>
+/// <para>So a queue entry doesn't store its cause, but the number of the <i>segment</i> that queued it. A segment is a stretch of execution
+/// with a single cause, which can still be overwritten. Each turn begins a new segment.</para>
 /// <para>An untraced run (one that records no events) has a single segment with a meaningless cause. So a cause must never affect the
 /// run.</para>
 /// </remarks>
@@ -17,6 +21,7 @@ internal sealed class CauseTracker(bool isTraced)
     /// <summary>The segment before the first turn, and throughout an untraced run.</summary>
     public const int NoSegment = 0;
 
+    // By segment, the number of the event that caused it.
     private readonly List<int> _causeOfSegment = [Trace.NoEvent];
 
     /// <summary>The current segment, which the kernel stores in each entry that it queues.</summary>

@@ -4,19 +4,24 @@ namespace Labs.Simulation;
 
 /// <summary>Copies a submission's console output into the trace, so that a student's debug prints appear among the events of the
 /// run.</summary>
-/// <remarks>This writer is a tee: all text goes on to the underlying writer, and each non-empty line also becomes a log event of the node
-/// that printed it. All nodes share the writer, so an unfinished line is flushed when another node prints.</remarks>
+/// <remarks>
+/// <para>This writer is a tee: all text goes on to the underlying writer, and each non-empty line also becomes a log event of the node
+/// that printed it. All nodes share the writer, so an unfinished line is recorded when another node prints.</para>
+/// <para>It exists only in a <i>traced</i> run, which repeats a failed seed to record its events. So it must never affect the run.</para>
+/// </remarks>
 /// <param name="linesMax">The maximum number of lines to record, so that they don't crowd all other events out of the trace.</param>
 internal sealed class ConsoleTee(Kernel kernel, int linesMax) : TextWriter
 {
-    // One more than Trace keeps of an event's text, so that Trace still notices a longer line and ends it with "...".
+    // One more than Trace.TextLengthMax, so that Trace still notices a longer line and ends it with "...".
     private const int CharactersMax = 2001;
 
     private readonly StringBuilder _line = new();
-    private TextWriter _output = Null;
+    private TextWriter _output = Null; // TextWriter.Null, which discards all text.
     private Incarnation? _printingNode;
+
+    // The place in the student's source code that printed most recently.
     private Origin? _origin;
-    private int _lines;
+    private int _printedLineCount;
 
     public override Encoding Encoding => Encoding.UTF8;
 
@@ -24,6 +29,7 @@ internal sealed class ConsoleTee(Kernel kernel, int linesMax) : TextWriter
     /// writer.</summary>
     public ConsoleTee ForwardTo(TextWriter output)
     {
+        // This runs at each use of the console. Copy NewLine only for a new output, so that a later change of it isn't undone.
         if (_output != output)
             (_output, NewLine) = (output, output.NewLine);
         return this;
@@ -38,13 +44,15 @@ internal sealed class ConsoleTee(Kernel kernel, int linesMax) : TextWriter
     public override void Write(ReadOnlySpan<char> buffer)
     {
         _output.Write(buffer);
-        // Don't record text from another thread, or from code that runs only because the tests are inspecting a node's state.
+        // Don't record text from a thread outside the simulation, or from code that runs only because the tests are inspecting a node's
+        // state (IsObserving). IsLogging is false for a crashed node, after the end of the run, and once the log is full.
         if (!kernel.Thread.IsCallingThread || kernel.Checks.IsObserving || kernel.Current is not { IsLogging: true } node
-            || _lines >= linesMax)
+            || _printedLineCount >= linesMax)
             return;
         if (_printingNode != node)
             EndLine();
-        // The student's source line that is printing. One print can make several writes, and only the first gets the line, so keep it.
+        // One print statement can make several writes, but TakeEffectOrigin returns its place only once, and then null. So keep the place.
+        // LineRecorders is never null in a traced run.
         _origin = kernel.LineRecorders!.Sources.TakeEffectOrigin() ?? _origin;
         foreach (char character in buffer)
         {
@@ -56,11 +64,11 @@ internal sealed class ConsoleTee(Kernel kernel, int linesMax) : TextWriter
         }
     }
 
-    /// <summary>Flushes the buffered line to the trace, even if it is unfinished.</summary>
+    /// <summary>Records the buffered line in the trace, even if it is unfinished.</summary>
     /// <remarks>Call it when a node's code stops running, because the next text may come from another node or at a later time.</remarks>
     public void EndLine()
     {
-        if (_line.Length > 0 && _lines++ < linesMax)
+        if (_line.Length > 0 && _printedLineCount++ < linesMax)
             _printingNode!.Record(EventKind.Log, _line.ToString(), _origin);
         _line.Clear();
     }

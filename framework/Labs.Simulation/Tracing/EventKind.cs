@@ -1,18 +1,21 @@
 namespace Labs.Simulation;
 
 // To add a kind of event:
-// 1. Add a member at the end, so that the others keep their numbers. Update the snapshot of the public API (see CONTRIBUTING.md).
+// 1. Add a member at the end, so that the others keep their numbers. Don't assign a number, because TraceEvent uses it as an array index.
+//    Update the snapshot of the public API (see CONTRIBUTING.md).
 // 2. Record the event where it happens: a node's action with Incarnation.Record, and a fault with FaultRecorder.Record. If other code needs
 //    a detail, put it into a property of TraceEvent, because no code should parse the event's text.
-// 3. Build the grader. The compiler reports an error in each class that must handle the new kind. TracedEvents says whether the event is an
-//    input, an output or a fault, and NodeCondition how it affects a node. Story describes it in the account of a run, and EventLook draws
-//    it in the picture. The grader's Questions/Runs/Wording.cs describes it in quizzes.
+// 3. Build the grader. The compiler reports an error in each class that must handle the new kind:
+//    - TracedEvents says whether the event is an input, an output or a fault.
+//    - NodeCondition says how it affects a node.
+//    - Story describes it in the plain-language account of a run, and RunDescriber in quizzes.
+//    - EventLook draws it in the space-time diagram.
 /// <summary>The kinds of events in a trace, the record of a run from which a failure report is made.</summary>
 /// <remarks>A remote call that succeeds yields <see cref="Send"/>, <see cref="Receive"/>, <see cref="Reply"/> and <see cref="Answer"/>, in
 /// that order. Logs and space-time diagrams show the names in lower case.</remarks>
 public enum EventKind
 {
-    /// <summary>A custom kind, whose name a suite has chosen and <see cref="TraceEvent.Kind"/> holds.</summary>
+    /// <summary>A kind that a lab's test suite has defined. Its name is in <see cref="TraceEvent.Kind"/>.</summary>
     Other,
 
     /// <summary>A node sends a request.</summary>
@@ -100,7 +103,7 @@ public enum EventKind
     /// <summary>A client's operation returns.</summary>
     Return,
 
-    /// <summary>The consistency check reports an operation's position in the longest legal order of operations that it found.</summary>
+    /// <summary>After a failed consistency check, gives an operation's position in the longest legal order that the check found.</summary>
     Order,
 
     /// <summary>A check finds that the result of an operation is wrong.</summary>
@@ -121,7 +124,7 @@ public enum EventKind
     /// <summary>The run deviates from an undisturbed run, for example by a fault, a delay, or a step of a randomized test.</summary>
     Deviates,
 
-    /// <summary>The scenario begins a wait that never ends.</summary>
+    /// <summary>The scenario begins to wait for something that has still not happened when the run stalls.</summary>
     Expects,
 
     /// <summary>A node's code begins a wait that is long, or that has not ended when the run stalls.</summary>
@@ -130,7 +133,7 @@ public enum EventKind
     /// <summary>The scenario calls a node, and never gets a result.</summary>
     Pending,
 
-    /// <summary>A probe, which inspects a server's internal state, finds the first wrong state.</summary>
+    /// <summary>An inspection of a server's internal state finds the first wrong state, which may explain a later failure.</summary>
     Explanation,
 
     /// <summary>The run fails.</summary>
@@ -139,7 +142,6 @@ public enum EventKind
     /// <summary>The suite, or the code of another lab, calls a method of a node's code.</summary>
     Enter,
 
-    /// <summary>A method of a lab's contract (the interfaces between suite and submission) returns its result, or completes its
-    /// task.</summary>
+    /// <summary>A method of the interfaces between suite and submission returns its result, or completes its task.</summary>
     Exit,
 }

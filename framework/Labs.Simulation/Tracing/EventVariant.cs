@@ -2,8 +2,12 @@ namespace Labs.Simulation;
 
 /// <summary>Refines an event's <see cref="EventKind"/>, so that reports can tell special cases apart without parsing the event's
 /// text.</summary>
-/// <remarks>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event, and a
-/// <i>note</i> is an <see cref="EventKind.Note"/> event.</remarks>
+/// <remarks>
+/// <para>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event: a node's code
+/// awaits something for a long time. A <i>note</i> is an <see cref="EventKind.Note"/> event: an annotation for the failure report. An
+/// event's <i>cause</i> is the earlier event that it links to.</para>
+/// <para>The members are not grouped by kind. Add a new one at the end, so that the others keep their numbers.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EventVariant
 {
@@ -46,23 +50,26 @@ public enum EventVariant
     /// <summary>A wait is for an item from a channel.</summary>
     ForChannel,
 
-    /// <summary>A request or a reply arrives long after the request was sent, or has been overtaken by that of a later call.</summary>
+    /// <summary>A request or a reply arrives long after the request was sent, or after the same kind of message of a later call.</summary>
     Delayed,
 
-    /// <summary>An <see cref="EventKind.Call"/> event is a request, an upcall or a view change of a protocol whose tests are generated from
-    /// a declaration. Its text begins with a verb.</summary>
+    /// <summary>An <see cref="EventKind.Call"/> event is one that a protocol's specification declares, such as a request or a delivery, in
+    /// a lab whose tests are generated from that specification.</summary>
+    /// <remarks>Its text begins with a verb, as in "reports deliver(7)".</remarks>
     Declared,
 
-    /// <summary>A node's code has called a method that the suite implements, and that method returns or sends a request.</summary>
+    /// <summary>An <see cref="EventKind.Exit"/> or <see cref="EventKind.Send"/> event comes from a method that the test suite implements,
+    /// and that the node's code has called.</summary>
     FromSuite,
 
-    /// <summary>The caller of a method is not the suite, but the solution of another lab on the same node.</summary>
+    /// <summary>An <see cref="EventKind.Enter"/> event is a call from the solution of another lab, and not from the suite, as when Raft
+    /// applies a command to a key/value server.</summary>
     FromOtherLab,
 
     /// <summary>A wait is for room in a full channel.</summary>
     ForRoom,
 
-    /// <summary>A note says that a chain of awaits reads from a channel while its own earlier read is still pending.</summary>
+    /// <summary>A note says that async code starts a read from a channel while its own earlier read is still pending.</summary>
     SecondRead,
 
     /// <summary>A note says that <c>TryWrite</c> failed because a channel was full or closed.</summary>
@@ -71,7 +78,7 @@ public enum EventVariant
     /// <summary>A note points to an earlier event that a failed check is about. That event is the note's cause.</summary>
     Citation,
 
-    /// <summary>When the scenario's wait times out, a note describes the state of all servers, or names those that were not late.</summary>
+    /// <summary>A note gives the context when the scenario times out: the state of all servers, or which of them were on time.</summary>
     Summary,
 
     /// <summary>A note says that code stops a timer for good. It appears only if the run fails for lack of progress, and only for a
@@ -109,7 +116,7 @@ public enum EventVariant
     /// <summary>A read lists the names in a folder, and opens no file.</summary>
     Listing,
 
-    /// <summary>A note says that the run has failed while a call of the scenario was waiting for a busy client.</summary>
+    /// <summary>A note says that, at the failure, a call of the scenario was still queued behind an earlier call to a client.</summary>
     QueuedCall,
 
     /// <summary>A wall clock jumps to an earlier time.</summary>

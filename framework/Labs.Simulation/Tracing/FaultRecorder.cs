@@ -1,9 +1,12 @@
 namespace Labs.Simulation;
 
 /// <summary>Records the start and end of injected faults, such as cut links and pauses, in the run's <see cref="Trace"/>.</summary>
-/// <remarks>Each call of <see cref="Record"/> changes the hash that identifies the run, and old seeds must keep their hashes in later
-/// releases. So a new kind of fault may call it, but don't add, remove or reorder calls for an existing kind. Of the arguments, only the
-/// node is hashed. The others go into an event if the run is traced, and can change freely.</remarks>
+/// <remarks>
+/// <para>Every run has a hash that identifies it. Only a <i>traced</i> run also keeps events, from which a failure report is made.</para>
+/// <para>Each call of <see cref="Record"/> changes the hash, and old seeds must keep their hashes in later releases. So a new kind of fault
+/// may call it, but don't add, remove or reorder calls for an existing kind. Of the arguments, only the node is hashed. The others only go
+/// into the event, and can change freely.</para>
+/// </remarks>
 internal sealed class FaultRecorder(World world)
 {
     private Kernel Kernel => world.Kernel;
@@ -22,7 +25,7 @@ internal sealed class FaultRecorder(World world)
         RecordCuts(cause: number);
     }
 
-    /// <summary>Records a state event for each node whose set of cut-off peers has changed since the last call.</summary>
+    /// <summary>Records an event for each node whose set of cut-off peers has changed since the last call.</summary>
     /// <param name="cause">The number of the event that changed the links, or <see cref="Trace.NoEvent"/>.</param>
     public void RecordCuts(int cause)
     {
@@ -35,6 +38,7 @@ internal sealed class FaultRecorder(World world)
     /// <summary>Adds the line "all faults end" to the report. Unlike <see cref="Record"/>, it doesn't change the hash.</summary>
     public void RecordEndOfAllFaults()
     {
+        // "tester" is the node on which the scenario runs. A Story event is a sentence in the plain-language account of the run.
         var line = TraceEvent.Of(world.Now, "tester", EventKind.Story, "all faults end");
         Kernel.Trace.Record(line with { Variant = EventVariant.EndsFault });
     }
