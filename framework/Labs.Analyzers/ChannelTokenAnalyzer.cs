@@ -8,7 +8,7 @@ namespace Labs.Analyzers;
 /// <summary>Warns when a student passes a cancellation token to a read or a write of <c>System.Threading.Channels</c>.</summary>
 /// <remarks>Channels normally work on the simulator's single thread. But if a token cancels a pending read or write, .NET resumes the
 /// waiting code on the thread pool, outside the simulation, and the trial fails. This is only a warning, because the token may never be
-/// cancelled during a wait.</remarks>
+/// cancelled during a wait. A student's own tests (the project <c>my-tests</c>) are exempt.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
 {
@@ -37,6 +37,7 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
         var token = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "cancellationToken");
         if (token is not { ArgumentKind: ArgumentKind.Explicit } || CannotFireLater(token.Value))
             return;
+        // The grader splits the message at its first "; " into the problem and the advice. node.Delay waits in simulated time.
         string message = $"If this token is cancelled while {name} waits, your code continues on another thread, and the trial fails; "
             + $"remove the token, and end the wait with writer.TryComplete(). {name} then {behaviorWhenClosed}. "
             + "For a timeout, await WaitToReadAsync() or WaitToWriteAsync() in an async method, and pass its task to Task.WhenAny with a node.Delay.";

@@ -11,7 +11,8 @@ namespace Labs.Analyzers;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class CommentSuppressor : DiagnosticSuppressor
 {
-    private static readonly SuppressionDescriptor InComment = new("LABS017", "RS0030", "A comment doesn't run.");
+    private static readonly SuppressionDescriptor InComment =
+        new(id: "LABS017", suppressedDiagnosticId: "RS0030", justification: "A comment doesn't run.");
 
     public override ImmutableArray<SuppressionDescriptor> SupportedSuppressions => ImmutableArray.Create(InComment);
 

@@ -43,8 +43,9 @@ internal sealed class GenericUseFinder(Compilation compilation, CancellationToke
 
     /// <summary>Lists the concrete types that a type can stand for at run time, each with the use that supplied its last missing type
     /// argument.</summary>
-    /// <remarks>A type without type parameters is returned unchanged, with <paramref name="place"/>. A type that depends on an unused
-    /// helper yields nothing.</remarks>
+    /// <remarks>For example, take <c>List&lt;T&gt;</c> inside <c>Store&lt;T&gt;</c>. A call of <c>Store&lt;int&gt;</c> yields
+    /// <c>List&lt;int&gt;</c> with the location of that call. If <c>Store</c> is never used, the result is empty. A type without type
+    /// parameters is returned unchanged, with <paramref name="place"/>.</remarks>
     public IEnumerable<(ITypeSymbol Type, Location Place)> Instantiations(ITypeSymbol type, SyntaxNode place)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
@@ -58,19 +59,22 @@ internal sealed class GenericUseFinder(Compilation compilation, CancellationToke
             }
             else if (next.HelperDepth < HelperDepthMax && seen.Add(next.Type))
             {
+                // Substitute puts in the type arguments of one use. They may be another helper's type parameters, so queue the result.
                 foreach (var (use, name) in UsesOf(helper))
                     pending.Enqueue((TypeArguments.Substitute(next.Type, use, compilation), name, next.HelperDepth + 1));
             }
         }
     }
 
-    // Of the methods and types that declare the type parameters in a type, returns the most deeply nested; null if the type is concrete. A
-    // use of the innermost one supplies the arguments of the enclosing ones too, as in Box<int>.Send<string>.
+    // Returns the helper whose uses must be found next; null if the type is concrete. The type parameters in it can have several owners:
+    // in (T, U) inside Box<T>.Send<U>, Box owns T and Send owns U. The innermost owner is chosen, because a use such as
+    // Box<int>.Send<string> supplies the arguments of the enclosing owners too.
     private static ISymbol? InnermostGenericOwner(ITypeSymbol type) =>
-        TypeArguments.ParametersIn(type).Select(parameter => parameter.ContainingSymbol).OrderBy(Depth).LastOrDefault();
+        TypeArguments.ParametersIn(type).Select(parameter => parameter.ContainingSymbol).OrderBy(NestingDepth).LastOrDefault();
 
-    private static int Depth(ISymbol? symbol) => symbol is null ? 0 : 1 + Depth(symbol.ContainingSymbol);
+    private static int NestingDepth(ISymbol? symbol) => symbol is null ? 0 : 1 + NestingDepth(symbol.ContainingSymbol);
 
+    // Declaration strips the type arguments, so that the use Store<int> matches the helper Store<T>.
     private IEnumerable<(ISymbol Use, SimpleNameSyntax Name)> UsesOf(ISymbol helper) =>
         from name in _namesByText[helper.Name]
         let use = SymbolOf(name)

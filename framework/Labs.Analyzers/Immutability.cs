@@ -10,7 +10,8 @@ namespace Labs.Analyzers;
 /// <param name="program">The student's assembly, which is searched for subclasses.</param>
 internal sealed class Immutability(IAssemblySymbol program)
 {
-    // Ends the recursion. A type that is nested more deeply, or that contains itself, counts as mutable.
+    // Ends the recursion, in which each field, property or type argument adds one level. A type that goes deeper counts as mutable. So does
+    // a type that contains itself, because nothing else detects cycles.
     private const int DepthMax = 8;
 
     private readonly DeclaredTypes _declaredTypes = new();
@@ -18,6 +19,7 @@ internal sealed class Immutability(IAssemblySymbol program)
     public bool IsImmutable(ITypeSymbol type) => IsImmutable(type, depth: 0);
 
     /// <summary>Whether a type is a single value, such as a number, a string, an enum or a time.</summary>
+    /// <remarks>The rule for JSON accepts these types too, so a type that is added here may also be passed to System.Text.Json.</remarks>
     public static bool IsScalar(ITypeSymbol type) =>
         type.TypeKind == TypeKind.Enum
         // This range of SpecialType covers bool, char, string, and the built-in numeric types except nint and nuint.
@@ -35,6 +37,7 @@ internal sealed class Immutability(IAssemblySymbol program)
             return true;
         if (type is not INamedTypeSymbol named)
             return false;
+        // System.Type has no type arguments. It shares this branch because, like Tuple, it can have subclasses.
         if (IsImmutableContainer(named) || (IsInSystem(named) && named.Name is "Type"))
             return named.TypeArguments.All(argument => IsImmutable(argument, depth + 1)) && HasOnlyImmutableSubclasses(named, depth);
         return named.Locations.Any(location => location.IsInSource)
@@ -73,7 +76,8 @@ internal sealed class Immutability(IAssemblySymbol program)
     /// <summary>Whether a type from another assembly, such as a message that a lab defines, is a sealed record of immutable init-only
     /// properties.</summary>
     /// <remarks>Roslyn doesn't show the private members of a referenced type, so its fields can't be checked. Instead, all visible methods
-    /// other than constructors must be compiler-generated. Then no method can change a hidden field.</remarks>
+    /// other than constructors must be compiler-generated. Then no method can change a hidden field. Accessors count as methods, so only
+    /// auto-properties pass.</remarks>
     private bool IsImmutableReferencedRecord(INamedTypeSymbol type, int depth) =>
         type is { IsRecord: true, IsSealed: true, BaseType.SpecialType: SpecialType.System_Object }
         && type.GetMembers().Where(member => !member.IsStatic).All(member => member switch

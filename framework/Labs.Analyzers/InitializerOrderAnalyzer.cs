@@ -29,6 +29,7 @@ internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
         var reader = context.ContainingSymbol;
         if (!StaticReads.IsStaticField(reader))
             return;
+        // These include the static fields that the initializer reads indirectly, through methods, getters and constructors.
         var reads = new StaticReads(context.Compilation, context.CancellationToken).FindIn(context.Operation);
         foreach (var dependency in reads.Where(
             dependency => SymbolEqualityComparer.Default.Equals(dependency.ContainingType, reader.ContainingType)))
@@ -38,7 +39,8 @@ internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    // The initializer of "reader" reads "dependency". Returns the warning, or null if the dependency has its value by then.
+    // The initializer of "reader" reads "dependency". Returns the warning, or null if the dependency has its value by then. The grader
+    // splits a warning at its first "; " into the problem and the advice.
     private static string? DescribeEarlyRead(ISymbol reader, ISymbol dependency)
     {
         string problem = $"'{dependency.Name}' is still zero or null when '{reader.Name}' reads it";

@@ -8,6 +8,7 @@ namespace Labs.Analyzers;
 /// <para>The serializer drops some data without an exception, so a student would notice only much later, as when a restarted server has
 /// lost its state. This class walks a type, its members and its collections' elements, as the serializer would. For example, a property
 /// <c>List&lt;(int, int)&gt; Log</c> of a class <c>State</c> gives a message that begins with "State.Log contains a tuple".</para>
+/// <para>It assumes the serializer's default options. The messages are only warnings, and don't affect a grade.</para>
 /// <para>Each message must have the form "what is wrong; what to do instead", because the grader splits it at the first "; ".</para>
 /// </remarks>
 internal sealed class JsonLosses
@@ -16,7 +17,7 @@ internal sealed class JsonLosses
     private const int DepthMax = 12;
     private const int TypesMax = 256;
 
-    // LabCodec is the course's own serializer. It refuses public fields, stacks and the like, so those losses get other advice.
+    // LabCodec is the course's own serializer. Give this advice only where LabCodec accepts the data: it refuses public fields and stacks.
     private const string UseLabCodec = "use LabCodec.Encode and LabCodec.Decode instead";
 
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
@@ -36,8 +37,8 @@ internal sealed class JsonLosses
         return search._losses;
     }
 
-    // The order of the cases matters: a tuple is also a type of the base library, and the base library has collections too. So only custom
-    // collections, such as "class Log : List<Entry>", reach the call of JsonTypes.Element.
+    // The order of the cases matters. Tuples must come before the other types of the base library (.NET itself), and the base library's
+    // collections before custom ones, such as "class Log : List<Entry>". JsonTypes.Element returns the T of any IEnumerable<T>.
     private void CheckValue(ITypeSymbol type, Subject subject, int depth)
     {
         if (depth > DepthMax || _seen.Count > TypesMax || type.TypeKind is TypeKind.Enum or TypeKind.Error or TypeKind.Delegate)
@@ -77,8 +78,9 @@ internal sealed class JsonLosses
             CheckValue(argument, type.Name == "Nullable" ? subject : subject.OfItems, depth + 1);
     }
 
-    // The serializer writes only the members of the declared type, unless that type lists its subtypes with [JsonDerivedType]. If none are
-    // listed, the warning names one subtype as an example, preferably a concrete one.
+    // The serializer writes only the members of the declared type, unless that type lists its subtypes with [JsonDerivedType].
+    // - If none are listed, any subtype in the type's own assembly loses data. The warning names one example, preferably a concrete one.
+    // - A listed subtype is written in full, but can be read back only if it has a discriminator.
     private void CheckDerivedTypes(INamedTypeSymbol type, int depth)
     {
         var listed = ListedDerivedTypes(type).ToList();
@@ -106,13 +108,14 @@ internal sealed class JsonLosses
 
     private void CheckMembers(INamedTypeSymbol type, int depth)
     {
+        // JsonMembers predicts what the serializer writes and reads back. It overlooks harmless omissions, such as a private cache.
         var members = new JsonMembers(type);
         _losses.AddRange(members.LeftOutFields().Select(DescribeLeftOut));
         foreach (var member in members.Written)
         {
             if (_isDeserialized && member is IPropertySymbol property && members.IsLostOnReading(property))
             {
-                string fix = SuggestedFix.ForSetter(property.SetMethod is not null);
+                string fix = SuggestedFix.ForSetter(hasSetter: property.SetMethod is not null);
                 _losses.Add($"{NameOf(member)} has no public setter, so JsonSerializer doesn't read it back; {fix}.");
             }
 
@@ -121,6 +124,8 @@ internal sealed class JsonLosses
         }
     }
 
+    // The field may be the backing field of a non-public auto-property. Then SourceNameOf gives the property's name in place of
+    // "<Name>k__BackingField", and DeclarationOf gives the property.
     private static string DescribeLeftOut(IFieldSymbol field)
     {
         string name = $"{JsonTypes.Name(field.ContainingType)}.{FieldView.SourceNameOf(field.Name)}";

@@ -17,6 +17,7 @@ internal sealed class JsonMembers
 
     public JsonMembers(INamedTypeSymbol type)
     {
+        // MembersOf includes inherited members.
         var members = JsonTypes.MembersOf(type)
             .Where(member => !member.IsStatic && member is IFieldSymbol or IPropertySymbol { IsIndexer: false })
             .ToList();
@@ -33,8 +34,8 @@ internal sealed class JsonMembers
     public IEnumerable<IFieldSymbol> LeftOutFields() => _fields.Where(field => IsLeftOut(DeclarationOf(field)));
 
     /// <summary>Returns the auto-property that a field backs, or else the field itself.</summary>
-    /// <remarks>In a struct from another assembly, Roslyn doesn't link a backing field to its property. The property is then found by the
-    /// name inside <c>&lt;Name&gt;k__BackingField</c>.</remarks>
+    /// <remarks>In a struct from another assembly, Roslyn doesn't link a backing field to its property. The property is then found by
+    /// name: <c>SourceNameOf</c> turns <c>&lt;Term&gt;k__BackingField</c> into <c>Term</c>.</remarks>
     public static ISymbol DeclarationOf(IFieldSymbol field) =>
         field.AssociatedSymbol ?? field.ContainingType.GetMembers(FieldView.SourceNameOf(field.Name)).FirstOrDefault() ?? field;
 
@@ -50,8 +51,8 @@ internal sealed class JsonMembers
         if (IsWritten(member) || JsonTypes.IsIgnored(member))
             return false;
 
-        // A private field usually backs a public property, or caches something computed from one. So it counts as lost only if nothing at
-        // all is written.
+        // A public or internal member is probably data to keep. A private or protected one usually backs a public property, or is a cache,
+        // so it counts as lost only if the type has no written member at all.
         return member.DeclaredAccessibility is Accessibility.Public or Accessibility.Internal || Written.Count == 0;
     }
 
@@ -62,15 +63,16 @@ internal sealed class JsonMembers
         return hasUsableSetter || (ConstructorForJson() is { } constructor && HasParameterFor(constructor, property));
     }
 
-    // Whether instances can differ in this property. A computed or constant property has no value to lose. A get-only auto-property can
-    // differ if it is a collection, which can be filled in place, or if a constructor takes its value.
+    // Whether a property stores a value that can differ between instances, unlike a computed or constant property. That is so for:
+    // - a property with a setter, even a private one;
+    // - a get-only auto-property, if it is a collection that can be filled in place, or if any constructor takes its value.
     private bool CanVary(IPropertySymbol property)
     {
         if (property.SetMethod is not null)
             return true;
-        bool isStored = _fields.Exists(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
+        bool isAutoProperty = _fields.Exists(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
         bool isCollection = property.Type is IArrayTypeSymbol || property.Type.AllInterfaces.Any(type => type.Name == "ICollection");
-        return isStored && (isCollection || _type.InstanceConstructors.Any(constructor => HasParameterFor(constructor, property)));
+        return isAutoProperty && (isCollection || _type.InstanceConstructors.Any(constructor => HasParameterFor(constructor, property)));
     }
 
     // Approximates the serializer's choice of a constructor; null if it has none to call.

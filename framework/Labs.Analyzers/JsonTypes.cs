@@ -7,7 +7,9 @@ namespace Labs.Analyzers;
 /// <para>The serializer writes all public properties of any object, and some of these differ between runs, such as a task's <c>Id</c>. So
 /// this class walks a type as the serializer would. It accepts only scalars, JSON values, collections of plain data, and types from outside
 /// the base library whose public properties are plain data.</para>
-/// <para>The simulator's <c>JsonContent</c> makes the corresponding check at run time, so keep the two consistent.</para>
+/// <para>A type that fails is a compile error, also in the grader, so a stricter check can reject submissions that have passed before. In
+/// generic code, the actual type is known only at run time, where the simulator's <c>JsonContent</c> checks it. A type that is newly
+/// accepted here must be accepted there too.</para>
 /// </remarks>
 internal static class JsonTypes
 {
@@ -15,8 +17,7 @@ internal static class JsonTypes
     private const int TypesMax = 512;
 
     /// <summary>Names the first part of a type that is not plain data, such as "Note.Work (Task)"; null if there is none.</summary>
-    /// <remarks>The text becomes the subject of the error message. A type parameter is accepted, because the actual type is checked at run
-    /// time.</remarks>
+    /// <remarks>The error message continues this text with "can't be converted to JSON". A type parameter is always accepted.</remarks>
     public static string? FindNonDataPart(ITypeSymbol type)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
@@ -27,9 +28,10 @@ internal static class JsonTypes
     {
         if (type is IArrayTypeSymbol array)
             return FindNonDataPart(array.ElementType, seen);
+        // Skipping the types already seen ends the walk of a recursive type. Past TypesMax, the public overload reports the refusal.
         if (type is ITypeParameterSymbol || IsLeaf(type) || seen.Count > TypesMax || !seen.Add(type))
             return null;
-        // A value that is declared as "object" could be anything at run time.
+        // Refuses "dynamic" and pointers (which are not named types), delegates, and "object", which could hold anything at run time.
         if (type is not INamedTypeSymbol named || type.TypeKind is TypeKind.Delegate || type.SpecialType is SpecialType.System_Object)
             return Name(type);
         if (IsLibraryContainer(named))
@@ -40,10 +42,10 @@ internal static class JsonTypes
         if (Element(named) is { } element)
             return FindNonDataPart(element, seen);
         // A subclass of a library type, such as Exception, inherits properties that are not known to be plain data.
-        return WithBaseTypes(named).Any(IsFromBaseLibrary) ? Name(named) : ProblemOfMember(named, seen);
+        return WithBaseTypes(named).Any(IsFromBaseLibrary) ? Name(named) : FindNonDataProperty(named, seen);
     }
 
-    private static string? ProblemOfMember(INamedTypeSymbol type, HashSet<ITypeSymbol> seen)
+    private static string? FindNonDataProperty(INamedTypeSymbol type, HashSet<ITypeSymbol> seen)
     {
         var serialized = MembersOf(type).OfType<IPropertySymbol>()
             .Where(property => property is { IsStatic: false, IsIndexer: false, DeclaredAccessibility: Accessibility.Public })
@@ -61,7 +63,7 @@ internal static class JsonTypes
     public static bool IsIgnored(ISymbol member) => member.GetAttributes().Any(attribute =>
         attribute is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.Length: 0 });
 
-    // The types that are accepted without looking inside.
+    // The types that are accepted without looking inside. The scalars are numbers, strings, enums, dates, times and the like.
     private static bool IsLeaf(ITypeSymbol type) =>
         Immutability.IsScalar(type)
         || (NamespaceOf(type), type.Name) is ("System.Text.Json", "JsonElement" or "JsonDocument")

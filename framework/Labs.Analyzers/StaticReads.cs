@@ -37,19 +37,20 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
             if (!RunsNow(worklist[i]))
                 continue;
             worklist.AddRange(worklist[i].ChildOperations);
-            var used = ReferencedMember(worklist[i])?.OriginalDefinition;
-            if (used is null || seen.Contains(used))
+            var member = ReferencedMember(worklist[i])?.OriginalDefinition;
+            if (member is null || seen.Contains(member))
                 continue;
-            seen.Add(used);
-            if (IsStaticField(used))
-                yield return used;
+            seen.Add(member);
+            if (IsStaticField(member))
+                yield return member;
             else
-                worklist.AddRange(CodeRunBy(used).Select(OperationOf).OfType<IOperation>());
+                worklist.AddRange(CodeRunBy(member).Select(OperationOf).OfType<IOperation>());
         }
     }
 
-    // Guesses whether an operation runs as part of the surrounding code. A delegate that is passed to a method, as in Sum(n => n * Beat),
-    // is usually called at once. One that is stored or passed to a constructor, as in new Lazy<int>(() => Beat), runs later.
+    // Guesses whether an operation runs as part of the surrounding code.
+    // - A delegate that is passed to a method, as in Sum(n => n * Timeout), is taken to be called at once.
+    // - A delegate that is stored or passed to a constructor, as in new Lazy<int>(() => Timeout), is taken to run later.
     private static bool RunsNow(IOperation operation) => operation switch
     {
         INameOfOperation => false,
@@ -65,7 +66,7 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
         _ => null,
     };
 
-    // Lists the code that runs when a member is used. A constructor also runs its type's instance initializers. Entries are null where
+    // Lists the code that runs when a member is member. A constructor also runs its type's instance initializers. Entries are null where
     // there is no source or no initializer.
     private static IEnumerable<SyntaxNode?> CodeRunBy(ISymbol member) => member switch
     {

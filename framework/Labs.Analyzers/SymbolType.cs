@@ -3,11 +3,16 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Implements <see cref="TypeView"/> with Roslyn's symbols, so that the codec's rules for serializable types can be applied at
-/// compile time.</summary>
-/// <remarks>At run time, the codec applies the same rules through reflection (<c>ReflectedType</c>). The two views must agree, or the
-/// compiler's warnings won't match what the codec refuses. So where Roslyn and reflection describe a type differently, this class imitates
-/// reflection. <c>CodecAgreementTests</c> compares the verdicts.</remarks>
+/// <summary>Describes a Roslyn type symbol as a <see cref="TypeView"/>, so that the compiler can warn of a type that can't be sent or
+/// saved.</summary>
+/// <remarks>
+/// <para>The codec, the course's serializer for messages and saved state, refuses many types. Its rules are written once, against
+/// <see cref="TypeView"/>. They get this class at compile time, and <c>ReflectedType</c>, which uses reflection, at run time.</para>
+/// <para>The two views must agree, or the warnings won't match what the codec refuses. So where Roslyn and reflection describe a type
+/// differently, this class imitates reflection. Run <c>CodecAgreementTests</c> after a change: it compares the verdicts.</para>
+/// <para>The lists of members contain only the instance members that the type itself declares. The rules walk the base types.</para>
+/// </remarks>
+/// <param name="declared">Finds subtypes, which a Roslyn symbol doesn't know, by scanning the type's assembly.</param>
 internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : TypeView
 {
     public override object Source => type;
@@ -23,22 +28,26 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 
     public override string Namespace => type.ContainingNamespace is { IsGlobalNamespace: false } space ? space.ToDisplayString() : "";
 
-    // Roslyn gives no metadata name to an anonymous type or an array. An anonymous type gets the prefix of its compiled name, and an array
-    // gets its display text.
+    // A name such as List`1. Roslyn has none for an anonymous type or an array. An anonymous type gets the prefix of its compiled name, by
+    // which TypeView.IsAnonymous recognizes it. An array gets its display text.
     public override string MetadataName =>
         type.IsAnonymousType ? "<>f__AnonymousType" : type.MetadataName is { Length: > 0 } name ? name : $"{type}";
 
+    // The type arguments of enclosing types come first, as in reflection. An array's only argument is its element type.
     public override IReadOnlyList<TypeView> Arguments => [.. TypeArguments.Of(type).Select(View)];
 
+    // May be read only for an array.
     public override int Rank => ((IArrayTypeSymbol)type).Rank;
 
-    // Roslyn's IsRecord misses a record struct from another assembly, and the private method by which reflection recognizes one
-    // (PrintMembers) is hidden there. So also look for a compiler-generated == operator.
+    // Roslyn's IsRecord misses a record struct from another assembly. ReflectedType recognizes one by its private method PrintMembers, but
+    // Roslyn hides the private members of other assemblies. So also look for a compiler-generated == operator.
     public override bool IsRecord => type.IsRecord
         || (type.IsValueType && type.GetMembers("op_Equality").Any(member => member.GetAttributes().Any(IsCompilerGenerated)));
 
     public override bool IsAbstract => type.IsAbstract;
 
+    // Whether a record R has a hand-written Equals(R). A generated Equals is implicitly declared if R is in the source, and has
+    // [CompilerGenerated] if R comes from another assembly.
     public override bool HasOwnEquals => Members<IMethodSymbol>().Any(method =>
         method is { Name: nameof(Equals), Parameters.Length: 1, IsImplicitlyDeclared: false }
         && Equals(View(method.Parameters[0].Type))
@@ -71,10 +80,11 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
     // Reflection sees the backing fields of both properties and events. Roslyn lists only those of properties, so add a private field for
     // each event that has no hand-written accessors.
     public override IEnumerable<FieldView> Fields =>
-        Members<IFieldSymbol>().Select(View).Concat(
+        Members<IFieldSymbol>().Select(ViewOfField).Concat(
             Members<IEventSymbol>().Where(member => member is { IsAbstract: false, AddMethod.IsImplicitlyDeclared: true })
-                .Select(member => new FieldView(member, member.Name, "private")));
+                .Select(member => new FieldView(member, member.Name, access: "private")));
 
+    // Describes a "where" clause. May be called only for a type parameter.
     public override ConstraintView Constraints()
     {
         var parameter = (ITypeParameterSymbol)type;
@@ -86,10 +96,12 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
         };
     }
 
+    // Whether the types differ at most in their Arguments, as List<int> and List<string> do, or int[] and string[].
     public override bool HasSameDefinition(TypeView other) => Category == TypeCategory.Array
         ? other.Category == TypeCategory.Array && other.Rank == Rank
         : SymbolEqualityComparer.Default.Equals(type.OriginalDefinition, ((ISymbol)other.Source).OriginalDefinition);
 
+    // This type must be a generic definition, such as Ok<T>. The arguments are in the same order as in Arguments.
     public override TypeView MakeGeneric(IReadOnlyList<TypeView> arguments) =>
         View(TypeArguments.Construct((INamedTypeSymbol)type, [.. arguments.Select(argument => (ITypeSymbol)argument.Source)]));
 
@@ -101,7 +113,7 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 
     public override int GetHashCode() => SymbolEqualityComparer.Default.GetHashCode(type);
 
-    private static FieldView View(IFieldSymbol field)
+    private static FieldView ViewOfField(IFieldSymbol field)
     {
         // A backing field is presented as the property that the student wrote.
         var sourceMember = field.AssociatedSymbol ?? field;

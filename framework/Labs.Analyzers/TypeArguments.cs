@@ -59,7 +59,8 @@ internal static class TypeArguments
     /// static method.</remarks>
     public static ISymbol Declaration(ISymbol use) => ((use as IMethodSymbol)?.ReducedFrom ?? use).OriginalDefinition;
 
-    // The parameter may belong to the used method or type, or to a type around it, so search outwards. Returns null if none declares it.
+    // Returns the argument that a use supplies for a type parameter; null if it supplies none. The search goes outwards through the
+    // enclosing types: the use Box<int>.Send<string> supplies string for Send's parameter, and int for Box's.
     private static ITypeSymbol? ArgumentOf(ITypeParameterSymbol parameter, ISymbol? use)
     {
         while (use is not null && !SymbolEqualityComparer.Default.Equals(Declaration(use), Declaration(parameter.ContainingSymbol)))
