@@ -11,8 +11,8 @@ namespace Labs.Simulation;
 /// </remarks>
 internal sealed class FinalTrace(TraceList recorded)
 {
-    // A reserved event (see Trace.ReserveEvent) can be the cause of others, and yet never enter the list. This maps its number to that of
-    // its own cause, so that references skip over it.
+    // A reserved event has a number, but enters the list only if the report needs it. It can still be the cause of other events. This maps
+    // the number of each such missing event to the number of its own cause, its substitute, so that references skip over it.
     private readonly Dictionary<int, int> _substitutes = [];
 
     // For an event and a node, the first iteration of the event loop in which that node's code ran because of the event.
@@ -20,6 +20,7 @@ internal sealed class FinalTrace(TraceList recorded)
 
     public void AddSubstitute(int missing, int substitute) => _substitutes.Add(missing, substitute);
 
+    /// <summary>Notes that a reserved event has entered the list after all, so that references to it stay as they are.</summary>
     public void RemoveSubstitute(int inserted) => _substitutes.Remove(inserted);
 
     /// <summary>Notes that a node's code reacts to an event in the given iteration of the event loop. Only the first reaction is
@@ -54,19 +55,20 @@ internal sealed class FinalTrace(TraceList recorded)
         return numbers;
     }
 
-    /// <summary>Finds the last event whose number during the run was at most the given one, and returns its final number.</summary>
+    /// <summary>Translates a position in the trace, "after this event", to a final number, even if that event isn't in the list.</summary>
     public int NumberOfLastUpTo(int number) => NumberAt(recorded.Events.FindLastIndex(happened => happened.Id <= number));
 
     private int NumberAt(int index) => recorded.Dropped.Count + index + 1;
 
-    // A student can replay a run and have the debugger stop in an event's iteration. But the end of a call and the start of a client's
-    // operation run no student code: they only queue it. So these events get the iteration in which that code runs.
+    // A student can replay a run and have the debugger stop in an event's iteration. But three kinds of events only queue the student's
+    // code: a call's end with a reply (Answer) or without one (Timeout), and the start of a client's operation (Invoke). So these events
+    // get the iteration in which that code runs.
     private long IterationForDebugger(TraceEvent happened) => happened.Event is EventKind.Answer or EventKind.Timeout or EventKind.Invoke
         ? _firstReactions.GetValueOrDefault((happened.Id, happened.Node), happened.Iteration)
         : happened.Iteration;
 
-    // The summary is a note, and then one event with the state of each node. If 100 events were dropped, and two nodes have a state, the
-    // summary gets the numbers 98 to 100, so that 101 follows it.
+    // The summary is a note, and then one event for each active node with its last dropped state values, such as its term. If 100 events
+    // were dropped, and two nodes have a state, the summary gets the numbers 98 to 100, so that 101 follows it.
     private IEnumerable<TraceEvent> SummarizeDropped(TimeSpan timeOfFirstKept)
     {
         var states = recorded.Dropped.LastStates();

@@ -7,7 +7,8 @@ namespace Labs.Simulation;
 /// counter, and works backwards. If a scenario reads 100 calls at 2 s and 350 at 3 s, and then checks the amount 250, it has measured that
 /// second. If no difference fits, the amount may be a sum or a rate, and all counters that were just read count as measured.</para>
 /// <para>Not every budget is about messages, so old readings must not match by coincidence. Their age is judged by the <i>turn</i> (the
-/// iteration of the event loop, which <c>kernel.Events</c> counts), and by whether another budget check has happened since.</para>
+/// iteration of the event loop, which <c>kernel.Events</c> counts), and by whether another budget check has happened since. A wrong guess
+/// misleads the report, but never changes the verdict.</para>
 /// </remarks>
 internal sealed class MeasurementFinder(Kernel kernel)
 {
@@ -32,8 +33,8 @@ internal sealed class MeasurementFinder(Kernel kernel)
         return difference is not null ? [difference] : [.. lastReadFirst.Where(IsJustRead).Select(MeasureSinceEarlierTurn)];
     }
 
-    // Measures from the latest reading that is lower than the last one by exactly the amount; null if there is none, or if the match
-    // may be a coincidence.
+    // Finds the latest reading that is lower than the counter's last reading by exactly the amount, and measures between the two. Returns
+    // null if there is no such reading, or if the match may be a coincidence.
     private TrafficMeasurement? FindDifference(TrafficCounter counter, long amount)
     {
         var readings = _readings[counter];
@@ -44,12 +45,12 @@ internal sealed class MeasurementFinder(Kernel kernel)
 
         // A counter that was read in this turn is trusted. Otherwise the match must be between the scenario's last two readings (which
         // excludes AtStart), and no budget check may have happened since.
-        bool isLastPair = begin > 0 && begin == readings.Count - 2;
-        bool isPlausible = IsOfThisTurn(end) || (isLastPair && IsSinceLastCheck(end));
+        bool isBetweenLastTwo = begin > 0 && begin == readings.Count - 2;
+        bool isPlausible = IsFromThisTurn(end) || (isBetweenLastTwo && IsSinceLastCheck(end));
         return isPlausible ? new TrafficMeasurement(counter, readings[begin], end) : null;
     }
 
-    // Measures from the counter's last reading in an earlier turn, or else from the start of the run.
+    // Measures from the counter's last reading in an earlier turn. If there is none, FindLast returns the default value, which is AtStart.
     private TrafficMeasurement MeasureSinceEarlierTurn(TrafficCounter counter)
     {
         var end = Last(counter);
@@ -58,9 +59,9 @@ internal sealed class MeasurementFinder(Kernel kernel)
 
     private TrafficReading Last(TrafficCounter counter) => _readings[counter][^1];
 
-    private bool IsJustRead(TrafficCounter counter) => IsOfThisTurn(Last(counter)) && IsSinceLastCheck(Last(counter));
+    private bool IsJustRead(TrafficCounter counter) => IsFromThisTurn(Last(counter)) && IsSinceLastCheck(Last(counter));
 
-    private bool IsOfThisTurn(TrafficReading reading) => reading.Turn == kernel.Events;
+    private bool IsFromThisTurn(TrafficReading reading) => reading.Turn == kernel.Events;
 
     private bool IsSinceLastCheck(TrafficReading reading) => reading.ChecksBefore == _checkCount;
 }

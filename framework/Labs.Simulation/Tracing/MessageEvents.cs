@@ -1,9 +1,14 @@
 namespace Labs.Simulation;
 
 /// <summary>Builds the trace events that describe a remote call in a report. <see cref="MessageRecorder"/> records them.</summary>
-/// <remarks>A successful call has four events: Send at the caller, Receive and Reply at the target, and Answer back at the caller. All are
-/// built from the request's <see cref="Envelope"/>, and name the Send event in <see cref="TraceEvent.Call"/>, which ties them together. An
-/// <see cref="Origin"/> is the student's source line behind a message, or null if that is unknown.</remarks>
+/// <remarks>
+/// <para>A successful call has four events: Send at the caller, Receive and Reply at the target, and Answer back at the caller. All are
+/// built from the request's <see cref="Envelope"/>, so <c>call.Source</c> is always the caller, even for a reply.</para>
+/// <para>An envelope's <c>SendEvent</c> is the number of the event that sent it: a Send for a request, and a Reply for a reply. An arrival
+/// or a loss has that number as its cause. Each event of a call also names the Send in <see cref="TraceEvent.Call"/>, which ties them
+/// together.</para>
+/// <para>An <see cref="Origin"/> is the student's source line behind a message, or null if that is unknown.</para>
+/// </remarks>
 internal static class MessageEvents
 {
     // If a message arrives this long after its request was sent, a report says when that was.
@@ -27,7 +32,8 @@ internal static class MessageEvents
 
     public static TraceEvent Timeout(Envelope call) => EventAt(call, call.Source, EventKind.Timeout, call.NoReplyText);
 
-    // Late replies and losses are shown at the caller, but they are not its own doing. Incarnation = 0 marks them as such.
+    // Late replies and losses are shown at the caller, but the caller's code takes no part in them. An event says so with Incarnation = 0,
+    // in place of the number of the node's current life, which starts at 1.
     public static TraceEvent Late(in ReplyEnvelope reply)
     {
         var call = reply.Request;
@@ -54,8 +60,9 @@ internal static class MessageEvents
             Outer = origin?.Outer,
         };
 
-    // Flags the cases in which the source line isn't simply what sent the message: the line called test code that sent the request for it,
-    // or the line created the reply at an earlier time.
+    // Flags the two cases in which the origin's line didn't simply send the message:
+    // - FromSuite: the line called a method of the lab's tests, and that method sent the request.
+    // - MadeEarlier: the line created the reply object at an earlier time, and the node kept it until now.
     private static EventVariant VariantOf(Origin? origin, long now)
     {
         if (origin?.SuiteCall is not null)
@@ -63,10 +70,11 @@ internal static class MessageEvents
         return origin?.MadeAt < now ? EventVariant.MadeEarlier : EventVariant.None;
     }
 
-    // An arrival counts as delayed if it took long, or if the message of a later call has overtaken it. To detect overtaking, this method
-    // updates the link's record of the newest call that has arrived, separately for requests and replies. Later calls have higher numbers.
+    // An arrival counts as delayed if it took long, or if the message of a later call has overtaken it.
     private static TraceEvent Arrival(Envelope call, SimulatedNode at, EventKind kind, string message, int sendEvent)
     {
+        // This updates the link's record of the newest call that has arrived, separately for requests (Receive) and replies (Answer). The
+        // record holds the numbers of Send events, which are higher for later calls.
         var newestCallByKind = at.World.Network.LinkBetween(call.Source, call.Target).NewestArrived;
         newestCallByKind[kind] = Math.Max(call.SendEvent, newestCallByKind.GetValueOrDefault(kind));
         bool isDelayed = call.SendEvent < newestCallByKind[kind] || at.World.Now - call.SentAt >= LongDelay;

@@ -6,8 +6,8 @@ namespace Labs.Simulation;
 /// <para>This class only observes, and has no say in delivery. In every run, it feeds the hash that identifies the run. Only in a
 /// <i>traced</i> run, from which a report is made, does it also record events.</para>
 /// <para>A seed must have the same hash whether traced or not, and in later releases, so keep the calls of <see cref="Trace.AddToHash"/>
-/// and their order. In an untraced run, message descriptions are empty and event numbers are meaningless, so neither may affect the
-/// run.</para>
+/// and their order. In an untraced run, message descriptions are empty and event numbers are meaningless, so neither may affect the run.
+/// <c>kernel.LineRecorders</c> is then null.</para>
 /// </remarks>
 internal sealed class MessageRecorder(Kernel kernel)
 {
@@ -34,6 +34,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     /// <summary>Records that a request is sent. In a traced run, also stores in the envelope what the call's later events need.</summary>
     public void RequestSent(Incarnation sender, Envelope envelope, object request, long size)
     {
+        // Key identifies the request in the network's random decisions about it, such as its delay.
         kernel.Trace.AddToHash(HashedAction.Send, sender.Node.Index, envelope.Key);
         if (!kernel.IsTraced)
         {
@@ -41,16 +42,18 @@ internal sealed class MessageRecorder(Kernel kernel)
             return;
         }
 
-        // The origin is the student's line that sends the request. If that line called a method of the lab's own code, which sends the
-        // request for it, the report shows that call (SuiteCall) instead: the student has never seen the lab's private messages.
+        // The origin is the student's line that sends the request. Instrumentation has just reported that line, and TakeEffectOrigin
+        // consumes the report, so call it only once.
         var origin = ClassCall.OriginOfRequest(kernel.LineRecorders!.Sources.TakeEffectOrigin());
+        // SuiteCall is set if the line called a method of the lab's tests, which sends the request for it. The report then shows that call
+        // instead of the request, because the student has never seen the tests' private messages.
         envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
         envelope.SuiteMethod = origin?.SuiteCall?.Method;
         Count(sender, envelope, size, isReply: false, origin);
         // Each event of a call names the call's Send event, even the Send event itself. So its number is needed before it is recorded.
         envelope.SendEvent = kernel.Trace.NextNumber;
         kernel.Trace.Record(MessageEvents.Send(envelope, size, origin));
-        // A lab may take the values that a report shows for a node, such as its term, from the node's messages.
+        // Record any change of the sender's state that the message reveals, such as a new term.
         kernel.StateRecorder.RecordFromMessage(envelope.Source, request);
     }
 
@@ -60,8 +63,9 @@ internal sealed class MessageRecorder(Kernel kernel)
         kernel.Trace.AddToHash(HashedAction.Receive, request.Target.Index, request.Key);
         if (!kernel.IsTraced)
             return;
-        // The handler and all its awaits are one activity, which a report can follow.
+        // Begin a new activity (a logical thread), so that a report can follow the handler across its awaits.
         kernel.Trace.Activities.Begin();
+        // Causes.Current is the default cause of the next events, and of the work that the running code queues.
         kernel.Trace.Causes.Current = kernel.Trace.Record(MessageEvents.Receive(request));
     }
 
@@ -107,6 +111,7 @@ internal sealed class MessageRecorder(Kernel kernel)
     }
 
     /// <summary>Records the loss of a request or its reply, and returns the number of its event.</summary>
+    /// <param name="sendEvent">The number of the event that sent the lost message.</param>
     public int MessageLost(Envelope request, int sendEvent, string reason, EventVariant variant)
     {
         kernel.Trace.AddToHash(HashedAction.Lost, request.Source.Index, request.Key);
@@ -115,7 +120,7 @@ internal sealed class MessageRecorder(Kernel kernel)
 
     private void Count(Incarnation sender, Envelope call, long size, bool isReply, Origin? origin)
     {
-        // The lab's limits are for the submission, so the scenario's own messages don't count.
+        // The lab's limits are for the submission, so the messages of the tester, the node on which the scenario runs, don't count.
         if (sender.IsTester)
             return;
         int calls = isReply ? 0 : 1;

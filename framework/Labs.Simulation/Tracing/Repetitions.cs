@@ -2,12 +2,17 @@ namespace Labs.Simulation;
 
 /// <summary>Makes room in a long trace by removing its least informative part: a tail in which nodes keep sending the same
 /// messages.</summary>
-/// <remarks>Such a run is stuck, and the reason lies before the repetitions, so dropping the oldest events would lose it. For example, a
+/// <remarks>
+/// <para>Such a run is stuck, and the reason lies before the repetitions, so dropping the oldest events would lose it. For example, a
 /// leader sends the same rejected entries 50,000 times. The first and the last of those calls are kept, and those in between are removed. A
-/// message is a repetition if an earlier one had the same sender, receiver and content hash.</remarks>
+/// message is a repetition if an earlier one had the same sender (<c>Node</c>), receiver (<c>Peer</c>) and hash (<c>Content</c>).</para>
+/// <para>The caller tries <see cref="RemoveFrom"/> when the trace is full, and earlier if <see cref="EndsInFlood"/> is true. The thresholds
+/// affect only what a report can show, and never the run.</para>
+/// </remarks>
 internal static class Repetitions
 {
-    // A flood is one request that occurs, within a sample of the latest events, more often than both this count and this rate allow.
+    // A request is a flood if, in a sample of the latest events, it exceeds both this count and this rate per virtual second. The rate must
+    // stay above that of heartbeats. The count matters if the sample covers almost no time, so that the rate allows next to nothing.
     private const int FloodSampleSize = 2000;
     private const int FloodCountThreshold = 20;
     private const int FloodRatePerSecond = 200;
@@ -34,8 +39,8 @@ internal static class Repetitions
     {
         int margin = Math.Max(1, events.Count / MarginDivisor);
         var (first, end) = (StartOfRepetitions(events) + margin, events.Count - margin);
-        // IsInRange compares event numbers, and not indexes. The marker left by an earlier removal (a gap) has a higher number than its
-        // neighbours, so it can't be the start of the range.
+        // The range is one of event numbers (Id), and not of indexes. Numbers mostly grow along the list. But the marker left by an earlier
+        // removal (a gap) has a higher number than its neighbours, so it can't be the start of the range.
         while (first < end && events[first].Variant == EventVariant.Gap)
             first++;
         if (first >= end)
@@ -53,14 +58,15 @@ internal static class Repetitions
             bool changesState = happened.State is not null;
             if (changesState)
                 return false;
-            // Judge a message by Call, the number of the event that sent its request. A call is then kept or removed as a whole, and no
-            // request seems to lack its reply.
+            // Judge a message by its Call property, the number of the event that sent its request. A remote call is then kept or removed as
+            // a whole, and no request seems to lack its reply.
             bool isMessage = happened.Peer is not null;
             return isMessage ? IsInRange(happened.Call) : IsRoutine(happened.Event) && IsInRange(happened.Id);
         }
     }
 
-    // The kinds of events that accompany repeated messages. Other kinds, such as crashes, are kept even among the repetitions.
+    // The kinds of events that accompany repeated messages. Call, Enter and Exit are about local method calls between a node and the tests.
+    // Other kinds, such as crashes, are kept even among the repetitions.
     private static bool IsRoutine(EventKind kind) =>
         kind is EventKind.Save or EventKind.Log or EventKind.Call or EventKind.Enter or EventKind.Exit;
 
@@ -75,6 +81,7 @@ internal static class Repetitions
             messages.Add((index, isNew));
         }
 
+        // Don't stop at the first tail with too many new messages, because a longer tail may have a small enough share again.
         int start = events.Count;
         int newCount = 0;
         for (int i = messages.Count - 1; i >= 0; i--)

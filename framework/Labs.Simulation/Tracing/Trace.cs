@@ -68,8 +68,8 @@ internal sealed class Trace
             return NoEvent;
         int number = _events.TakeNumber();
         string text = happened.Text;
-        // An Exit event says that a method has returned. It can be recorded later, while another activity is running, so it brings its own
-        // activity.
+        // An Exit event says that a method's task has completed. That may be noticed only while another activity is running, so the caller
+        // supplies the method's activity.
         bool hasOwnActivity = happened.Event == EventKind.Exit;
         _events.Add(happened with
         {
@@ -88,12 +88,13 @@ internal sealed class Trace
     /// <summary>Begins the turn that runs an entry of the kernel's queue. Its time and its node enter the hash.</summary>
     public void BeginTurn(long time, in QueuedEvent work)
     {
+        // The simulator's own entries, such as the arrival of a message, have no owner.
         int node = work.Owner?.Node.Index ?? 0;
         Hash = KeyedRandom.Combine(Hash, ((ulong)time << 8) ^ (ulong)node);
         if (!_isTraced)
             return;
         _turn++;
-        // The turn inherits its cause from the code that queued it.
+        // The turn inherits its cause from the code that queued it. A segment is a stretch of running code that has one cause.
         Causes.BeginTurn(queuedIn: work.Segment);
         _events.BeginTurn();
     }
@@ -120,15 +121,16 @@ internal sealed class Trace
     /// <summary>Records how the current turn has changed the values that a report shows for a node, such as its term.</summary>
     public void RecordState(long time, string node, int incarnation, IReadOnlyList<StateValue> changes)
     {
-        // Usually, the turn began with an event of the node, such as a request's arrival. The changes then belong to that event.
+        // Usually, the node's first event of this turn is also the current cause, as when a request has arrived. The changes then belong to
+        // that event.
         if (_events.FirstOfTurn(node)?.Id == Causes.Current)
         {
             Amend(Causes.Current, arrival => arrival with { State = [.. arrival.State ?? [], .. changes] });
             return;
         }
 
-        // Otherwise there is no event to attach the changes to, for example because a timer began the turn. So they get an event of their
-        // own. It is inserted before what the node did in this turn, and becomes the cause of that.
+        // Otherwise there is no event to attach the changes to, for example because a timer began the turn. So they get a new event, which
+        // goes before the node's other events of this turn, and becomes their cause.
         var change = TraceEvent.Of(TimeSpan.FromTicks(time), node, EventKind.State, "") with
         {
             Id = _events.TakeNumber(),
@@ -138,6 +140,7 @@ internal sealed class Trace
             State = changes,
         };
         _events.InsertAsCauseOfTurn(change);
+        // This is retroactive: work that the running code has already queued gets the new cause too.
         Causes.Current = change.Id;
     }
 
@@ -152,6 +155,7 @@ internal sealed class Trace
     public void UseAsCause(TraceEvent reserved)
     {
         Final.AddSubstitute(reserved.Id, reserved.Cause);
+        // Unlike setting Causes.Current, this leaves the cause of work that is already queued unchanged.
         Causes.BeginSegment(reserved.Id);
     }
 

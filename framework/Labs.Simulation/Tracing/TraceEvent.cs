@@ -4,19 +4,19 @@ namespace Labs.Simulation;
 /// <remarks>One record type serves all kinds of events, so most members are optional: they are <see langword="null"/> or 0 where they don't
 /// apply. Events refer to each other by <see cref="Id"/>, their <i>number</i>. The meaning of four members depends on the kind:
 /// <code>
-/// Kind                 Value                      Type                Call                  Wait
-/// a message's events   the message, or why lost   the request's type  the request's Send    at Send, the timeout
-/// Save                 the state                  its type
-/// Call                 the call                   a protocol's value
-/// Enter                the call                   the method
-/// Exit                 the result                 the method                                how long it took
-/// Throw                                           the exception
-/// Deviates             the deviation's key        its kind
-/// a fault              a detail, such as a drift
-/// a client's events                               the key             the operation's begin
-/// Called, Returned                                                    the Called event
-/// Waits, Expects                                                                            what is awaited
-/// a remark or a note   depends on the variant                                               what it is about
+/// Kind of event                 Value                       Type                 Call                    Wait
+/// Send, Receive, Lost, ...      the message, or why lost    the request's type   the request's Send      at Send, the timeout
+/// Save                          the saved state             its type
+/// Call (a node calls the suite) the call's text             a protocol's value
+/// Enter (a method is called)    the call's text             the method
+/// Exit (a method returns)       the result                  the method                                   how long it took
+/// Throw                                                     the exception
+/// Deviates (a fault or delay)   the deviation's key         its kind
+/// Drift and other faults        a detail, such as the drift
+/// a client's operation                                      the key              the operation's Invoke
+/// Called, Returned (by scenario)                                                 the Called event
+/// Waits, Expects (a wait begins)                                                                         what is awaited
+/// a remark or a note            depends on the variant                                                   what it is about
 /// </code>
 /// </remarks>
 /// <param name="At">The virtual time since the start of the run.</param>
@@ -28,6 +28,7 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     // A new member must also be compared in Equals, and be written and read by the grader's TraceEventJson. If it holds the number of an
     // event, FinalTrace.ToList must translate it.
 
+    // The lower-case name of each kind, indexed by the kind's number.
     private static readonly string[] Words = [.. Enum.GetNames<EventKind>().Select(name => name.ToLowerInvariant())];
     private static readonly Dictionary<string, EventKind> KindsByWord = Enum.GetValues<EventKind>().ToDictionary(kind => Words[(int)kind]);
 
@@ -50,17 +51,20 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// <summary>The facts of a wait, a timeout or a duration; <see langword="null"/> if none are known.</summary>
     public WaitDetail? Wait { get; init; }
 
-    /// <summary>The nodes from which this node is cut off in at least one direction; <see langword="null"/> if this event doesn't change
-    /// them.</summary>
+    /// <summary>The nodes from which network faults cut this node off, in at least one direction; <see langword="null"/> if this event
+    /// doesn't change that set.</summary>
     public IReadOnlyList<string>? CutOff { get; init; }
 
     /// <summary>The event's number in its run, from 1.</summary>
     public int Id { get; init; }
 
     /// <summary>The iteration of the event loop in which the event happened, from 1; 0 before the loop.</summary>
-    /// <remarks>A debugger uses it to find the event in a replay. Unlike <see cref="Id"/>, it isn't shifted by log lines, or by the events
-    /// that instrumenting (<i>weaving</i>) the submission adds. The end of a call and the start of a client's operation only queue code, so
-    /// they get the iteration in which that code runs.</remarks>
+    /// <remarks>
+    /// <para>A debugger uses it to find the event in a replay. Unlike <see cref="Id"/>, it isn't shifted by log lines, or by the events
+    /// that instrumenting (<i>weaving</i>) the submission adds.</para>
+    /// <para>The end of a remote call and the start of a client's operation only queue the node's code. Their events get the later
+    /// iteration in which that code runs.</para>
+    /// </remarks>
     public long Iteration { get; init; }
 
     /// <summary>The number of the event that led to this one; 0 if there is none, or if it was dropped.</summary>
@@ -79,12 +83,12 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     /// doing, such as the loss of its message.</summary>
     public int Incarnation { get; init; }
 
-    /// <summary>The number of the first event of the call or the operation that this event belongs to; otherwise 0.</summary>
+    /// <summary>The number of the first event of the remote call or the operation that this event belongs to; otherwise 0.</summary>
     public int Call { get; init; }
 
     /// <summary>The number of the event that wrote what this one reads; 0 if there is none.</summary>
-    /// <remarks>For a read or a rename, it is the last change of the file. For a request that arrives at a store that the tests provide, it
-    /// is the arrival of the request that wrote the value.</remarks>
+    /// <remarks>For a read or a rename of a shared file, it is the file's last change. Some labs' tests provide a storage server. For a
+    /// request that arrives there, it is the arrival of the request that wrote the value.</remarks>
     public int WrittenIn { get; init; }
 
     /// <summary>For a message, the node at the other end.</summary>

@@ -19,7 +19,7 @@ internal sealed class TraceList(int limit)
     private const int LoopEventsKept = 50;
 
     // If a node floods the others with one request, the repetitions are dropped even before the list is full. The list checks for such a
-    // flood whenever it reaches a multiple of this size.
+    // flood whenever it reaches a multiple of this size. To have any effect, it must be below the limit, which is 200,000 by default.
     private const int EventsBetweenFloodChecks = 40_000;
 
     private readonly List<TraceEvent> _events = [];
@@ -29,7 +29,7 @@ internal sealed class TraceList(int limit)
     /// <summary>The events. Only this class may change the list.</summary>
     public List<TraceEvent> Events => _events;
 
-    /// <summary>A summary of the events that were dropped from the start of the list. It doesn't count events dropped elsewhere.</summary>
+    /// <summary>The number of events that were dropped from the start of the list, and the nodes' last state values among them.</summary>
     public DroppedEvents Dropped { get; } = new();
 
     public int NextNumber { get; private set; } = 1;
@@ -86,8 +86,8 @@ internal sealed class TraceList(int limit)
     /// <summary>Drops all but the first events of an endless loop, which began with the event of the given number.</summary>
     public void CutLoop(int firstEvent)
     {
-        int beforeLoop = _events.FindLastIndex(happened => happened.Id < firstEvent) + 1;
-        int kept = beforeLoop + LoopEventsKept;
+        int countBeforeLoop = _events.FindLastIndex(happened => happened.Id < firstEvent) + 1;
+        int kept = countBeforeLoop + LoopEventsKept;
         if (kept >= _events.Count)
             return;
         _events.RemoveRange(kept, _events.Count - kept);
@@ -102,7 +102,7 @@ internal sealed class TraceList(int limit)
     // Returns the length of the list if the node has done nothing in this turn.
     private int IndexOfFirstInTurn(string node)
     {
-        // Incarnation is 0 in an event that the node didn't do itself, such as the loss of its message.
+        // Incarnation counts a node's lives from 1. It is 0 in an event that the node didn't cause itself, such as the loss of its message.
         int index = _events.FindIndex(_turnStart, happened => happened.Node == node && happened.Incarnation > 0);
         return index < 0 ? _events.Count : index;
     }
@@ -117,7 +117,7 @@ internal sealed class TraceList(int limit)
 
     private void DropRepetitions()
     {
-        // RemoveFrom keeps the start of the series, so if it removes anything, an event precedes the index.
+        // RemoveFrom edits the list, and returns where the hole is. It keeps the start of the series, so index - 1 below is valid.
         var (index, removed) = Repetitions.RemoveFrom(_events);
         if (removed == 0)
             return;

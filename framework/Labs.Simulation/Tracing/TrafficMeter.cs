@@ -13,6 +13,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     // The time in ticks of the latest budget check, and the measurements behind its amount; null if that check passed.
     private (long At, List<TrafficMeasurement> Measurements)? _failedCheck;
 
+    /// <summary>Logs a request or a reply that a node sends. <paramref name="call"/> is the request's envelope in both cases.</summary>
     public void Add(Envelope call, bool isReply, long size, Origin? origin) =>
         _messages.Add(new Message(isReply ? call.Target : call.Source, call.Name, isReply, origin?.Line, origin?.Caller, size));
 
@@ -36,7 +37,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     /// <summary>Returns the messages that explain a failure; null if the failure is not about messages.</summary>
     public CountedTraffic? Explain(Failure? failure)
     {
-        // These two topics are limits on the traffic of the whole run, so there is no interval to guess.
+        // These two topics mean that the whole run has exceeded a limit on calls or bytes, so there is no interval to guess.
         if (failure?.Violation.Topic is ViolationTopic.Calls or ViolationTopic.Bytes)
             return Sum([MeasureWholeRun(isBytes: failure.Violation.Topic == ViolationTopic.Bytes)]);
         // The failed check explains the failure only if the run ended at that same instant.
@@ -45,13 +46,16 @@ internal sealed class TrafficMeter(Kernel kernel)
         return null;
     }
 
+    // A measurement is a counter and two of its readings. A reading's Messages is the length of _messages at that moment, so the two
+    // readings delimit a range of the log. Sum doesn't need the counter's values.
     private TrafficMeasurement MeasureWholeRun(bool isBytes) =>
         new(new TrafficCounter(Node: null, isBytes), TrafficReading.AtStart, new() { Messages = _messages.Count, Time = kernel.Now });
 
-    // Adds up the measured messages by sender, type and line; null if there are none.
+    // Adds up the measured messages by sender, type and line, with the largest row first; null if there are none.
     private CountedTraffic? Sum(List<TrafficMeasurement> measurements)
     {
         bool isBytes = measurements.TrueForAll(measurement => measurement.Counter.IsBytes);
+        // With the size cleared, messages that agree in all other members are equal, and form one row.
         var rows = _messages.Where((message, index) => measurements.Exists(measurement => Includes(measurement, message, index)))
             .GroupBy(message => message with { Size = 0 }, RowOf)
             .OrderByDescending(row => isBytes ? row.Bytes : row.Count).ToList();
@@ -66,8 +70,8 @@ internal sealed class TrafficMeter(Kernel kernel)
     {
         var (counter, begin, end) = measurement;
         bool isBetweenReadings = index >= begin.Messages && index < end.Messages;
-        bool isOfSender = counter.Node is null || counter.Node == message.Sender;
-        return isBetweenReadings && isOfSender && (counter.IsBytes || !message.IsReply);
+        bool isFromCountedSender = counter.Node is null || counter.Node == message.Sender;
+        return isBetweenReadings && isFromCountedSender && (counter.IsBytes || !message.IsReply);
     }
 
     private static CountedTraffic.Row RowOf(Message key, IEnumerable<Message> messages) =>
@@ -77,5 +81,7 @@ internal sealed class TrafficMeter(Kernel kernel)
             Bytes = messages.Sum(message => message.Size),
         };
 
+    // Request is the name of the request's type, even for a reply. Line is the student's line behind the message, and Caller is the line
+    // that called its method.
     private sealed record Message(SimulatedNode Sender, string Request, bool IsReply, SourceLine? Line, SourceLine? Caller, long Size);
 }

@@ -10,8 +10,8 @@ internal sealed class ByteResults(Kernel kernel)
 {
     private readonly Dictionary<(Incarnation Node, ulong Hash), ByteResult> _results = [];
 
-    /// <summary>The line that most recently created a serializable object since a contract method was entered; null if there is
-    /// none.</summary>
+    /// <summary>The line that most recently created a serializable object, and so is the likely source of returned bytes.</summary>
+    /// <remarks>The instrumentation in the submission sets it, and resets it to null whenever a contract method is entered.</remarks>
     public Origin? LastMade { get; set; }
 
     /// <summary>Records that a contract method of the running node returns these bytes.</summary>
@@ -20,7 +20,7 @@ internal sealed class ByteResults(Kernel kernel)
     {
         if (kernel.Current is not { } node)
             return;
-        var key = (node, MessageCodec.Hash(bytes.Span, 0));
+        var key = (node, MessageCodec.Hash(bytes.Span, before: 0));
         var origin = LastMade ?? returned;
         // If two different lines produced equal bytes at the same instant, either could be the source, so name neither.
         if (_results.TryGetValue(key, out var previous) && previous.At == kernel.Now && previous.Origin != origin)
@@ -34,7 +34,7 @@ internal sealed class ByteResults(Kernel kernel)
     {
         if (value is not ReadOnlyMemory<byte> bytes)
             return null;
-        var found = _results.GetValueOrDefault((node, MessageCodec.Hash(bytes.Span, 0)));
+        var found = _results.GetValueOrDefault((node, MessageCodec.Hash(bytes.Span, before: 0)));
         return found is { Origin: not null } && found.At >= since ? found : null;
     }
 }

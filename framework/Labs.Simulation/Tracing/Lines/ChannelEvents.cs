@@ -10,9 +10,11 @@ namespace Labs.Simulation;
 /// failed writes to this class.</remarks>
 internal sealed class ChannelEvents(Kernel kernel)
 {
+    // The key is the channel's ChannelReader.
     private readonly ConditionalWeakTable<object, LastRead> _lastReads = [];
+
     // The virtual time, in ticks, of each line's latest failed TryWrite.
-    private readonly Dictionary<(Incarnation Node, SourceLine Line), long> _lastRefusals = [];
+    private readonly Dictionary<(Incarnation Node, SourceLine Line), long> _lastFailedWrites = [];
 
     /// <summary>Records that a line is about to read from a channel.</summary>
     public void RecordRead(object reader, SourceLine line)
@@ -21,6 +23,7 @@ internal sealed class ChannelEvents(Kernel kernel)
         // Several pending reads can be legitimate: different activities (chains of awaits) may share a channel, and one activity may start
         // a pool of workers in the same instant. Only a read by the same activity at a later time is suspicious.
         bool isSameActivityLater = lastRead.Activity == Activities.Current && lastRead.At < kernel.Now;
+        // Each channel is judged only once, when two of its reads first overlap.
         if (!lastRead.IsJudged && HasWaitingRead(reader))
         {
             lastRead.IsJudged = true;
@@ -35,16 +38,17 @@ internal sealed class ChannelEvents(Kernel kernel)
     /// <summary>Records that a line's <c>TryWrite</c> returned false, at most once per node, line and instant.</summary>
     public void RecordFailedWrite(SourceLine line)
     {
-        if (kernel.Current is not { } node || _lastRefusals.GetValueOrDefault((node, line), -1) == kernel.Now)
+        if (kernel.Current is not { } node || _lastFailedWrites.GetValueOrDefault((node, line), defaultValue: -1) == kernel.Now)
             return;
-        _lastRefusals[(node, line)] = kernel.Now;
+        _lastFailedWrites[(node, line)] = kernel.Now;
         Note(EventVariant.RefusedItem, "TryWrite returns false, because the channel is full or closed", line);
     }
 
+    // Adds the note to the trace as an event of the running node. The diagnosis of a stuck run finds the note by its variant.
     private void Note(EventVariant variant, string text, SourceLine line)
     {
         if (!kernel.IsOver)
-            kernel.Current?.Record(EventKind.Note, text, new Origin(line, null), note => note with { Variant = variant });
+            kernel.Current?.Record(EventKind.Note, text, new Origin(line, Caller: null), note => note with { Variant = variant });
     }
 
     // No public API tells whether a read is pending, so this inspects private fields of .NET's channels. If .NET renames them, the note is

@@ -27,20 +27,21 @@ internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Par
     public static void Abandon() => Innermost.Value = null;
 
     /// <summary>Returns the origin of a request that is being sent, including what the calls in progress say about it.</summary>
-    /// <param name="acting">The submission's last line that was about to have an effect, such as sending; or null.</param>
+    /// <param name="acting">The <i>acting</i> line: the submission's last line that the instrumentation has reported as about to have an
+    /// effect, such as sending. It is null if there is none.</param>
     public static Origin? OriginOfRequest(Origin? acting)
     {
         if (Innermost.Value is not { } call)
             return acting;
 
-        // Just before a call of a contract, the instrumentation marks the calling line as acting. If another line is acting by now, that
-        // line belongs to the callee, which is therefore the student's own code.
-        bool isSentByCalledCode = acting is not null && acting.Line != call.Line;
-        if (isSentByCalledCode)
+        // Just before a call of a contract, the instrumentation reports the calling line as acting. If another line is acting by now, that
+        // line is in the callee. Only the submission is instrumented, so the callee must be the student's own code.
+        bool isSentByStudentsCallee = acting is not null && acting.Line != call.Line;
+        if (isSentByStudentsCallee)
             return acting! with { Outer = call.OutermostLine };
 
-        // Otherwise the suite implements the callee, and sends the request on the student's behalf. The report can say so only if it has
-        // the text of the call to show.
+        // Otherwise the suite (the lab's tests) implements the callee, and sends the request on the student's behalf. The report then shows
+        // the student's call instead of the request, but only if it has the call's text.
         if (call.Text is null)
             return acting;
         return new Origin(call.Line, acting?.Caller) { Outer = call.Parent?.OutermostLine, SuiteCall = call.Text };
@@ -50,5 +51,6 @@ internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Par
 /// <summary>A call of a contract's method with its argument values, which a report prints like source code: <c>GetAsync("a")</c>.</summary>
 internal sealed record CallText(string Method, object?[] Arguments)
 {
+    // OfPlainData runs none of the submission's code, so formatting can't change the run.
     public override string ToString() => $"{Method}({string.Join(", ", Arguments.Select(ValueText.OfPlainData))})";
 }

@@ -6,9 +6,9 @@ namespace Labs.Simulation;
 /// <para>Instrumentation starts each method that implements one of the lab's interfaces with a call of <see cref="Begin"/>. If that returns
 /// true, it calls <see cref="AddArgument"/> for each argument that is plain data, and then <see cref="End"/>, which records the
 /// event.</para>
-/// <para>The submission also calls these methods itself, and such calls should mostly stay out of the trace. But a method can't see who
-/// calls it. So callers in a submission call <see cref="ExpectInternalCall"/> first, and an unannounced call is taken to come from the
-/// suite.</para>
+/// <para>The submission also calls its interface methods itself, and such calls should mostly stay out of the trace. But a method can't see
+/// who calls it. So the instrumentation <i>announces</i> each such call with <see cref="ExpectInternalCall"/>, and an unannounced call is
+/// taken to come from the suite (the lab's tests).</para>
 /// </remarks>
 internal sealed class EntryEvents(Kernel kernel)
 {
@@ -18,7 +18,7 @@ internal sealed class EntryEvents(Kernel kernel)
     private string _methodName = "";
     private CallKind _kind;
 
-    // The pending argument of Announce; null if no call is announced.
+    // The method name that was passed to ExpectInternalCall; null if no call is announced.
     private string? _announced;
 
     private enum CallKind
@@ -32,7 +32,7 @@ internal sealed class EntryEvents(Kernel kernel)
     /// <summary>Whether the most recent call was to this method, and its caller was another lab's solution.</summary>
     public bool IsFromOtherLab(string methodName) => _kind == CallKind.FromOtherLab && _methodName == methodName;
 
-    /// <summary>Says that the next call of a method is not from the suite, or is already shown by another event.</summary>
+    /// <summary>Announces that the next call of a method is not from the suite, or is already shown by another event.</summary>
     /// <param name="method">A plain name, such as <c>Apply</c>, hides the call. A name prefixed with the caller's assembly, such as
     /// <c>Raft:Apply</c>, hides it only if the callee is in that assembly too. Otherwise it is shown as a call from another lab.</param>
     public void ExpectInternalCall(string method) => _announced = method;
@@ -45,7 +45,7 @@ internal sealed class EntryEvents(Kernel kernel)
     /// <param name="method">The method's name, prefixed with its assembly, such as <c>Raft:Apply</c>.</param>
     public bool Begin(string method)
     {
-        // ActingNode is also null while the suite merely inspects a node's state. Such calls are not recorded.
+        // ActingNode is the live node whose code is running. It is null while the suite merely inspects that node's state.
         if (kernel.IsOver || kernel.ActingNode is null)
             return false;
         _methodName = WithoutAssembly(method);
@@ -57,7 +57,7 @@ internal sealed class EntryEvents(Kernel kernel)
 
     public void AddArgument(string name, object? value)
     {
-        // Format strings and bytes as they appear in messages, so that searching the trace for a value finds both calls and messages.
+        // BoxedValues formats strings and bytes as they appear in messages, so that a search of the trace finds a value in both.
         string text = value is string or byte[] or ReadOnlyMemory<byte> ? BoxedValues.Describe([value]) : ValueText.Of(value);
         _arguments.Add($"{name}: {text}");
     }
@@ -70,9 +70,9 @@ internal sealed class EntryEvents(Kernel kernel)
         kernel.Trace.Record(entry with { Variant = variant, Type = _methodName, Value = text });
     }
 
-    private CallKind KindOf(string method, string methodName)
+    private CallKind KindOf(string qualifiedName, string methodName)
     {
-        if (_announced == method || _announced == methodName)
+        if (_announced == qualifiedName || _announced == methodName)
             return CallKind.Hidden;
         bool isAnnouncedByOtherAssembly = _announced is not null && WithoutAssembly(_announced) == methodName;
         return isAnnouncedByOtherAssembly ? CallKind.FromOtherLab : CallKind.FromSuite;

@@ -34,6 +34,7 @@ internal sealed class LineRecorders(Kernel kernel)
     /// <remarks>The object may be sent as a reply or returned as bytes, so the line is remembered for both cases.</remarks>
     public void RecordCreation(object made, SourceLine line, string method)
     {
+        // 'method' contains the line. OriginOf uses that name to add the line that called the method.
         var maker = Sources.OriginOf(line, method);
         Sources.SetReplyOrigin(made, maker with { MadeAt = kernel.Now });
         Bytes.LastMade = maker;
@@ -43,6 +44,7 @@ internal sealed class LineRecorders(Kernel kernel)
     /// and watches the returned task, if any, for its result.</summary>
     public void EndContractCall(string method, Task? answer, SourceLine line)
     {
+        // Two hints were left before the call: "this line is about to have an effect", and "the next call isn't from the tests".
         Sources.SetEffectOrigin(null);
         Entries.ForgetExpectedCall();
         if (answer is not null)

@@ -6,24 +6,24 @@ namespace Labs.Simulation;
 /// reports.</summary>
 /// <remarks>
 /// <para>A stack trace would lack inlined methods, so the submission is instrumented to report a line just before its effect. That line is
-/// the <i>acting</i> line. For example, line 10 calls <c>Persist</c>, which saves at line 50. Line 10 is reported to
+/// the <i>effect's origin</i>. For example, line 10 calls <c>Persist</c>, which saves at line 50. Line 10 is reported to
 /// <see cref="AddCaller"/>, and then line 50 to <see cref="SetEffectLine"/>. When the disk records the save, it gets both from
 /// <see cref="TakeEffectOrigin"/>.</para>
-/// <para>That doesn't work for a reply, which is sent only after its handler has returned. So the line that creates a reply, its
-/// <i>maker</i>, is attached to the reply object instead.</para>
+/// <para>That doesn't work for a reply, which is sent only after its handler has returned. So the line that creates a reply is attached to
+/// the reply object instead.</para>
 /// </remarks>
 internal sealed class SourceTracker
 {
     // By method name, the last line that called the method in the current turn of the event loop.
     private readonly Dictionary<string, SourceLine> _callers = new(StringComparer.Ordinal);
-    private readonly ConditionalWeakTable<object, Origin> _replyMakers = [];
-    private Origin? _acting;
+    private readonly ConditionalWeakTable<object, Origin> _replyOrigins = [];
+    private Origin? _effectOrigin;
 
-    /// <summary>Forgets the callers and the acting line, which are valid for only one turn of the event loop.</summary>
+    /// <summary>Forgets the callers and the effect's origin, which are valid for only one turn of the event loop.</summary>
     public void BeginTurn()
     {
         _callers.Clear();
-        _acting = null;
+        _effectOrigin = null;
     }
 
     public void AddCaller(SourceLine line, string calledMethod) => _callers[calledMethod] = line;
@@ -31,22 +31,22 @@ internal sealed class SourceTracker
     /// <summary>Pairs a line with the last caller, in the current turn, of the method that contains the line.</summary>
     public Origin OriginOf(SourceLine line, string method) => new(line, _callers.GetValueOrDefault(method));
 
-    public void SetEffectLine(SourceLine line, string method) => _acting = OriginOf(line, method);
+    public void SetEffectLine(SourceLine line, string method) => _effectOrigin = OriginOf(line, method);
 
-    /// <summary>Replaces or clears the acting line. Code that sends a message later on the submission's behalf uses this to restore the
-    /// line that it took earlier.</summary>
-    public void SetEffectOrigin(Origin? origin) => _acting = origin;
+    /// <summary>Replaces or clears the effect's origin. Code that sends a message later on the submission's behalf uses this to restore the
+    /// origin that it took earlier.</summary>
+    public void SetEffectOrigin(Origin? origin) => _effectOrigin = origin;
 
-    /// <summary>Returns the acting line and clears it, so that it explains only one effect; null if none has been set.</summary>
+    /// <summary>Returns the effect's origin and clears it, so that it explains only one effect; null if none has been set.</summary>
     public Origin? TakeEffectOrigin()
     {
-        var acting = _acting;
-        _acting = null;
-        return acting;
+        var origin = _effectOrigin;
+        _effectOrigin = null;
+        return origin;
     }
 
-    public void SetReplyOrigin(object reply, Origin maker) => _replyMakers.AddOrUpdate(reply, maker);
+    public void SetReplyOrigin(object reply, Origin maker) => _replyOrigins.AddOrUpdate(reply, maker);
 
     /// <summary>Returns the line that created a reply; null if it is unknown.</summary>
-    public Origin? OriginOfReply(object reply) => _replyMakers.TryGetValue(reply, out var origin) ? origin : null;
+    public Origin? OriginOfReply(object reply) => _replyOrigins.TryGetValue(reply, out var origin) ? origin : null;
 }

@@ -13,7 +13,8 @@ namespace Labs.Simulation;
 /// </remarks>
 internal sealed class TaskTracker(Kernel kernel)
 {
-    // A stuck server can pile up any number of unfinished tasks, and each poll scans them all. Beyond this limit, the oldest is dropped.
+    // A stuck server can pile up any number of unfinished tasks, and each poll scans them all. Beyond this limit, the oldest task is no
+    // longer watched, so its callback never runs.
     private const int WatchedPerNodeMax = 1000;
 
     // For each lifetime of a node, the watched tasks that were unfinished at the last poll, oldest first.
@@ -22,7 +23,7 @@ internal sealed class TaskTracker(Kernel kernel)
 
     // The line that is running between BeginCompletion and EndCompletion; null outside of them, or if the line is unknown.
     private Origin? _completing;
-    private bool _hasResumedInTurn;
+    private bool _hasPolledOnResume;
 
     /// <summary>The last line that completed a task in the current turn of the event loop; null if none is known.</summary>
     public Origin? LastCompleter { get; private set; }
@@ -30,7 +31,7 @@ internal sealed class TaskTracker(Kernel kernel)
     public void BeginTurn()
     {
         _completing = null;
-        _hasResumedInTurn = false;
+        _hasPolledOnResume = false;
         LastCompleter = null;
     }
 
@@ -77,18 +78,19 @@ internal sealed class TaskTracker(Kernel kernel)
         _completing = null;
     }
 
-    /// <summary>Polls when code continues after an await, because the suite, which isn't instrumented, may have completed a task.</summary>
+    /// <summary>Polls when code continues after an await, because the uninstrumented tests may have completed a task.</summary>
     public void Resume()
     {
         // Poll only once per turn, because an endless loop may await a completed task millions of times.
-        if (!_hasResumedInTurn)
+        if (!_hasPolledOnResume)
             Poll();
-        _hasResumedInTurn = true;
+        _hasPolledOnResume = true;
     }
 
     /// <summary>Stops watching the running node's finished tasks, and runs the callbacks of those that have succeeded.</summary>
     public void Poll()
     {
+        // ActingNode is the live node whose code is running. It is null while the suite only inspects that node's state.
         if (kernel.IsOver || kernel.ActingNode is not { } node || !_watched.TryGetValue(node, out var tasks))
             return;
         foreach (var finished in tasks.FindAll(watched => watched.Task.IsCompleted))

@@ -17,7 +17,8 @@ internal sealed class ShownValues(Incarnation owner)
     {
         try
         {
-            // While state is being read for a report, the guard refuses an effect of the node by throwing a FailureException.
+            // Inspect runs the function at once, as this node's code. While state is being read for a report, an attempted effect throws a
+            // FailureException, and the function's own exceptions reach this method instead of failing the run.
             return owner.Guard.Inspect(read, static read => ValueText.Of(read()))!;
         }
         catch (FailureException)

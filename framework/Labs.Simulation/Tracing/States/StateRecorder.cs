@@ -1,8 +1,12 @@
 namespace Labs.Simulation;
 
 /// <summary>Records in the trace how each node's state changes, so that a report can show such events as a change of leader.</summary>
-/// <remarks>The state is a set of named values. They come from functions that the suite or the student's code has registered, and from the
-/// network's partitions. This class compares each value's text with the last one recorded, and records only the differences.</remarks>
+/// <remarks>
+/// <para>The state is a set of named values. They come from functions that the suite (the lab's tests) or the student's code has
+/// registered, and from the network's partitions. This class compares each value's text with the last one recorded, and records only the
+/// differences.</para>
+/// <para>The functions run only in a traced run, which must match the untraced one. So reading a value must not change the run.</para>
+/// </remarks>
 internal sealed class StateRecorder(Trace trace)
 {
     private readonly List<Func<SimulatedNode, IEnumerable<StateValue>?>> _stateReaders = [];
@@ -12,8 +16,9 @@ internal sealed class StateRecorder(Trace trace)
     private readonly Dictionary<(int Node, string Name, bool IsOwn), string> _lastTexts = [];
     private readonly OrderedDictionary<(string Node, string Name), StateValue> _wholeValues = [];
 
-    /// <summary>The latest of the suite's values that carry <see cref="StateValue.Whole"/> or <see cref="StateValue.Elements"/>, which
-    /// trace events omit.</summary>
+    /// <summary>The latest of the suite's values that have an unabridged form, by which a stall's report compares servers.</summary>
+    /// <remarks>That form is <see cref="StateValue.Whole"/> for a long text, and <see cref="StateValue.Elements"/> for a set. Trace events
+    /// omit both.</remarks>
     public IReadOnlyList<FinalValue> FinalValues => [.. _wholeValues.Select(last => new FinalValue(last.Key.Node, last.Value))];
 
     /// <summary>Registers a function that reads a node's values, or returns null if it has none for that node.</summary>
@@ -39,6 +44,7 @@ internal sealed class StateRecorder(Trace trace)
             Note(node, _stateReaders.SelectMany(read => read(node) ?? []));
     }
 
+    // Trace.RecordState attaches the changes to the event that triggered the node's code, such as a request's arrival, or adds a new event.
     private void Note(SimulatedNode node, IEnumerable<StateValue> state)
     {
         var changed = TakeChanges(node, state);
@@ -50,16 +56,16 @@ internal sealed class StateRecorder(Trace trace)
     /// <param name="fault">The number of the trace event that began or ended the network fault.</param>
     public void RecordCut(SimulatedNode node, int fault)
     {
-        var others = node.World.Network.ListCutPeers(node);
-        // The arrow gives the direction of a one-way cut, and is empty if both directions are cut.
-        string text = string.Join(' ', others.Select(other => other.Arrow + other.Address));
+        var cutPeers = node.World.Network.ListCutPeers(node);
+        // Each peer's Arrow gives the direction of a one-way cut, and is empty if both directions are cut.
+        string text = string.Join(' ', cutPeers.Select(other => other.Arrow + other.Address));
         if (TakeChanges(node, [new StateValue("cut off from", text, StateRole.Cut)]) is not [_] changed)
             return;
         trace.Record(TraceEvent.Of(node.World.Now, node.Address, EventKind.State, "") with
         {
             Cause = fault,
             State = changed,
-            CutOff = [.. others.Select(other => other.Address)],
+            CutOff = [.. cutPeers.Select(other => other.Address)],
         });
     }
 

@@ -11,21 +11,23 @@ namespace Labs.Simulation;
 /// innermost await opens a wait.</para>
 /// <para><see cref="RecordResume"/> isn't told which task has finished. So open waits are grouped by <i>place</i>: the node, the activity
 /// (the chain of awaits, such as the handling of one request) and the line. Within a place, the wait that has ended is guessed.</para>
+/// <para>This class only matches the two ends of a wait. <see cref="CodeWaits"/> keeps the waits for the report, and
+/// <see cref="WaitTargets"/> knows what a task stands for, such as a delay or a reply. None of them may affect the run.</para>
 /// </remarks>
 internal sealed class AwaitTracker(Kernel kernel)
 {
-    // Runaway code can leave any number of waits open at one place, and each Resume scans them all.
+    // Runaway code can leave any number of waits open at one place, and each RecordResume scans them all.
     private const int OpenPerPlaceMax = 100;
 
     // The open waits of each place, oldest first.
     private readonly Dictionary<(Incarnation Node, int Activity, SourceLine Line), List<CodeWait>> _open = [];
 
-    // The numbers of all lines, in any file, that have ever begun a wait. They let Resume return early without allocating.
+    // The numbers of all lines, in any file, that have ever begun a wait. They let RecordResume return early without allocating.
     private readonly HashSet<int> _awaitingLineNumbers = [];
 
     private CodeWait? _lastOpened;
 
-    // The last unfinished task that was passed to Promise; null if any line has begun a wait since.
+    // The last unfinished task that was passed to RecordPromise; null if any line has begun a wait since.
     private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
 
     private CodeWaits Waits => kernel.WaitRecorders!.Code;
@@ -62,6 +64,7 @@ internal sealed class AwaitTracker(Kernel kernel)
     public void RecordResume(string file, int lineNumber)
     {
         // This path must be cheap, because an endless loop may await a completed task millions of times.
+        // RecordedNode is the running node. It is null if no node's code is running, or if its state is only being read for the report.
         if (!_awaitingLineNumbers.Contains(lineNumber) || Waits.RecordedNode is not { } node)
             return;
         var line = new SourceLine(file, lineNumber);
@@ -72,6 +75,7 @@ internal sealed class AwaitTracker(Kernel kernel)
         waits.Remove(wait);
         if (waits.Count == 0)
             _open.Remove(place);
+        // If the node later goes idle, the report can say that this line never waited for a delay again.
         if (wait.IsForDelay)
             kernel.WaitRecorders!.Ends.EndDelay(line, wait.Begin.At);
         Waits.End(wait);
@@ -91,6 +95,7 @@ internal sealed class AwaitTracker(Kernel kernel)
             Open(node, task, target, line);
     }
 
+    // The inner await is the wait that was opened last, if that was in this segment. It keeps only its direct caller, which comes first.
     private void SetCallerOfInnerAwait(SourceLine caller)
     {
         if (_lastOpened is { Begin.Caller: null } inner && inner.Segment == Segment)
@@ -100,9 +105,11 @@ internal sealed class AwaitTracker(Kernel kernel)
     private void Open(Incarnation node, Task? task, WaitTarget target, SourceLine line)
     {
         int activity = Activities.Current;
-        // An alarm is a running delay or timeout that may cut short a wait for something else. A delay that is awaited directly is not one.
+        // A wait's alarm is the activity's latest delay or timeout, which may cut the wait short, as in "await reply.WaitAsync(timeout)". A
+        // delay that is awaited directly is the wait itself, and so not an alarm.
         if (target.Variant == EventVariant.ForDelay)
             Targets.ForgetAlarm(node, activity);
+        // Reserve creates the wait's event, which enters the trace only if the report needs it.
         _lastOpened = new CodeWait(node, target, Waits.Reserve(node, line, EventKind.Waits))
         {
             Task = task,
@@ -125,12 +132,13 @@ internal sealed class AwaitTracker(Kernel kernel)
         waits.RemoveAt(waits.Count / 2);
     }
 
-    // Usually the wait that has ended is the newest one that can have ended: its task is finished, or it has no task to check. Returns null
-    // if no wait qualifies.
+    // A wait can have ended if its task is finished, or if it has no task to check, like a wait for a channel. Usually the newest such wait
+    // is the right one. Returns null if there is none.
     private CodeWait? GuessResumed(List<CodeWait> waits)
     {
         var newest = waits.FindLast(wait => wait.Task is null || wait.Task.IsCompleted);
-        // A channel serves its oldest waiter first. But if the newest wait began in this segment, its await finished without suspending.
+        // Without a task, there are two cases. If the newest wait began in this segment, its await finished without suspending, so that
+        // wait has ended. Otherwise the code was really suspended, and a channel wakes its oldest waiter first.
         bool hasWaitedForChannel = newest is { Task: null } && newest.Segment != Segment;
         return hasWaitedForChannel ? waits.Find(wait => wait.Task is null) : newest;
     }

@@ -5,7 +5,7 @@ namespace Labs.Simulation;
 /// details if the wait is chosen for the report.</remarks>
 internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent begin)
 {
-    // For a lock, the request that held it when the wait began. Once the wait has ended, the current holder no longer explains it.
+    // For a lock, the holder when the wait began. A wait that has ended is blamed on this holder, and an open wait on the current one.
     private readonly LockRequest? _holderAtBegin = target.Holder;
 
     public Incarnation Node => node;
@@ -27,8 +27,8 @@ internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent b
     /// <summary>The duration of the wait; null while it is still open.</summary>
     public TimeSpan? Lasted { get; set; }
 
-    /// <summary>For a delay that has ended, a clause saying that a change of the clock's speed may have ended it early; null or empty if
-    /// there is nothing to say.</summary>
+    /// <summary>For a delay that has ended, a clause to append to its description if a change of the node's clock speed may have shortened
+    /// it; otherwise null or empty.</summary>
     public string? ClockRemark { get; set; }
 
     public bool IsForDelay => Target.Variant == EventVariant.ForDelay;
@@ -49,6 +49,8 @@ internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent b
             {
                 What = Target.What + ClockRemark,
                 Lasted = Lasted,
+                // Timeout is measured from the start of the wait. Event is the related event: the holder's request for the lock, or the
+                // sending of the awaited request. Held is how much of this wait the holder had the lock for.
                 Timeout = isAlarmPending ? Alarm!.Due - Begin.At : null,
                 Event = holder?.Asked.Id ?? Target.Sent,
                 Held = holder?.HeldBetween(Begin.At, now),
@@ -74,8 +76,10 @@ internal sealed record WaitTarget(EventVariant Variant, string What)
     /// <summary>For a lock, the waiting code's own entry in <see cref="Queue"/>; otherwise null.</summary>
     public LockRequest? Request { get; init; }
 
+    /// <summary>For a lock, the request that was granted last; null for other waits, or if none is known.</summary>
     public LockRequest? Holder => Queue?.Holder;
 }
 
 /// <summary>A delay or timeout that may cut short a wait for something else, and the virtual time at which it is due.</summary>
+/// <param name="Event">The callback in the simulator's queue, and not a trace event.</param>
 internal sealed record WaitAlarm(CancelableCallback Event, TimeSpan Due);
