@@ -1,10 +1,16 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides which failed checks count against a submission, and which end a run keeps if a final check finds a second
-/// one.</summary>
-/// <remarks>A failure is one of three things. It may not count at all: it breaks a rule that is only <i>advice</i>, or a budget (such as a
-/// number of messages) in a stress test. It may count, but be <i>tolerable</i>: even correct code can be unlucky, so grading accepts a few
-/// timeouts, for example. Or it proves a bug. A milder end must never hide a proven bug.</remarks>
+/// <summary>Decides which failed checks count against a submission, and which outcome a run keeps if it has more than one.</summary>
+/// <remarks>
+/// <para>A failure has one of three degrees, and a milder failure must never hide a proven bug:</para>
+/// <list type="number">
+/// <item>It doesn't count. It breaks a rule that is only <i>advice</i>, or exceeds a budget (such as a number of messages) in a stress
+/// test.</item>
+/// <item>It counts, but is <i>tolerable</i>. Even correct code can be unlucky, so grading accepts a few timeouts or exceeded
+/// budgets.</item>
+/// <item>It proves a bug.</item>
+/// </list>
+/// </remarks>
 /// <param name="AdviceRules">The names of the lab's rules that cost no points.</param>
 /// <param name="IsLarge">Whether a scenario with random steps has turned the trial into a stress test, for example by many repetitions.
 /// Budgets then no longer apply.</param>
@@ -22,7 +28,7 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
     /// <summary>Whether an end is a failure that counts and is not tolerable. Null, for a run that has not ended, proves nothing.</summary>
     public bool ProvesBug(RunEnd? end) => end switch
     {
-        // This is a Failed too, but correct code can reach the limit on total work in a stress test.
+        // OutOfWork derives from Failed, but correct code can reach the limit on total work in a stress test.
         RunEnd.OutOfWork => false,
         RunEnd.Failed(var failure) => !failure.Kind.IsTolerable() && CountsAsFailure(failure.Kind, failure.Violation),
         _ => false,
@@ -42,7 +48,7 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
         if (found is RunEnd.Failed(var failure) && !CountsAsFailure(failure.Kind, failure.Violation))
             return earlier;
 
-        // A check that throws may have tripped over a wrong answer. A tolerable end must not hide that.
+        // Aborted means that the check has thrown, perhaps because it tripped over a wrong answer. A tolerable end must not hide that.
         if (found is RunEnd.Aborted && earlier is not RunEnd.Aborted)
             return found;
 

@@ -3,7 +3,8 @@ namespace Labs.Simulation;
 /// <summary>Tracks the scenario's calls that are queued behind an earlier call to the same client, so that a failure report can mention
 /// them.</summary>
 /// <remarks>Some labs promise a student's client only one call at a time. A queued call has not reached the student's code, so it leaves no
-/// event in the trace. If the run then stalls, the scenario may be at fault, and without a note the report couldn't tell.</remarks>
+/// event in the trace. If the run then fails for lack of progress, the cause may be that the scenario has called a busy client. Only the
+/// note from this class lets the report see that.</remarks>
 internal sealed class QueuedCalls
 {
     // Compared by reference, because two calls that wait for the same node are equal as records.
@@ -29,7 +30,7 @@ internal sealed class QueuedCalls
         }
     }
 
-    // Life is the number of the node's incarnation (its time from one start until a crash) in which the call was queued.
+    // Life is the value of Node.Incarnation when the call was queued. Each restart of the node raises that number.
     private sealed record WaitingCall(QueuedCalls Owner, SimulatedNode Node, int Life) : IDisposable
     {
         public void Dispose() => Owner._calls.Remove(this);

@@ -4,17 +4,17 @@ namespace Labs.Simulation;
 /// <see cref="End"/> is set.</summary>
 /// <remarks>
 /// <para>The first end normally wins, because later ones are usually its consequences. But grading tolerates some ends, such as a few
-/// timeouts, and a proven bug must not hide behind one of them. So such an end is replaced if the code then loops endlessly, or if a
-/// <i>final check</i> fails: a check that runs after the last event, such as that of the clients' history.</para>
-/// <para>Two kinds of failed check don't count against the submission (<see cref="EndRules"/>). A lab's rule may be only <i>advice</i>,
-/// which costs no points. And budgets, such as that of messages, don't apply once the scenario has made the trial <i>large</i>, which means
-/// a stress test. <see cref="FailUnlessExempt"/> and <see cref="ThrowUnlessExempt"/> let the run continue after such a check, whereas
-/// <c>Fail</c> always ends it.</para>
+/// timeouts, and a proven bug must not hide behind one of them. So a tolerated end is replaced if the code then loops endlessly, or if a
+/// <i>final check</i> fails. Final checks run after the last event, and check the clients' history, for example.</para>
+/// <para>Two kinds of failed check are <i>exempt</i>, that is, they don't count against the submission (<see cref="EndRules"/>). One is a
+/// lab's rule that is only <i>advice</i>. The other is a budget, such as that of messages, once the scenario has made the trial
+/// <i>large</i> (a stress test). <see cref="FailUnlessExempt"/> and <see cref="ThrowUnlessExempt"/> let the run continue after an exempt
+/// check, whereas <c>Fail</c> always ends it.</para>
 /// <para>A change must never let a run that has stopped early look like one that has completed.</para>
 /// </remarks>
 internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 {
-    // A step is a method call or a loop iteration of the submission.
+    // How many more steps (method calls and loop iterations) the submission may take once a bug is proven, before its thread is stopped.
     private const int StepsAfterFailure = 100_000;
 
     private readonly List<Action> _finalChecks = [];
@@ -31,19 +31,23 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <summary>The run's first violation of a rule that is only advice; null if there is none.</summary>
     public Violation? Advice { get; private set; }
 
+    /// <summary>The scenario's calls that wait for a busy client, which the trace mentions if the run fails.</summary>
     public QueuedCalls QueuedCalls { get; } = new();
 
     public bool HasFinalChecks => _finalChecks.Count > 0;
 
     /// <summary>A fault that the scenario believes to be in force now, but that has been left out of the run; null if there is
     /// none.</summary>
+    /// <remarks>To simplify a failure, Labs repeats the run with some faults left out, which is called <i>shrinking</i>. Even correct code
+    /// may then fail a check that relies on such a <i>suppressed</i> fault.</remarks>
     public Fault? SuppressedFault
     {
         get
         {
-            // Invariants read this after every event, so search the list only if a fault can be missing. That is so while a failure is
-            // being shrunk, when Deviations says what to leave out. It is also so after an advisory timeout, because the progress that the
-            // scenario waited for in vain is registered as a suppressed fault.
+            // Invariants read this after every event, so search the list only in the two cases in which a fault can be suppressed:
+            // - During shrinking. Only then is there a DeviationFilter, which decides what to leave out.
+            // - After a timeout that was only advice. The suite then adds a dummy suppressed fault, because the scenario's later checks
+            //   may rely on the progress that never came.
             bool canSuppress = kernel.DeviationFilter is not null || Advice is not null;
             return canSuppress ? _faults.Find(fault => fault.IsSuppressed) : null;
         }
@@ -87,6 +91,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (Advice is not null || !Rules.IsAdvice(violation))
             return;
         Advice = violation.WithTexts(ExceptionText.Shorten);
+        // A Story event is a sentence for the report's account of the run. "tester" is the node on which the scenario runs.
         kernel.Trace.Record(kernel.Now, "tester", EventKind.Story, $"advice: {Advice.Text}");
     }
 
@@ -97,7 +102,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             return;
         _end = end;
         // Setting the end doesn't interrupt the running code, which may be in an endless loop. If a bug is already proven, that loop can't
-        // change the verdict, so lower the limits to stop it sooner.
+        // change the verdict. So lower the limits on steps and on effects (such as sends) to stop the loop sooner.
         if (!Rules.ProvesBug(end))
             return;
         StepBudget.Limit(StepsAfterFailure);
@@ -116,9 +121,10 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         Stop(new RunEnd.Failed(failure));
     }
 
-    /// <summary>Ends the run with a failed check of the scenario's own body.</summary>
-    /// <remarks>Shrinking repeats a failed run with some faults left out. Even correct code may then fail a check that relies on such a
-    /// fault, so the run is undecided instead. Some checks rely only on the current faults, and others on earlier faults too.</remarks>
+    /// <summary>Ends the run with a failed check of the scenario's own body, or as undecided if the check may rely on a suppressed
+    /// fault.</summary>
+    /// <remarks>Every check may rely on the faults that should be in force now. With <c>DependsOnEarlierFaults</c>, a check also relies on
+    /// those that have already ended.</remarks>
     public void FailScenario(FailureException failure)
     {
         // If the failure is a timeout, tell the trace which of the scenario's waits has caused it.
@@ -140,24 +146,25 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 
     /// <summary>Ends a run whose thread is stuck in an endless loop or recursion of the submission.</summary>
     /// <param name="frames">The formatted stack trace of the stuck code.</param>
-    public void FailInEndlessLoop(string text, string frames) => StopInTurn(text, frames, kernel.LoopLimits.FirstEventOfTurn);
+    public void FailInEndlessLoop(string text, string frames) => StopAtLoopInTurn(text, frames, kernel.LoopLimits.FirstEventOfTurn);
 
     /// <summary>Ends a run whose thread was stopped because code has done too much, such as sending, in one <i>turn</i>: the execution of a
     /// single event, from one await to the next.</summary>
-    public void FailAtLimitOfTurn(TurnOverrun overrun) => StopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
+    public void FailAtLimitOfTurn(TurnOverrun overrun) => StopAtLoopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
 
     /// <summary>Ends a run in which events follow each other endlessly while virtual time stands still, as in a loop around
     /// <c>Task.Yield</c>.</summary>
     public void FailInLoopOfEvents(string text)
     {
         if (_end is null)
+            // The loop is not on the stack between two events, so the Finder supplies its location in place of a stack trace.
             StopAtLoop(text, kernel.LoopLimits.Finder.DescribeAcrossEvents(), kernel.LoopLimits.FirstEventOfStandstill);
     }
 
     /// <summary>Runs the final checks of a run that has ended, so that no early end can hide a wrong answer.</summary>
     public void RunFinalChecks()
     {
-        // These checks are about the whole run, so close the scenario's phases, or a report would name the last phase.
+        // A report names the phase that the scenario had announced, such as "the leader is cut off". Final checks belong to no phase.
         kernel.Announcer?.EndAll();
         // Not foreach, because a check may add further checks.
         for (int i = 0; i < _finalChecks.Count; i++)
@@ -171,8 +178,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         }
     }
 
-    // Runs a final check and returns its outcome. The check reports through Stop like any other, and Stop ignores all but the first end, so
-    // the end is cleared meanwhile. The check also gets fresh loop limits, because the run may have used them up.
+    // Runs a final check and returns its outcome. The check reports a failure through Stop, which ignores all but the first end, so _end is
+    // cleared meanwhile. Grant and BeginTurn renew the limits against endless loops, because the run may have used them up.
     private RunEnd RunFinalCheck(Action check)
     {
         _end = null;
@@ -182,9 +189,9 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         return _end ?? new RunEnd.Completed();
     }
 
-    private void StopInTurn(string text, string frames, int firstEvent)
+    private void StopAtLoopInTurn(string text, string frames, int firstEvent)
     {
-        // The loop itself may already have ended the run in a milder way, for example by exceeding a budget. Replace such an end.
+        // Keep a proven bug, or an exception of the suite or of Labs. Replace any milder end, such as a budget that the loop has exceeded.
         if (_end is RunEnd.Aborted || Rules.ProvesBug(_end))
             return;
         _end = null;
@@ -193,8 +200,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 
     private void StopAtLoop(string text, string frames, int firstEvent)
     {
-        // Drop most of the loop's events and roll back the trace's hash, so that the result doesn't depend on how long the loop ran.
-        // firstEvent is the number of the trace event with which the loop began.
+        // Runs are compared by the trace's hash, which must not depend on how long the loop ran. So restore the hash from when virtual time
+        // stopped advancing, and drop most of the loop's events. firstEvent is the number of the trace event with which the loop began.
         kernel.Trace.RollBackLoop(firstEvent, kernel.LoopLimits.HashBeforeStandstill);
         var failure = RecordFailure(FailureKind.BusyLoop, new Violation(text), frames);
         Stop(new RunEnd.Looped(failure));
@@ -204,8 +211,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     private Failure RecordFailure(FailureKind kind, Violation violation, string details)
     {
         KeepIfAdvice(violation);
-        // Some events enter the trace only if they explain a failure: for a stall, the waits that are still open, and for a wrong answer,
-        // the call whose result was being checked. Waits is null in an untraced run.
+        // Some events enter the trace only if they explain a failure. A lack of progress needs the waits that are still open, and a wrong
+        // answer needs the call whose result was being checked. WaitRecorders is null unless the run records events for a report.
         if (kind == FailureKind.Liveness)
             kernel.WaitRecorders?.InsertAtStall();
         if (kind == FailureKind.Safety)

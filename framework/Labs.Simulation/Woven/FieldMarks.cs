@@ -11,8 +11,8 @@ public static class FieldMarks
     private static int _recordingRuns;
 
     /// <summary>Whether any run in this process is recording fields.</summary>
-    /// <remarks>The marks are very frequent, and this static field is faster to read than the thread-static
-    /// <see cref="SourceMarks.Kernel"/>. It is only a first filter, because the recording run may be on another thread.</remarks>
+    /// <remarks>The marks are very frequent, and this static field is faster to read than <see cref="SourceMarks.Kernel"/>, the
+    /// thread-static reference to the current run. It is only a first filter, because the recording run may be on another thread.</remarks>
     internal static bool AreNeeded => _recordingRuns > 0;
 
     /// <summary>Marks that code is about to read a field of an object.</summary>

@@ -13,7 +13,8 @@ namespace Labs.Simulation;
 /// these expose the state of the process. For example, a task's <c>Id</c> depends on how many tasks came before it.</para>
 /// <para>The analyzer rule LABS006 checks the types that appear in the source, but in generic code the actual type is known only at run
 /// time. So Labs rewrites (<i>weaves</i>) a submission's compiled code to call this class first. It walks the type as the serializer would,
-/// and accepts only known scalars, collections, and the student's or the lab's own types that consist of these.</para>
+/// and accepts only known scalars, collections, and the student's or the lab's own types that consist of these. Keep it consistent with the
+/// analyzer's <c>JsonTypes</c>.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonContent
@@ -81,7 +82,7 @@ public static class JsonContent
         }
 
         var polymorphism = info.PolymorphismOptions;
-        return FindNameCollision(info, "") ?? polymorphism?.DerivedTypes
+        return FindNameCollision(info, discriminator: "") ?? polymorphism?.DerivedTypes
             .Select(derived => FindProblem(derived.DerivedType, seen)
                 ?? FindNameCollision(TypeInfoOf(derived.DerivedType), polymorphism.TypeDiscriminatorPropertyName))
             .FirstOrDefault(found => found is not null);
@@ -92,8 +93,9 @@ public static class JsonContent
         info.Properties.Where(member => member.Get is not null || member.Set is not null);
 
     // Finds two members whose JSON names could collide, because some options ignore case, or turn LastTerm into last_term. After such a
-    // collision, System.Text.Json throws the same cached exception object to all servers and in all runs, so they could pass data through
-    // its stack trace. The discriminator is the extra property that names a subclass, such as "$type", or is empty.
+    // collision, System.Text.Json throws the same cached exception object to all servers and in all runs. They could then pass data to each
+    // other through its stack trace.
+    // The discriminator is the extra JSON property that names a subclass, such as "$type". It is empty if there is no such property.
     private static string? FindNameCollision(JsonTypeInfo? info, string discriminator)
     {
         if (info is null) return null;
@@ -113,6 +115,7 @@ public static class JsonContent
     // so of these only tuples and key/value pairs qualify. 'object' doesn't, because it could hold anything.
     private static bool IsUserTypeOrTuple(Type type)
     {
+        // The name of a generic type ends with its number of type parameters, as in "Tuple`2".
         if (type.IsGenericType && type.Namespace is "System" or "System.Collections.Generic"
             && type.Name.Split('`')[0] is "ValueTuple" or "Tuple" or "KeyValuePair")
             return true;

@@ -6,13 +6,14 @@ namespace Labs.Simulation;
 /// failure report can cite those lines.</summary>
 /// <remarks>
 /// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call these hooks, the <i>marks</i>. A stack trace wouldn't do: it
-/// lacks inlined methods, and a handler has already returned when its reply is sent. Most marks forward to a recorder of the kernel.
-/// <c>LineRecorders</c> and <c>WaitRecorders</c> exist in every traced run, and <c>FieldRecorder</c> only in some. An untraced run records
-/// nothing, and must still be the same run.</para>
+/// lacks inlined methods, and a handler has already returned when its reply is sent. The weavers in <c>Labs.Testing</c> find a mark by name
+/// and push its arguments in IL. So a mark must have no overloads, and the compiler won't notice if its parameters change.</para>
+/// <para>Marks record only in a <i>traced</i> run, which keeps events for a report, and they must not change that run. The kernel's
+/// <c>LineRecorders</c> and <c>WaitRecorders</c> exist in every traced run, and <c>FieldRecorder</c> only in some.</para>
 /// <para>Many marks only leave a <i>hint</i>, such as "line 50 is about to save", which the next effect or mark consumes. So their order
-/// matters, and most hints expire at the end of the simulator's current event. A lab's <i>contract</i> is the set of interfaces through
-/// which the submission and the tests call each other. A student's method that implements one of them, and calls another, is woven like
-/// this:</para>
+/// matters, and most hints expire at the end of the simulator's current event.</para>
+/// <para>A lab's <i>contract</i> is the set of interfaces through which the submission and the tests call each other. A student's method
+/// that implements one of them, and calls another, is woven like this:</para>
 /// <code>
 /// public Task PutAsync(string key)
 /// {
@@ -35,8 +36,9 @@ public static class SourceMarks
     internal static Kernel? Kernel { get; set; }
 
     /// <summary>Marks a line that is about to have a visible effect, such as sending, saving, printing or setting a timer.</summary>
-    /// <remarks><paramref name="method"/> names the method that contains the line. That name links the line to the caller that
-    /// <see cref="Calls"/> has reported.</remarks>
+    /// <remarks><paramref name="method"/> names the method that contains the line, by which its caller is looked up. For example, line 10
+    /// calls <c>Persist</c>, which saves at line 50. <see cref="Calls"/> reports line 10 under the name of <c>Persist</c>, and this mark
+    /// then reports line 50 under the same name. The event for the save cites both lines.</remarks>
     public static void Acts(string file, int line, string method) =>
         Kernel?.LineRecorders!.Sources.SetEffectLine(new SourceLine(file, line), method);
 
@@ -50,6 +52,7 @@ public static class SourceMarks
     /// <remarks><paramref name="arguments"/> is null unless the callee is a contract's method whose arguments are plain values.</remarks>
     public static void BeginsCall(object?[]? arguments, string file, int line, string method)
     {
+        // ClassCall keeps a stack of the calls in progress, which flows across the callee's awaits. EndsCall pops this entry.
         if (Kernel is not null)
             ClassCall.Begin(new SourceLine(file, line), arguments is null ? null : new CallText(method, arguments));
     }
@@ -90,7 +93,7 @@ public static class SourceMarks
     {
         if (Kernel is not { LineRecorders: { } lines })
             return false;
-        // An object that was created before this call must not be taken for the source of the bytes that the call returns.
+        // Returned bytes are attributed to LastMade, the last line that Makes has reported. That line must not be from an earlier call.
         lines.Bytes.LastMade = null;
         return lines.Entries.Begin(method);
     }
@@ -101,16 +104,17 @@ public static class SourceMarks
     /// <summary>Marks that all arguments have been passed to <see cref="Argument"/>, and records the call's trace event.</summary>
     public static void EndsEntry() => Kernel?.LineRecorders!.Entries.End();
 
-    /// <summary>Marks a line at which a contract's method returns a value or a task. The line is 0 if it is unknown.</summary>
-    /// <remarks><paramref name="hasResult"/> says whether the method's signature declares a result, which a plain <c>Task</c>
-    /// doesn't.</remarks>
+    /// <summary>Marks a line at which a contract's method returns a value or a task, if <see cref="BeginsEntry"/> has returned
+    /// true.</summary>
+    /// <remarks><paramref name="hasResult"/> says whether the method's signature declares a result, which a plain <c>Task</c> doesn't. The
+    /// line is 0 if it is unknown.</remarks>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
-        Kernel?.LineRecorders!.Exits.RecordReturn(method, result, hasResult, OriginIfKnown(file, line, ""));
+        Kernel?.LineRecorders!.Exits.RecordReturn(method, result, hasResult, OriginIfKnown(file, line, method: ""));
 
     /// <summary>Marks a line at which a contract's method returns bytes, even if the call is not shown in the trace. If other code forwards
     /// these bytes, the trace can then name the line that produced them.</summary>
     public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
-        Kernel?.LineRecorders!.Bytes.Add(result, method, OriginIfKnown(file, line, ""));
+        Kernel?.LineRecorders!.Bytes.Add(result, method, OriginIfKnown(file, line, method: ""));
 
     /// <summary>Marks that a line's call of a contract's method has returned. <paramref name="answer"/> is the returned task, or null if
     /// the method returns no task.</summary>
@@ -118,6 +122,7 @@ public static class SourceMarks
         Kernel?.LineRecorders!.EndContractCall(method, answer, new SourceLine(file, line));
 
     /// <summary>Marks a line of <paramref name="method"/> that is about to complete a task, as with <c>SetResult</c>.</summary>
+    /// <remarks>Tasks that finish between this mark and <see cref="Completed"/> are attributed to the line.</remarks>
     public static void Completes(string file, int line, string method) =>
         Kernel?.LineRecorders!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
 
@@ -171,6 +176,7 @@ public static class SourceMarks
         StepBudget.CountAwait();
         if (Kernel is not { } kernel)
             return;
+        // The suite has no marks, so look now for tasks that it has completed during the await.
         kernel.LineRecorders!.Tasks.Resume();
         kernel.FieldRecorder?.Resume(file, line);
         kernel.WaitRecorders!.Awaits.RecordResume(file, line);
@@ -194,8 +200,8 @@ public static class SourceMarks
         return turn;
     }
 
-    // The weaver passes line 0 if it doesn't know the line. 'method' names the method that contains the line. It serves to look up that
-    // method's caller, and "" skips the lookup.
+    // Pairs a line with the line that has called its method. Returns null for line 0, which the weaver passes if it doesn't know the line.
+    // 'method' names the method that contains the line, or is empty if no caller is wanted.
     private static Origin? OriginIfKnown(string file, int line, string method) =>
         line == 0 ? null : Kernel!.LineRecorders!.Sources.OriginOf(new SourceLine(file, line), method);
 }

@@ -4,9 +4,9 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>A static constructor, which includes the static field initializers, runs once per process, but a process runs many trials. That
 /// opens two leaks: cyclic initialization (see <see cref="Read"/>), and cached exceptions (see <see cref="Replace"/>).</para>
-/// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code so that each static constructor becomes <c>Begin&lt;T&gt;(); try { body
-/// } catch (Exception e) { throw Replace(e); } End();</c> and each read of a static readonly field that the student has declared is
-/// preceded by <see cref="Read"/>.</para>
+/// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call this class. Each read of a static readonly field that the
+/// student has declared is preceded by <see cref="Read"/>, and each static constructor becomes:</para>
+/// <code>Begin&lt;T&gt;(); try { body } catch (Exception e) { throw Replace(e); } End();</code>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StaticConstructorGuard
@@ -33,6 +33,7 @@ public static class StaticConstructorGuard
     public static void Read<T>()
         where T : allows ref struct
     {
+        // The read is safe unless T's static constructor is suspended further out, while that of another type is running.
         if (_running is not { Count: > 1 } running || running.Peek() == typeof(T) || !running.Contains(typeof(T)))
             return;
         throw new InvalidOperationException(

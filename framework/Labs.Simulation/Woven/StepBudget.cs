@@ -4,11 +4,12 @@ namespace Labs.Simulation;
 
 /// <summary>Counts the work of a submission, to detect endless loops and recursion in the same way on every machine.</summary>
 /// <remarks>
-/// <para>When Labs loads a submission, it rewrites the compiled code, which is called <i>weaving</i>. The classes of this folder receive
-/// the calls that weaving adds. They are public so that woven code can call them. The weaver is in <c>Labs.Testing</c>.</para>
-/// <para>Woven code calls this class at the start of nearly every method, and in each iteration of a loop. Each call is one <i>step</i>. A
-/// timeout would depend on the machine, but a number of steps doesn't. Each instant of virtual time gets a new budget of steps. If the code
-/// uses them up, <c>KernelThread</c> <i>parks</i> (blocks) its thread, because the code could catch an exception.</para>
+/// <para>When Labs loads a submission, it rewrites (<i>weaves</i>) the compiled code to call the public methods of this class: at the start
+/// of nearly every method, and in each iteration of a loop. Each call is one <i>step</i>. A timeout would depend on the machine, but a
+/// number of steps doesn't.</para>
+/// <para>Each instant of virtual time gets a new budget of steps. If the code uses them up, its thread is <i>parked</i> (blocked), which
+/// usually fails the run. Throwing wouldn't do, because the code could catch the exception. After the run, the thread is released, and
+/// throws to unwind its stack, so that its memory is freed.</para>
 /// <para>The state is thread-static, because each run has its own thread. The hooks are extremely hot, so they must stay small enough to be
 /// inlined, with the rare cases in separate methods.</para>
 /// </remarks>
@@ -27,8 +28,9 @@ public static class StepBudget
     [ThreadStatic]
     private static nuint _stackLimit;
 
-    // Once fewer steps than this are left, each loop iteration is reported to the LoopFinder, which works out the loop to blame. It must
-    // never be negative, because TickAt relies on the same comparison to notice that the budget is used up.
+    // Once fewer steps than this are left, each loop iteration is reported to the LoopFinder, which works out the loop to blame. Reporting
+    // is slow, so it normally covers only the last part of a budget. This value must never be negative, because TickAt relies on the same
+    // comparison to notice that the budget is used up.
     [ThreadStatic]
     private static long _watchedBelow;
 
@@ -66,9 +68,7 @@ public static class StepBudget
 
     internal static long StepsLeft => _stepsLeft;
 
-    /// <summary>
-    /// The limit whose violation has made <see cref="Exhaust"/> take away the remaining steps; null if that hasn't happened.
-    /// </summary>
+    /// <summary>The exceeded limit for which <see cref="Exhaust"/> has taken away the remaining steps; null if it hasn't.</summary>
     internal static TurnOverrun? Overrun => _overrun;
 
     /// <summary>Lets a submission use the given number of bytes of the calling thread's stack, counted from the current depth.</summary>
@@ -91,8 +91,8 @@ public static class StepBudget
     /// <see cref="Grant"/> or <see cref="Limit"/>.</summary>
     internal static void WatchLoops() => _watchedBelow = long.MaxValue;
 
-    /// <summary>Counts a finished await towards a separate limit in <see cref="LoopLimits"/>. Awaiting a completed task doesn't yield, so a
-    /// loop around such an await is still endless.</summary>
+    /// <summary>Counts a finished await towards the limit on awaits and reads (such as of the clock) within one event.</summary>
+    /// <remarks>Awaiting a completed task doesn't yield, so a loop around such an await is still endless.</remarks>
     internal static void CountAwait() => _kernel?.LoopLimits.CountRead();
 
     /// <summary>Deducts steps for an expensive operation. A negative number adds steps.</summary>
@@ -125,8 +125,9 @@ public static class StepBudget
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void OnStepsUsedUp(bool isInLoop)
     {
-        // After its run, a parked thread is released with no steps, and exceptions unwind its stack. Throwing is safe in a loop, but at the
-        // start of an async method it could end the process.
+        // Unwinding is set if this thread was parked, and has been released after its run. It has no steps left, so each step comes here,
+        // and may throw again in case the code has caught the last exception. Throwing is safe in a loop, but at the start of an async
+        // method it could end the process.
         if (ParkedThread.Unwinding is { } thread)
             thread.ContinueUnwinding(canThrow: isInLoop);
         else if (_kernel is { } kernel)

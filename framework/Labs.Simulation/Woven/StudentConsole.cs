@@ -12,7 +12,7 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StudentConsole
 {
-    // What each use of the console costs in the StepBudget.
+    // Each use of the console counts as this many method calls or loop iterations, towards the limit that stops endless loops.
     private const int Steps = 100;
 
     /// <summary>The writer that captures the output of the calling thread's trial; null to use the real console.</summary>
@@ -153,7 +153,7 @@ public static class StudentConsole
         if (Current is not { } writer)
             return null;
         StepBudget.Charge(Steps);
-        // A traced run puts a writer in front that also adds the printed lines to the trace.
+        // If the run records a trace for a report, ForwardTo wraps the writer, so that the printed lines also enter the trace.
         return SourceMarks.Kernel?.ConsoleTee?.ForwardTo(writer) ?? writer;
     }
 }

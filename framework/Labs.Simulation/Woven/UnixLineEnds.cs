@@ -46,8 +46,8 @@ public static class UnixLineEnds
     public static JsonSerializerOptions CreateOptions(JsonSerializerDefaults defaults) => new(defaults) { NewLine = LineFeed };
 
     /// <inheritdoc cref="CreateOptions()"/>
-    /// <remarks>Only .NET's shared instances have the system's line ending. Any other instance was created by one of these methods, and its
-    /// copy keeps whatever the student has set.</remarks>
+    /// <remarks>This replaces the copy constructor. Only .NET's shared instances have the system's line ending. Any other instance was
+    /// created by one of these methods, and its copy keeps whatever the student has set.</remarks>
     public static JsonSerializerOptions CreateOptions(JsonSerializerOptions options) =>
         options == JsonSerializerOptions.Default || options == JsonSerializerOptions.Web || options == JsonSerializerOptions.Strict
             ? new(options) { NewLine = LineFeed }

@@ -1,16 +1,15 @@
 namespace Labs.Simulation;
 
-/// <summary>Keeps the waits of the nodes' code, so that a report can say which lines are waiting, and for what.</summary>
-/// <remarks><see cref="AwaitTracker"/> adds the waits at awaits, and <see cref="TimerTracker"/> the waits for timers. Recording them all
-/// would flood the trace. So a wait enters the trace only if the run fails for lack of progress and <see cref="ReportedWaits"/> selects
-/// it.</remarks>
+/// <summary>Keeps the nodes' waits at awaits and for timers, so that a report can say which lines are waiting, and for what.</summary>
+/// <remarks>Recording every wait would flood the trace. So a wait only reserves an event when it begins. That event enters the trace if the
+/// run <i>stalls</i> (fails for lack of progress) and <see cref="ReportedWaits"/> selects the wait.</remarks>
 internal sealed class CodeWaits(Kernel kernel)
 {
     private readonly HashSet<CodeWait> _open = [];
     private readonly ReportedWaits _reported = new();
 
-    /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because its
-    /// state is being observed (<see cref="InvariantRunner.IsObserving"/>).</summary>
+    /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because the
+    /// tests are reading the node's state.</summary>
     public Incarnation? RecordedNode => kernel.Checks.IsObserving ? null : kernel.RunningNode;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
@@ -30,8 +29,9 @@ internal sealed class CodeWaits(Kernel kernel)
     {
         _open.Remove(wait);
         wait.Lasted = Now - wait.Begin.At;
-        // Only a wait for a lock has a request. Its end marks the moment at which the lock changed hands.
+        // Only a wait for a lock has a Request, its entry in the lock's queue. Resumed tells a report when the lock changed hands.
         wait.Target.Request?.Resumed = Now;
+        // A scenario can change the speed of a node's clock, which makes a delay look too short. The remark explains that in the report.
         if (wait.IsForDelay)
             wait.ClockRemark = kernel.Current?.Node.Clock.ExplainShortDelay(wait.Begin.At);
         _reported.AddEnded(wait);
@@ -39,7 +39,8 @@ internal sealed class CodeWaits(Kernel kernel)
 
     /// <summary>Returns the events of the waits that may explain a stall. The open waits of crashed nodes are left out.</summary>
     /// <param name="since">The time at which the stall began.</param>
-    /// <param name="activities">The chains of awaits whose open waits must not be crowded out by other waits at the same line.</param>
+    /// <param name="activities">The numbers of the activities (chains of awaits) that matter to the report. Only a few waits are reported
+    /// for each line, and the open waits of these activities are not crowded out by others.</param>
     public IEnumerable<TraceEvent> Events(TimeSpan since, IEnumerable<int> activities) =>
         _reported.Events(_open.Where(wait => wait.Node.IsAlive), since, Now, activities);
 }

@@ -31,8 +31,9 @@ internal sealed class LaggingNodes(Kernel kernel)
             SetHint(nodes, CurrentHint?.State);
     }
 
-    /// <summary>Names a node that has failed to do what a liveness property demands of it after some event.</summary>
-    /// <param name="demand">The number of that trace event; <see cref="Trace.NoEvent"/> if it is unknown.</param>
+    /// <summary>Names a node that should have reacted to an event, such as by delivering a broadcast, but has not done so in
+    /// time.</summary>
+    /// <param name="demand">The number of that event in the trace; <see cref="Trace.NoEvent"/> if it is unknown.</param>
     public void BlameUnmetDemand(SimulatedNode node, int demand) => _hint = (kernel.Now, new() { Nodes = [node.Address], Event = demand });
 
     public void Forget() => _hint = default;

@@ -1,18 +1,20 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides which of the scenario's unfinished calls of nodes are to blame for a stall, so that the report follows those
-/// <i>late</i> calls and not the others.</summary>
+/// <summary>Decides which of the scenario's unfinished calls to nodes are to blame when a run fails for lack of progress, so that the
+/// report follows those <i>late</i> calls and not the others.</summary>
 /// <remarks>
-/// <para>Usually the scenario has timed out waiting for a task. The late calls are then those that this task awaits, directly or
-/// not.</para>
-/// <para>Other checks, such as a polled condition, have no such task. They can name the late calls in a <i>hint</i> just before they fail,
-/// and the hint takes precedence. A hint expires when virtual time advances, except that <see cref="BlameStuckCalls"/> can renew it.</para>
+/// <para>A call is identified by its task. Usually the scenario has timed out waiting for some task, and the late calls are those that this
+/// task awaits, directly or not.</para>
+/// <para>Other checks, such as a polled condition, have no such task. Just before they fail, they can call a <c>Blame</c> method, which
+/// leaves a <i>hint</i> that names the late calls. The hint takes precedence over a task that has timed out. It expires when virtual time
+/// advances, except that <see cref="BlameStuckCalls"/> can renew it.</para>
 /// </remarks>
 internal sealed class LateCalls(Kernel kernel)
 {
     // The latest hint: its virtual time in ticks, and a predicate that says whether a call's task is late.
     private (long At, Predicate<Task>? IsLate) _hint;
 
+    /// <summary>Finds out which task awaits which, by inspecting the tasks' continuations.</summary>
     public TaskWaiters Waiters { get; } = new();
 
     public bool HasHint => _hint.At == kernel.Now && _hint.IsLate is not null;
@@ -24,10 +26,14 @@ internal sealed class LateCalls(Kernel kernel)
     /// <summary>Marks as late the calls that a task awaits, directly or indirectly.</summary>
     public void BlameCallsAwaitedBy(Task task) => SetHint(call => Waiters.WaitsFor(task, call));
 
-    /// <summary>Marks as late the call of a client's operation, given the number of the trace event that began the operation.</summary>
+    /// <summary>Marks as late the call that carries out a client's operation, such as a put.</summary>
+    /// <param name="begin">The number of the trace event that began the operation.</param>
+    /// <remarks><c>WaitRecorders</c> owns this object, and so is not null here.</remarks>
     public void BlameOperation(int begin) => SetHint(call => kernel.WaitRecorders!.Calls.OperationOf(call) == begin);
 
-    /// <summary>Marks all unfinished calls as late, unless a hint was already given at this instant.</summary>
+    /// <summary>Marks all unfinished calls as late, for a failure that has no single culprit, such as too few finished
+    /// operations.</summary>
+    /// <remarks>A hint that was already given at this instant is more precise, and is kept.</remarks>
     public void BlameAllByDefault()
     {
         if (!HasHint)
@@ -36,11 +42,12 @@ internal sealed class LateCalls(Kernel kernel)
 
     /// <summary>Marks as late the calls that the scenario awaits when a deadlock, or a limit on time or work, ends the run.</summary>
     /// <param name="waitBegan">The time at which the scenario's interrupted wait began; null if there is no such wait.</param>
-    /// <param name="waiter">The task that this wait is for, or else the scenario's own task.</param>
+    /// <param name="waiter">The task whose awaited calls are late: the task that the scenario was waiting for, or else the task of the
+    /// scenario's own method.</param>
     public void BlameStuckCalls(TimeSpan? waitBegan, Task? waiter)
     {
         // A polled condition may name its call at each poll, and the run may end between two polls. So the latest hint still counts if it
-        // was given during the wait.
+        // was given during the wait. The comparison is false if waitBegan is null.
         var hintDuringWait = _hint.At >= waitBegan?.Ticks ? _hint.IsLate : null;
         SetHint(call => hintDuringWait?.Invoke(call) == true || WaitsFor(waiter, call));
     }

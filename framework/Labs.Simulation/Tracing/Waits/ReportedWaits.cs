@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>Selects the waits of the nodes' code that may explain why a run has stalled, since there are too many to report.</summary>
+/// <summary>Selects the waits of the nodes' code that may explain why a run has <i>stalled</i> (failed for lack of progress), since there
+/// are too many to report.</summary>
 /// <remarks>For each source line of each node, it selects the oldest few waits that are still open, the newest open wait, and the longest
 /// wait that ended during the stall. For example, if 30 handlers are waiting at one line, the trace gets the first eight and the
 /// last.</remarks>
@@ -11,13 +12,14 @@ internal sealed class ReportedWaits
     // A wait that has ended is reported only if it lasted longer than the stall's duration divided by this number.
     private const int StallDivisor = 50;
 
-    // When the stall began is known only once the run fails, so this must yield the longest wait that ended after any given time. Each line
-    // has a monotonic stack for that: a wait is dropped as soon as a later one lasts at least as long, so the top is the newest and
-    // shortest.
+    // The waits that have ended, by node and line. The start of the stall is known only once the run fails, so this table must yield the
+    // longest wait that ended after any given time. A monotonic stack does that: a wait is dropped as soon as a later one lasts at least as
+    // long. So the top of each stack is its newest and shortest wait.
     private readonly Dictionary<(string Node, SourceLine Line), Stack<CodeWait>> _ended = [];
 
     public void AddEnded(CodeWait wait)
     {
+        // Begin is the trace event for the start of the wait, and always has a source line.
         var place = (wait.Begin.Node, wait.Begin.Source!);
         _ended.TryAdd(place, []);
         var stack = _ended[place];
@@ -40,8 +42,9 @@ internal sealed class ReportedWaits
         // A wait whose task is finished no longer blocks anything. Delays are kept even so, because a run can end at the very instant at
         // which a delay expires, before the code has continued.
         var waiting = open.Where(wait => wait.Task?.IsCompleted != true || wait.IsForDelay).OrderBy(wait => wait.Begin.Id).ToList();
-        var lockHolders = waiting.Select(wait => wait.Target.Holder?.Asked.Activity ?? 0);
-        var needed = lockHolders.Concat(activities).ToHashSet();
+        // For a wait for a lock, Asked is the event in which the current holder asked for that lock. 0 stands for no activity.
+        var holderActivities = waiting.Select(wait => wait.Target.Holder?.Asked.Activity ?? 0);
+        var needed = holderActivities.Concat(activities).ToHashSet();
         return waiting.GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, GroupOf(wait.Begin.Activity)))
             .SelectMany(sameLine => sameLine.Take(OldestPerLine).Union(sameLine.TakeLast(1)));
 

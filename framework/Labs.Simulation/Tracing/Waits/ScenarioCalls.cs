@@ -3,9 +3,12 @@ namespace Labs.Simulation;
 /// <summary>Remembers the calls that the scenario makes directly to nodes, so that a failure report can show the call that never returned,
 /// or that returned a wrong result.</summary>
 /// <remarks>
-/// <para>Most calls are irrelevant to a failure. So a call only reserves its events, and they enter the trace when a failure needs them:
-/// <see cref="EventKind.Pending"/> if the run stalls while the call is unfinished, or <see cref="EventKind.Called"/> and
-/// <see cref="EventKind.Returned"/> if its result is wrong. A call is identified by its task.</para>
+/// <para>Most calls are irrelevant to a failure. So a call only <i>reserves</i> its events: they get their numbers, but enter the trace
+/// only when a failure needs them. That is <see cref="EventKind.Pending"/> if the run stalls (fails for lack of progress) while the call is
+/// unfinished, or <see cref="EventKind.Called"/> and <see cref="EventKind.Returned"/> if its result is wrong. A call is identified by its
+/// task.</para>
+/// <para>Each event names its <i>cause</i>, the number of the event that led to it, so that a report can follow a failure backwards. By
+/// default, that is the cause of the running code, <c>Causes.Current</c>.</para>
 /// <para>Some calls carry out a client's <i>operation</i>, such as a put. The suite records the start and end of an operation itself, so
 /// such a call needs only the pending event.</para>
 /// </remarks>
@@ -14,8 +17,8 @@ internal sealed class ScenarioCalls(Kernel kernel)
     private readonly Dictionary<Task, (Incarnation Node, TraceEvent Pending)> _open = [];
     private readonly Dictionary<Task, (TraceEvent Called, TraceEvent Returned)> _ended = [];
 
-    // An operation is identified by the number of the trace event that began it. It stays in the first table until it makes its call, and
-    // then in the second until that call ends.
+    // An operation is identified by the number of the trace event that began it. The operation is in _nodeOfOperation until it makes its
+    // call, and then in _operationOfCall until that call ends.
     private readonly Dictionary<int, string> _nodeOfOperation = [];
     private readonly Dictionary<Task, int> _operationOfCall = [];
 
@@ -38,17 +41,19 @@ internal sealed class ScenarioCalls(Kernel kernel)
         {
             _nodeOfOperation.Remove(cause);
             _operationOfCall[call] = cause;
+            // Add the new activity to the operation's first event, which is already in the trace.
             kernel.Trace.Amend(cause, begin => begin with { Activity = Activities.Current });
         }
 
         var pending = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
         _open[call] = (node, kernel.Trace.ReserveEvent(pending with { Incarnation = node.Node.Incarnation }));
+        // If the pending event is never inserted, the trace attributes the node's next events to that event's own cause instead.
         kernel.Trace.UseAsCause(_open[call].Pending);
     }
 
     /// <summary>Records that a call has ended, and reserves the events that would show its result.</summary>
-    /// <param name="hasWaited">Whether the call finished asynchronously. Its return then becomes the cause of what follows. Otherwise the
-    /// call itself is still among the causes.</param>
+    /// <param name="hasWaited">Whether the call finished asynchronously. Its return then becomes the cause of what the scenario does next.
+    /// Otherwise the current cause, which already leads back to the call, stays.</param>
     public void End(Task call, bool hasWaited)
     {
         bool isCallOfOperation = _operationOfCall.Remove(call);
@@ -58,7 +63,8 @@ internal sealed class ScenarioCalls(Kernel kernel)
         var pending = open.Pending;
         var now = TimeSpan.FromTicks(kernel.Now);
         var returned = kernel.Trace.ReserveEvent(TraceEvent.Of(now, pending.Node, EventKind.Returned, "the scenario's call returns"));
-        // The Called event takes over the number of the Pending event, which the node's events already give as their cause.
+        // The Called event takes over the number of the Pending event, which the node's events already give as their cause. Iteration is
+        // the round of the event loop in which the call began. Call pairs the two events: in both, it is the number of the first.
         var called = TraceEvent.Of(pending.At, pending.Node, EventKind.Called, "the scenario calls this node") with
         {
             Id = pending.Id,

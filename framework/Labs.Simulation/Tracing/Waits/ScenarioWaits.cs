@@ -2,10 +2,11 @@ namespace Labs.Simulation;
 
 /// <summary>Remembers what the scenario waits for, such as a leader, so that a report can show the wait that timed out.</summary>
 /// <remarks>
-/// <para>Each wait is represented by a reserved trace event, which enters the trace only if the run stalls.</para>
+/// <para>Each wait is represented by a <i>reserved</i> trace event, which has a number, but enters the trace only if the run fails for lack
+/// of progress.</para>
 /// <para>A scenario can have several waits at once, so the wait that fails the run (<see cref="Overdue"/>) need not be the latest. The
-/// suite identifies it either by its description, with <see cref="MarkOverdue"/>, or by the exception that it throws, with
-/// <see cref="AddTimeout"/> and then <see cref="MarkOverdueByError"/>.</para>
+/// suite identifies that wait in one of two ways: by its description (<see cref="MarkOverdue"/>), or by the exception that it throws
+/// (<see cref="AddTimeout"/> and then <see cref="MarkOverdueByError"/>).</para>
 /// </remarks>
 internal sealed class ScenarioWaits(Kernel kernel)
 {
@@ -30,14 +31,17 @@ internal sealed class ScenarioWaits(Kernel kernel)
     /// <summary>Records that the scenario begins a wait with this description or, if it is null, that the wait has ended.</summary>
     public void SetCurrent(string? what)
     {
+        // The suite's hint about which nodes lag behind was meant for the previous wait.
         Lagging.Forget();
         Current = null;
         if (what is null)
             return;
+        // "tester" is the node on which the scenario runs.
         Current = kernel.Trace.ReserveEvent(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Expects, what));
         _lastWaitByText[what] = Current;
     }
 
+    /// <summary>Records the task that the current wait is for; <see cref="SetCurrent"/> must have begun that wait.</summary>
     public void SetTaskOfCurrent(Task task) => _taskByWaitId[Current!.Id] = task;
 
     /// <summary>Marks the latest wait with this description as overdue. If there is no such wait, none is overdue.</summary>

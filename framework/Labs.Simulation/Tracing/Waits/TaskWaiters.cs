@@ -15,7 +15,7 @@ internal sealed class TaskWaiters
     // On an unfinished task, this field holds null, a single continuation, or a List<object?> of continuations.
     private static readonly FieldInfo? ContinuationField = typeof(Task).GetField("m_continuationObject", OwnFields);
 
-    // The dependencies that were declared with Promise, by the awaited task.
+    // The dependencies that were declared with AddDependency: for each awaited task, the tasks that wait for it.
     private readonly ConditionalWeakTable<Task, List<object?>> _promised = [];
 
     /// <summary>Declares a dependency that the continuations don't reveal: code will complete <paramref name="promised"/>, the task of a

@@ -2,8 +2,13 @@ namespace Labs.Simulation;
 
 /// <summary>Follows one timer of a student's code, so that reports can treat it like an awaited delay: the line that sets the timer begins
 /// a wait, and the callback ends that wait.</summary>
-/// <remarks><see cref="TakeLine"/> must come before the <see cref="Set"/> or <see cref="Stop"/> that the line causes. A periodic timer
-/// calls <see cref="Set"/> again after each <see cref="Fire"/>, and keeps its line.</remarks>
+/// <remarks>
+/// <para>When code creates, changes or disposes of the timer, the timer calls <see cref="TakeLine"/> and <see cref="Cancel"/>, in either
+/// order, and then <see cref="Set"/> or <see cref="Stop"/>. A periodic timer calls <see cref="Set"/> again after each <see cref="Fire"/>,
+/// and keeps its line.</para>
+/// <para>A tracker exists only in a <i>traced</i> run, one that records events for a report. The kernel's <c>WaitRecorders</c> and
+/// <c>LineRecorders</c> are never null in such a run. Tracking must not affect the run.</para>
+/// </remarks>
 internal sealed class TimerTracker(Kernel kernel)
 {
     // All callbacks of a timer belong to one activity (a chain of awaits), like the iterations of a loop. That is the activity that created
@@ -28,6 +33,7 @@ internal sealed class TimerTracker(Kernel kernel)
     /// <summary>Picks up the submission's line that is creating, changing or disposing of the timer right now.</summary>
     public void TakeLine()
     {
+        // The instrumented submission has reported its line just before the call. Taking the line clears it, so a second call gets null.
         _lastChangeLine = kernel.LineRecorders!.Sources.TakeEffectOrigin()?.Line;
         _creationLine ??= _lastChangeLine;
     }
@@ -37,11 +43,14 @@ internal sealed class TimerTracker(Kernel kernel)
     {
         _isRunning = true;
         _setAt = TimeSpan.FromTicks(kernel.Now);
+        // Ends keeps each timer's last stop or firing, in case the timer is never set again. Its Set forgets that record.
         if (_creationLine is not null)
             kernel.WaitRecorders!.Ends.Set(_creationLine);
+        // RecordedNode is the running node. It is null outside a node's code, and while the tests are reading the node's state.
         if (_lastChangeLine is null || Waits.RecordedNode is not { } node)
             return;
         var target = new WaitTarget(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
+        // The reserved event enters the trace only if the run fails for lack of progress, and this wait may explain why.
         _wait = new CodeWait(node, target, Waits.Reserve(node, _lastChangeLine, EventKind.Waits) with { Activity = _activity });
         Waits.Add(_wait);
     }
@@ -72,7 +81,7 @@ internal sealed class TimerTracker(Kernel kernel)
         _wait = null;
         if (_creationLine is not null)
             kernel.WaitRecorders!.Ends.Fire(_creationLine, _lastChangeLine, _setAt);
-        // For the record of field changes too, the callback continues the line that set the timer.
+        // FieldRecorder notes how the code changes its fields. Tell it that the callback continues from the line that set the timer.
         if (_lastChangeLine is not null)
             kernel.FieldRecorder?.Resume(_lastChangeLine.File, _lastChangeLine.Line);
     }

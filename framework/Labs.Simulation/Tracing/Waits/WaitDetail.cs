@@ -6,19 +6,21 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WaitDetail
 {
-    /// <summary>What a node's code waits for, in words, such as <c>a delay of 3 s</c>. In the event of a method's return, it is the name of
-    /// another method whose result was forwarded, if any.</summary>
+    /// <summary>What a node's code waits for, in words, such as <c>a delay of 3 s</c>.</summary>
+    /// <remarks>In the event of a method's return, it is instead the name of another method whose result was forwarded, if any.</remarks>
     public string What { get; init; } = "";
 
     /// <summary>The duration of a wait that has ended; <see langword="null"/> if the wait is still open.</summary>
     public TimeSpan? Lasted { get; init; }
 
-    /// <summary>In the event that sends a request, the call's timeout. For an open wait, the time from its start until a delay or timeout
-    /// that the same code has started is due. Otherwise <see langword="null"/>.</summary>
+    /// <summary>The time limit of a call or a wait; <see langword="null"/> if there is none.</summary>
+    /// <remarks>In the event that sends a request, it is the call's timeout. In an open wait, it is the time from the start of the wait
+    /// until a delay or timeout of the same code is due, as in <c>await reply.WaitAsync(timeout)</c>.</remarks>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>The number of a related trace event, or 0: the sending of the awaited request, the holder's request for the awaited lock,
-    /// or the event to which a liveness property required a node to react.</summary>
+    /// <summary>The number of a related trace event; 0 if there is none.</summary>
+    /// <remarks>In a wait for a reply, that event sent the request. In a wait for a lock, it is the event in which the holder asked for the
+    /// lock. In a wait of the scenario, it is an event to which a node should have reacted.</remarks>
     public int Event { get; init; }
 
     /// <summary>The nodes that don't yet satisfy the scenario's condition; <see langword="null"/> if the suite names none.</summary>
@@ -28,7 +30,7 @@ public sealed record WaitDetail
     /// <see langword="null"/> if the suite names none.</summary>
     public IReadOnlyList<string>? State { get; init; }
 
-    /// <summary>For a wait for a lock, how long during this wait the lock was held by the requester in <see cref="Event"/>.</summary>
+    /// <summary>In a wait for a lock, how much of the wait the holder (see <see cref="Event"/>) has spent holding the lock.</summary>
     internal TimeSpan? Held { get; init; }
 
     /// <summary>Compares all members, and the lists by their elements. A null list equals an empty one.</summary>

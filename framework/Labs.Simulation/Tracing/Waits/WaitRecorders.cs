@@ -6,7 +6,8 @@ namespace Labs.Simulation;
 /// <para>Nearly all waits end soon, and recording them would flood the trace. So a wait only reserves an event, which
 /// <see cref="InsertAtStall"/> may insert later. For example, the scenario times out after waiting 10 s for a put. The trace then gets that
 /// wait, the put's unfinished call, marked as late, and the lines at which the nodes' code is waiting.</para>
-/// <para>These recorders exist only in a traced run, which must match the untraced one. So they must never affect the run.</para>
+/// <para>These recorders exist only in a <i>traced</i> run, which records events for a report. That run must match the untraced one, so
+/// they must never affect it.</para>
 /// </remarks>
 internal sealed class WaitRecorders(Kernel kernel)
 {
@@ -15,20 +16,28 @@ internal sealed class WaitRecorders(Kernel kernel)
 
     private bool _hasInserted;
 
+    /// <summary>What the scenario waits for, and which of its waits is <i>overdue</i>: the one whose timeout fails the run.</summary>
     public ScenarioWaits Scenario { get; } = new(kernel);
 
+    /// <summary>The scenario's direct calls to nodes.</summary>
     public ScenarioCalls Calls { get; } = new(kernel);
 
+    /// <summary>Which of the unfinished calls are <i>late</i>, that is, to blame for the stall.</summary>
     public LateCalls Late { get; } = new(kernel);
 
+    /// <summary>The nodes that don't yet satisfy the condition that the scenario waits for.</summary>
     public LaggingNodes Lagging { get; } = new(kernel);
 
+    /// <summary>The waits of the nodes' code, at awaits and for timers.</summary>
     public CodeWaits Code { get; } = new(kernel);
 
+    /// <summary>Begins and ends a wait in <see cref="Code"/> for each await.</summary>
     public AwaitTracker Awaits { get; } = new(kernel);
 
+    /// <summary>What an awaited task stands for, such as a reply or a lock.</summary>
     public WaitTargets Targets { get; } = new(kernel);
 
+    /// <summary>How each timer or delay last ended.</summary>
     public TimerEnds Ends { get; } = new(kernel);
 
     /// <summary>Records that a deadlock, or a limit on time or work, is ending the run while the scenario is waiting.</summary>
@@ -51,7 +60,8 @@ internal sealed class WaitRecorders(Kernel kernel)
 
         var failedWait = FailedWait();
         TraceEvent[] calls = [.. Calls.PendingEvents(call => Late.IsLate(call, Scenario.OverdueTask)).Take(InsertedCallsMax)];
-        var codeWaits = Code.Events(since: failedWait?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
+        // Passing the calls' activities (chains of awaits) keeps other waits at the same lines from crowding out the waits of these calls.
+        var codeWaits = Code.Events(since: failedWait?.At ?? TimeSpan.Zero, activities: calls.Select(call => call.Activity));
         TraceEvent[] scenarioWaits = failedWait is null ? [] : [failedWait];
         kernel.Trace.Insert([.. calls, .. codeWaits.Take(InsertedCodeWaitsMax), .. Ends.Events(), .. scenarioWaits]);
     }
