@@ -4,12 +4,14 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Analyzers;
 
-/// <summary>Finds the types that a student's code will pass to the codec for serialization, so that they can be checked at compile
-/// time.</summary>
-/// <remarks>Most are the type arguments of the framework's generic methods, such as <c>State</c> in
-/// <c>persister.Save&lt;State&gt;(...)</c>. If such a call is inside the student's own generic code, <see cref="GenericUseFinder"/> works
-/// out the concrete types. Types that the compiler can't resolve are left out. The framework's types and methods are named by strings here,
-/// so renaming one silently stops the search for it.</remarks>
+/// <summary>Finds the types that a student's code will pass to the course's serializer (the <i>codec</i>), so that they can be checked at
+/// compile time.</summary>
+/// <remarks>
+/// <para>Most are the type arguments of the framework's generic methods, such as <c>State</c> in <c>persister.Save&lt;State&gt;(...)</c>.
+/// If the student's own generic code calls <c>Save&lt;T&gt;</c>, <see cref="GenericUseFinder.Instantiations"/> follows the uses of that
+/// code, and lists each concrete type for <c>T</c>. Types that the compiler can't resolve are left out.</para>
+/// <para>The framework's types and methods are named by strings here, so renaming one silently stops the search for it.</para>
+/// </remarks>
 internal sealed class WireTypeFinder(Compilation compilation, CancellationToken cancel)
 {
     // Bounds the recursion of IsUnknown. Type arguments that are nested more deeply are assumed to be known.
@@ -21,10 +23,10 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
     /// <summary>Finds the requests that are declared, sent or handled, in this order.</summary>
     public IEnumerable<TypeUse> Requests()
     {
-        // A call sends the object's run-time type, so a base type says nothing about what is sent, and is skipped. But a handler is
-        // registered for exactly the type that it names, so that type is checked even if it is a base type.
+        // A call sends the object's run-time type, so a base type says nothing about what is sent, and is skipped.
         var declaredOrSent = DeclaredRequests().Concat(SentRequests()).Where(request => IsConcreteLeafType(request.Type));
-        return WithoutUnknown(declaredOrSent).Concat(TypesPassedTo("Labs.Framework.INode", "Handle"));
+        // A handler is registered for exactly the type that it names, so that type is checked even if it is a base type.
+        return WithoutUnknown(declaredOrSent).Concat(TypesPassedTo("Labs.Framework.INode", method: "Handle"));
     }
 
     public IEnumerable<TypeUse> SavedStates() => TypesPassedTo("Labs.Framework.IPersister");
@@ -38,12 +40,14 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
     public static bool IsUnknown(ITypeSymbol type, int depth = 0) =>
         type.TypeKind == TypeKind.Error || (depth < DepthMax && TypeArguments.Of(type).Any(argument => IsUnknown(argument, depth + 1)));
 
+    // Finds the student's non-generic types that implement IRequest<TReply>, the interface that RequestId names.
     private IEnumerable<(ITypeSymbol Type, Location Place)> DeclaredRequests() =>
         from type in _declared.ListIn(compilation.Assembly)
         where !type.IsGenericType && new SymbolType(type, _declared).FindSupertype(TypeCheck.RequestId) is not null
         select ((ITypeSymbol)type, type.Locations[0]);
 
-    // The type argument of CallAsync is the reply's type, so the request's type must be taken from the argument expression.
+    // Finds the types that are sent with IPeer.CallAsync. Its type argument is the reply's type, so the request's type must be taken from
+    // the argument expression. Here and below, call.Name is the syntax node of the method's name.
     private IEnumerable<(ITypeSymbol Type, Location Place)> SentRequests() =>
         from call in _uses.OfGenericMethods("Labs.Framework.IPeer")
         let request = RequestTypeIn(call.Name)
@@ -52,10 +56,11 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
         select instantiation;
 
     // Returns the type of the request in a call such as peer.CallAsync(request, timeout); null if that argument is not a request. A type
-    // parameter is accepted too, because the caller substitutes concrete types for it.
+    // parameter is accepted too, because Instantiations replaces it with concrete types.
     private ITypeSymbol? RequestTypeIn(SimpleNameSyntax method)
     {
         var call = method.Parent as InvocationExpressionSyntax ?? method.Parent?.Parent as InvocationExpressionSyntax;
+        // The request is the first positional argument, or else the argument with that name.
         var request = call?.ArgumentList.Arguments
             .FirstOrDefault(argument => argument.NameColon is null or { Name.Identifier.ValueText: "request" });
         var type = request is null ? null : _uses.ModelOf(method).GetTypeInfo(request.Expression, cancel).Type;
@@ -72,11 +77,12 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
         from instantiation in _uses.Instantiations(call.Method.TypeArguments[0], call.Name)
         select instantiation);
 
+    // Drops the unresolved types, and wraps the others in a SymbolType, the form in which the codec's rules can inspect a Roslyn symbol.
     private IEnumerable<TypeUse> WithoutUnknown(IEnumerable<(ITypeSymbol Type, Location Place)> uses) =>
         uses.Where(use => !IsUnknown(use.Type)).Select(use => new TypeUse(new SymbolType(use.Type, _declared), use.Place));
 
-    // A FIFO link sends each kind (concrete derived record) of an abstract record as a separate message type, so add the kinds. Problems in
-    // finding them are ignored here, because the check of the abstract record reports them.
+    // A FIFO link sends each kind (concrete derived record) of an abstract record as a separate message type, so add the kinds. The empty
+    // callback ignores problems with the kinds, because the check of the abstract record reports those.
     private static IEnumerable<TypeUse> WithKinds(TypeUse message) => message.Type is { IsRecord: true, IsAbstract: true }
         ? RecordKind.Of(message.Type, (_, _) => { }).Select(kind => new TypeUse(kind.Type, message.Place)).Prepend(message)
         : [message];

@@ -9,12 +9,14 @@ public sealed record CheckLimit
     public static CheckLimit None { get; } = new();
 
     /// <summary>The maximum number of configurations that the search may visit for one key.</summary>
-    /// <remarks>A configuration is a set of operations that have taken effect, together with the resulting state. The count is the same on
-    /// every machine, and a trial must be reproducible, so trials use only this limit. Once a violation is certain, the search for its
-    /// explanation may visit more configurations.</remarks>
+    /// <remarks>
+    /// <para>A configuration is a set of operations that have taken effect, together with the resulting state. The count is the same on
+    /// every machine, and a trial must be reproducible, so trials use only this limit.</para>
+    /// <para>The limit applies only until the verdict is known. Locating a violation for the report has a separate budget.</para>
+    /// </remarks>
     public long StatesMax { get; init; } = long.MaxValue;
 
-    /// <summary>The maximum memory for remembering visited configurations, in bytes, shared by all jobs.</summary>
+    /// <summary>The maximum memory for remembering visited configurations, in bytes, shared by all parallel jobs.</summary>
     public long BytesMax { get; init; } = long.MaxValue;
 
     /// <summary>Stops the check. The check doesn't throw, but reports the undecided keys as out of time.</summary>

@@ -2,8 +2,13 @@ namespace Labs.Checking;
 
 /// <summary>Explains why a key's history is not linearizable, by showing how far a legal order gets and which operation can't
 /// follow.</summary>
-/// <remarks>For example, a client puts "a", and a later get returns "b". Then the prefix is the put, the state is <c>holds "a"</c>, and the
-/// blocked operation is the get.</remarks>
+/// <remarks>
+/// <para>A <i>legal order</i> is a sequence of operations that respects their call and return times, and in which each result is right. For
+/// example, a client puts "a", and a later get returns "b". Then the prefix is the put, the state is <c>holds "a"</c>, and the blocked
+/// operation is the get.</para>
+/// <para>A built-in model describes one key. A custom <see cref="Model{TState}"/> describes the whole service, so its messages speak of
+/// "the state" and name no key.</para>
+/// </remarks>
 /// <param name="Prefix">The longest legal order that was found. It accounts for all operations that returned before
 /// <paramref name="Blocked"/>, and includes others that must have taken effect by then.</param>
 /// <param name="State">The state after <paramref name="Prefix"/>, as a phrase that completes "the key ...". For a
@@ -21,13 +26,14 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     {
         get
         {
-            if (IsOfOwnModel) return null;
+            if (IsCustomModel) return null;
             var writes = Prefix.Where(operation => !operation.IsRead).ToList();
             if (Blocked is not { IsRead: true, Value: { } read }) return writes.LastOrDefault();
             // The read should have returned the last put's value, followed by the appends since. Without a put, lastPut is -1, and the
             // value starts out empty.
             int lastPut = writes.FindLastIndex(write => write.Kind != OperationKind.Append);
             string valueBeforeAppends = writes.ElementAtOrDefault(lastPut)?.Value ?? "";
+            // FindIn returns the append that the value lacks or repeats, or null if it finds none.
             return new MissedAppendFinder(valueBeforeAppends, writes[(lastPut + 1)..]).FindIn(read) ?? writes.LastOrDefault();
         }
     }
@@ -36,8 +42,8 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     /// <remarks>When a message shortens a long wrong value, it keeps the part that differs from this value.</remarks>
     internal string? RightValue { get; init; }
 
-    // Whether the model is a Model<TState>, as opposed to a built-in one. Its state covers the whole service, so messages name no key.
-    private bool IsOfOwnModel => Blocked.Kind == OperationKind.Defined;
+    // Only the operations of a Model<TState> have the kind Defined.
+    private bool IsCustomModel => Blocked.Kind == OperationKind.Defined;
 
     /// <summary>Describes the contradiction in several lines: the legal order, the state after it, and the blocked operation.</summary>
     /// <param name="stepsMax">How many operations to show at most, from the end of the legal order.</param>
@@ -47,19 +53,21 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
     {
         time ??= static number => $"{number}";
         string key = $"Key {OperationText.Quote(Key)}";
+        // Sentence gives a text such as: client 1 got "ab" from "x", 30 to 41. If it shortens a long value, it keeps the part that differs
+        // from contrastWith.
         string Line(Operation operation, string? contrastWith = null) =>
             $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time, contrastWith)}";
         if (Prefix.Count == 0 && IsFirst)
         {
-            string start = IsOfOwnModel ? $"At the beginning, the state {State}" : $"{key} {State} at the beginning";
+            string start = IsCustomModel ? $"At the beginning, the state {State}" : $"{key} {State} at the beginning";
             yield return $"{start}. No order of the operations explains the result of the one that returned first:";
         }
         else
         {
             string shown = Prefix.Count > stepsMax ? $" (here are the last {stepsMax})" : "";
-            yield return $"{(IsOfOwnModel ? "The" : $"{key}: the")} longest legal order up to {time(Blocked.Return ?? 0)} has {Counted(Prefix.Count)}{shown}:";
+            yield return $"{(IsCustomModel ? "The" : $"{key}: the")} longest legal order up to {time(Blocked.Return ?? 0)} has {Counted(Prefix.Count)}{shown}:";
             foreach (var operation in Prefix.Skip(Prefix.Count - stepsMax)) yield return Line(operation);
-            yield return $"Then the {(IsOfOwnModel ? "state" : "key")} {State}. {(IsFirst ? "No legal order" : "No order that was tried before the limit")} continues with:";
+            yield return $"Then the {(IsCustomModel ? "state" : "key")} {State}. {(IsFirst ? "No legal order" : "No order that was tried before the limit")} continues with:";
         }
 
         yield return Line(Blocked, RightValue);
@@ -72,7 +80,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
         string orders = IsFirst ? "no order of the operations" : "no order that was tried before the limit";
         string blocked = OperationText.Sentence(Blocked, time ?? (static number => $"{number}"), RightValue);
         string when = Prefix.Count == 0 ? "at the beginning" : $"after the longest legal order, of {Counted(Prefix.Count)},";
-        return $"{orders} explains this: {blocked}; {when} the {(IsOfOwnModel ? "state" : $"key {OperationText.Quote(Key)}")} {State}";
+        return $"{orders} explains this: {blocked}; {when} the {(IsCustomModel ? "state" : $"key {OperationText.Quote(Key)}")} {State}";
     }
 
     private static string Counted(int operations) => operations == 1 ? "1 operation" : $"{operations:N0} operations";

@@ -21,6 +21,7 @@ public sealed class History
                 throw new HistoryException($"it returned at {Operations[i].Return}, before its call at {Operations[i].Call}", i);
         }
 
+        // Line is like a thread ID within a client. A client's operations may overlap only if they are on different lines.
         foreach (var indexes in Enumerable.Range(0, Operations.Count).GroupBy(i => (Operations[i].Client, Operations[i].Line)))
             CheckNoOverlap(indexes);
     }
@@ -35,7 +36,7 @@ public sealed class History
     public IReadOnlyList<IReadOnlyList<Operation>> ByKey() =>
         [.. Operations.GroupBy(operation => operation.Key).OrderBy(key => key.Key, StringComparer.Ordinal).Select(key => key.ToArray())];
 
-    // Throws unless the operations at these indexes, which belong to one client, ran one after another.
+    // Throws unless the operations at these indexes, which share a client and a line, ran one after another.
     private void CheckNoOverlap(IEnumerable<int> indexes)
     {
         int previous = -1;

@@ -2,9 +2,11 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-// A check has four stages. The model's ISearchModel splits the history into independent groups, usually one per key. It compiles each group
-// into an Automaton, a state machine over integers. A Problem adds the call and return times, and LinearizationSearch looks for a legal
-// order. KeyGroupChecker runs the last three stages for one group, and explains a violation.
+// A check has four stages. KeyGroupChecker runs the last three for one group.
+// 1. The model's ISearchModel splits the history into independent groups of operations, usually one per key.
+// 2. The model is compiled into an Automaton for the group: a state machine over integers.
+// 3. LinearizationSearch looks for an order that the automaton accepts, and that respects the call and return times.
+// 4. If there is none, further searches find the first operation that no order can explain, and yield a Contradiction.
 //
 // A change must keep three rules:
 // - A shortcut in the search never changes a verdict. The tests compare verdicts on random histories with a brute-force checker.
@@ -16,7 +18,7 @@ namespace Labs.Checking;
 /// Checks histories for linearizability: whether each operation can have taken effect at one instant between its call and its return.
 /// </summary>
 /// <remarks>A <i>history</i> lists the operations of all clients, with their times and results. The checker splits it by key where the
-/// model allows that, and searches each part for a legal order. It uses the search of Wing and Gong, with Lowe's cache of visited states;
+/// model allows that, and searches each group for a legal order. It uses the search of Wing and Gong, with Lowe's cache of visited states;
 /// <see cref="LinearizationSearch"/> has the details. The search can take exponential time, so if it reaches a limit, the verdict is
 /// unknown.</remarks>
 /// <param name="model">The legal sequential behaviour: a <see cref="SequentialModel"/> or a <see cref="Model{TState}"/>.</param>
@@ -40,10 +42,12 @@ public sealed class LinearizabilityChecker(ServiceModel model)
     {
         for (int i = 0; i < history.Operations.Count; i++)
         {
+            // An objection says why an operation is malformed, such as a put without a value. It doesn't judge the result.
             if (model.Objection(history.Operations[i]) is { } objection) throw new HistoryException(objection, i);
         }
 
         limit ??= CheckLimit.None;
+        // All groups share one SearchLimit, which is thread-safe, because they have a common memory budget.
         var sharedLimit = new SearchLimit(limit);
         var groups = _searchModel.Split(history);
         var findings = new KeyFinding[groups.Count];
@@ -62,16 +66,17 @@ public sealed class LinearizabilityChecker(ServiceModel model)
         return Combine(findings);
     }
 
+    // A group's finding has a contradiction if the group is illegal, an exceeded limit if it is undecided, and neither if it is legal.
     private static CheckResult Combine(KeyFinding[] findings)
     {
         Contradiction[] contradictions = [.. findings.Select(finding => finding.Contradiction).OfType<Contradiction>()];
-        var outOf = new List<(string Key, string Limit)>();
+        var undecided = new List<(string Key, string Limit)>();
         foreach (var finding in findings)
         {
-            if (finding.ExceededLimit is { } exhaustedLimit) outOf.Add((finding.Key, exhaustedLimit));
+            if (finding.ExceededLimit is { } exceededLimit) undecided.Add((finding.Key, exceededLimit));
         }
 
-        var verdict = contradictions.Length > 0 ? CheckVerdict.Illegal : outOf.Count > 0 ? CheckVerdict.Unknown : CheckVerdict.Ok;
-        return new CheckResult(verdict, contradictions, findings.Sum(finding => finding.States), outOf);
+        var verdict = contradictions.Length > 0 ? CheckVerdict.Illegal : undecided.Count > 0 ? CheckVerdict.Unknown : CheckVerdict.Ok;
+        return new CheckResult(verdict, contradictions, findings.Sum(finding => finding.States), undecided);
     }
 }

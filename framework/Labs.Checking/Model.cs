@@ -25,6 +25,7 @@ namespace Labs.Checking;
 /// <typeparam name="TState">The state of the whole service.</typeparam>
 public sealed class Model<TState>(string name, TState initial) : ServiceModel
 {
+    // The view of this model that the checker's search uses, without the type parameter.
     private readonly CustomSearchModel _searchModel = new(initial, typeof(TState));
 
     /// <inheritdoc/>
@@ -35,6 +36,7 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
 
     internal override ISearchModel SearchModel => _searchModel;
 
+    /// <summary>Turns states and results into canonical texts, which the checker compares in their place.</summary>
     internal ContentEquality Equality => _searchModel.Equality;
 
     /// <summary>Overrides how values of a type are compared, wherever that type occurs in a state or result.</summary>
@@ -46,14 +48,15 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     public void CompareBy<T, TContent>(Func<T, TContent> content)
     {
         ArgumentNullException.ThrowIfNull(content);
+        // ContentShape strips Nullable from a value type, so one override covers both int and int?.
         Equality.Overrides[ContentShape.Of(typeof(T)).Type] = new ContentMember(typeof(TContent), value => content((T)value));
     }
 
     /// <summary>Defines an operation that may change the state.</summary>
     /// <param name="name">The operation's name in messages.</param>
     /// <param name="outcomes">Given a state and an input, lists each possible result with the next state. If a result leaves the state
-    /// uncertain, as <c>Maybe</c> does, list it once for each possible next state. An empty list means that the operation blocks until the
-    /// state changes.</param>
+    /// uncertain, such as "the write may or may not have happened", list it once for each possible next state. An empty list means that the
+    /// operation blocks until the state changes.</param>
     /// <param name="keys">Lists the keys that the operation reads or changes. Operations that share no key, directly or through other
     /// operations, are checked separately, which is much faster. An operation without keys, the default, touches the whole state.</param>
     /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
@@ -79,14 +82,14 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     {
         return new(name, Bind, Equality);
 
-        // Fixes the input, and erases the types for the search: states become objects, and results become texts, which are equal if the
-        // results have the same content.
-        ModelCall Bind(TInput input) => new(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
+        // Runs for each call that is recorded in a history, such as push(7). It fixes the input, and erases the types for the search:
+        // states become objects, and results become texts, which are equal if the results have the same content.
+        ModelCall Bind(TInput input) => new(this, name, isRead, Keys: [.. keys?.Invoke(input).Distinct() ?? []], Outcomes: state =>
             outcomes((TState)state!, input)
                 .Select(outcome => (Equality.TextOfResult(outcome.Item1, typeof(TResult)), (object?)outcome.Item2)));
     }
 
-    // Only an operation that this model has defined carries the function (its Meaning) that the search needs.
+    // Says why an entry of a history is malformed, or returns null. The search needs the ModelCall that this model's Bind has created.
     private protected override string? DescribeMisuse(Operation operation) =>
         operation.ModelCall?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
 }

@@ -10,7 +10,11 @@ namespace Labs.Checking;
 public sealed class ModelOperation<TInput, TResult>
 {
     private readonly string _name;
+
+    // Fixes the input of the model's function. The resulting call also lists the keys that this input touches.
     private readonly Func<TInput, ModelCall> _bind;
+
+    // Turns a result into a canonical text. The checker compares that text with those of the results that the model allows.
     private readonly ContentEquality _equality;
 
     internal ModelOperation(string name, Func<TInput, ModelCall> bind, ContentEquality equality) =>
@@ -27,8 +31,8 @@ public sealed class ModelOperation<TInput, TResult>
     public Operation Pending(long client, TInput input, long called)
     {
         var call = _bind(input);
-        // An entry has room for only one key, so it gets the first, or "" if there is none. Meaning keeps all of the keys.
-        return new Operation(client, OperationKind.Defined, call.Keys is [var first, ..] ? first : "", called, null)
+        // An entry has room for only one key, so it gets the first, or "" if there is none. ModelCall keeps all of the keys.
+        return new Operation(client, OperationKind.Defined, call.Keys is [var first, ..] ? first : "", called, Return: null)
         {
             Name = _name,
             Input = ContentText.OfArguments(input),

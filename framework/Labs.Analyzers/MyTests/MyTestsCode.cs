@@ -32,14 +32,16 @@ internal sealed class MyTestsCode
         // Maps each kind of attribute to the declarations that carry it. The first Parent is the attribute's [...] list.
         var attributes = nodes.OfType<AttributeSyntax>()
             .ToLookup(attribute => KindOf(attribute, cancel), attribute => attribute.Parent!.Parent!);
+        // Scenarios may have NUnit attributes too, so exclude them.
         var plainTests = attributes[AttributeKind.OfNUnit].Except(attributes[AttributeKind.Scenario])
             .OfType<MethodDeclarationSyntax>().ToList();
-        // These methods can run without anything naming them or their class, so they count as used by the scenarios.
+        // Extensions that the compiler calls by convention, such as Deconstruct, and module initializers can run without anything naming
+        // them or their class. So they count as used by the scenarios.
         var alwaysUsed = nodes.OfType<MethodDeclarationSyntax>().Where(ImplicitUse.IsImplicitExtension)
             .Concat(attributes[AttributeKind.ModuleInitializer]);
         HasPlainTests = plainTests.Count > 0;
-        // Where the student and the lab have a type of the same name, a scenario means the lab's. So resolve its names without the
-        // submission.
+        // UsedCode collects all declarations that are reachable from the given ones. If the student and the lab have a type of the same
+        // name, a scenario means the lab's type. So resolve the scenarios' names without the submission.
         _usedByScenarios = new(() => new UsedCode(WithoutSubmission, attributes[AttributeKind.Scenario].Concat(alwaysUsed), cancel));
         _usedByPlainTests = new(() => new UsedCode(compilation, plainTests, cancel));
     }
@@ -95,13 +97,14 @@ internal sealed class MyTestsCode
         return AttributeKind.Other;
     }
 
-    // Classifies an attribute that doesn't resolve. An argument "Part = ..." suggests a misspelled [Scenario], which must get its compile
-    // error instead of being left out silently. The attributes that mark an NUnit test are recognized by name, because their using
-    // directive may come from the project file, which the grader doesn't read.
+    // Classifies an attribute whose type doesn't resolve.
     private static AttributeKind GuessKind(AttributeSyntax attribute)
     {
+        // Every [Scenario] must have an argument "Part = ...", so this is probably a misspelled one. Count it as a scenario, so that the
+        // grader reports the compile error instead of silently removing the method.
         if (attribute.ArgumentList?.Arguments.Any(argument => argument.NameEquals?.Name.Identifier.ValueText == "Part") == true)
             return AttributeKind.Scenario;
+        // NUnit's attributes may be unresolved because their using directive is in the project file, which the grader doesn't read.
         bool isTest = attribute.Name.GetLastToken().ValueText is "Test" or "TestCase" or "TestCaseSource" or "Theory";
         return isTest ? AttributeKind.OfNUnit : AttributeKind.Other;
     }

@@ -7,27 +7,28 @@ namespace Labs.Analyzers;
 
 /// <summary>Holds the source files of a student's test project, <c>my-tests</c>, and makes the copies that the compiler gets in their
 /// place.</summary>
-/// <remarks><see cref="MyTestsGenerator"/> must rewrite some names in these files, but a source generator can only add files. So the build
-/// withholds most files from the compiler and passes them as additional files, and the generator adds edited copies. A file that another
-/// source generator must see is <i>given</i> to the compiler as it is. It is among the additional files too, but must not be
-/// copied.</remarks>
+/// <remarks>
+/// <para><see cref="MyTestsGenerator"/> must rewrite some names in these files, but a source generator can only add files. So the build
+/// withholds most files from the compiler, and the generator adds edited copies of them.</para>
+/// <para>A file that another source generator must see is <i>given</i> to the compiler as it is, and must not be copied. The build passes
+/// both sorts of file to the generator as additional files, so only their paths tell which ones the compiler already has.</para>
+/// </remarks>
 internal sealed class MyTestsFiles
 {
     // The GUIDs by which #pragma checksum identifies the hash algorithms.
     private const string Sha1 = "ff1816ec-aa5e-4d10-87f7-6f4963833460";
     private const string Sha256 = "8829d00f-11b8-4213-878b-770e8597ac16";
 
-    // The files that were withheld from the compiler.
-    private readonly List<SyntaxTree> _originals;
+    private readonly List<SyntaxTree> _withheld;
     private readonly CancellationToken _cancel;
 
     public MyTestsFiles(Compilation given, IEnumerable<AdditionalText> sources, ParseOptions options, CancellationToken cancel)
     {
         var givenPaths = new HashSet<string>(given.SyntaxTrees.Select(tree => tree.FilePath), StringComparer.Ordinal);
-        _originals = [.. sources.Where(source => !givenPaths.Contains(source.Path)).Select(source => Parse(source, options, cancel))];
+        _withheld = [.. sources.Where(source => !givenPaths.Contains(source.Path)).Select(source => Parse(source, options, cancel))];
         _cancel = cancel;
         Given = given;
-        Whole = given.AddSyntaxTrees(_originals);
+        Whole = given.AddSyntaxTrees(_withheld);
     }
 
     /// <summary>The compilation with only the files that are compiled as they are.</summary>
@@ -40,7 +41,7 @@ internal sealed class MyTestsFiles
     /// original.</summary>
     /// <param name="textOf">Returns the edited text for a file of <see cref="Whole"/>. It must not move any code to another line.</param>
     public List<SourceText> Copies(Func<SyntaxTree, SourceText> textOf) =>
-        [.. _originals.Select(file => SourceText.From(HeaderOf(file) + textOf(file), Encoding.UTF8))];
+        [.. _withheld.Select(file => SourceText.From(HeaderOf(file) + textOf(file), Encoding.UTF8))];
 
     private static SyntaxTree Parse(AdditionalText file, ParseOptions options, CancellationToken cancel)
     {

@@ -18,6 +18,7 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
 {
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
+        // The additional .cs files are all sources of my-tests. The compilation contains only those that are given to the compiler.
         var texts = context.AdditionalTextsProvider.Where(text => text.Path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)).Collect();
         context.RegisterSourceOutput(texts.Combine(context.CompilationProvider).Combine(context.ParseOptionsProvider), (output, inputs) =>
         {
@@ -30,13 +31,17 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
     private static void Generate(SourceProductionContext output, MyTestsFiles files)
     {
         var cancel = output.CancellationToken;
+        // MyTestsCode tells scenarios from plain tests. It needs Whole, the compilation of all files as the student wrote them.
         var code = new MyTestsCode(files.Whole, cancel);
         var names = new MyTestsNames(code, cancel);
 
+        // Copy each file that the compiler wasn't given. TextOf returns a file's text with the shadowed names written in full.
         var copies = files.Copies(names.TextOf);
         for (int i = 0; i < copies.Count; i++)
             output.AddSource($"File{i}.cs", copies[i]);
 
+        // Conflicts explains the compile errors that a name with two meanings may have caused. UnseenNames finds the names that the regex
+        // or JSON generator can't resolve, because they are declared in a copy.
         var errors = names.Conflicts()
             .Concat(ErrorsInGivenFiles(files, code, names))
             .Concat(new UnseenNames(files.Given, files.Whole, cancel).Errors());
@@ -44,7 +49,8 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
             output.ReportDiagnostic(error);
     }
 
-    // A file that is compiled as it is can't be rewritten, so ask the student to write each shadowed name in simulated code in full.
+    // A given file can't be rewritten, so ask the student to write the names in full that would otherwise be rewritten (QualifiedIn). This
+    // matters only in simulated code: the scenarios and whatever they use.
     private static IEnumerable<Diagnostic> ErrorsInGivenFiles(MyTestsFiles files, MyTestsCode code, MyTestsNames names) =>
         files.Given.SyntaxTrees.SelectMany(names.QualifiedIn)
             .Where(name => code.IsSimulated(name.Syntax))

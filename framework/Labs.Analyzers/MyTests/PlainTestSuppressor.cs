@@ -6,8 +6,9 @@ namespace Labs.Analyzers;
 
 /// <summary>Allows banned APIs, such as threads or the real clock, in the parts of a student's own tests (<c>my-tests</c>) that no scenario
 /// uses.</summary>
-/// <remarks>The analyzer for banned APIs reports RS0030 throughout the project. But the bans are meant for simulated code, and a plain
-/// NUnit test runs outside the simulator. In a project without plain tests, all code counts as simulated.</remarks>
+/// <remarks>The analyzer for banned APIs reports RS0030 throughout the project. But the bans are meant for <i>simulated</i> code: the
+/// scenarios and every declaration that they use. A plain NUnit test runs outside the simulator. In a project without plain tests, all code
+/// counts as simulated.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class PlainTestSuppressor : DiagnosticSuppressor
 {

@@ -18,6 +18,7 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
     public string Text => syntax.Identifier.ValueText;
 
     /// <summary>Finds all shadowed names, in scenarios and in plain NUnit tests alike.</summary>
+    /// <param name="code">Supplies the tests' compilation, both with and without the reference to the submission's assembly.</param>
     public static IEnumerable<ShadowedName> FindIn(MyTestsCode code, CancellationToken cancel)
     {
         if (code.Submission is not { } submission)
@@ -48,7 +49,8 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         if (shadowed is INamedTypeSymbol type)
             return [new TextChange(syntax.Identifier.Span, FullName(type))];
 
-        // Turn an extension call into a static call: list.Pick(random) becomes Labs.Extensions.Pick(list, random). The casts are safe
+        // Turn an extension call into a static call: list.Pick(random) becomes Labs.Extensions.Pick(list, random). Only the tokens around
+        // the receiver and the arguments are edited, because those may contain shadowed names with edits of their own. The casts are safe
         // because of CanBeShadowed.
         var access = (MemberAccessExpressionSyntax)syntax.Parent!;
         var arguments = ((InvocationExpressionSyntax)access.Parent!).ArgumentList;
@@ -74,7 +76,8 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         _ => false,
     };
 
-    // A call after ?. is excluded, because it has no receiver expression that could become the first argument.
+    // Whether the name is the method in receiver.Method(...). In a?.b.Method(), the receiver ".b" is not a complete expression, and can't
+    // become the first argument. So a receiver that follows ?. is excluded.
     private static bool IsPlainCall(SimpleNameSyntax name) =>
         name.Parent is MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax } access
         && !access.GetFirstToken().GetPreviousToken().Parent.IsKind(SyntaxKind.ConditionalAccessExpression);
@@ -96,14 +99,14 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
     private static string NameOf(ISymbol symbol) =>
         symbol is IMethodSymbol ? $"{NameOf(symbol.ContainingType)}.{symbol.Name}" : symbol.OriginalDefinition.ToDisplayString();
 
-    // In an interpolated string, the colons of global:: would start a format specifier. So only a type without a namespace gets that
-    // prefix.
+    // Returns the type's name with its namespace. The prefix global:: is left out, because in an interpolated string its colon would start
+    // a format specifier. Only a type without a namespace keeps the prefix, since nothing else can qualify it.
     private string FullName(INamedTypeSymbol type)
     {
         var format = SymbolDisplayFormat.FullyQualifiedFormat;
         if (!type.ContainingNamespace.IsGlobalNamespace)
             format = format.WithGlobalNamespaceStyle(SymbolDisplayGlobalNamespaceStyle.Omitted);
-        // A generic name keeps the type arguments that the student wrote.
+        // Only the identifier of a generic name is replaced, so omit the type arguments. Those that the student wrote stay in place.
         if (syntax.IsKind(SyntaxKind.GenericName))
             format = format.WithGenericsOptions(SymbolDisplayGenericsOptions.None);
         return type.ToDisplayString(format);

@@ -19,6 +19,7 @@ internal sealed class ShadowedNameAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.RegisterCompilationStartAction(start =>
         {
+            // WholeProgramCheck runs Check once per compilation, in such a way that an editor shows the results without a build.
             if (MyTestsCode.IsMyTestsProject(start.Compilation))
                 WholeProgramCheck.Register(start, Check);
         });
@@ -27,6 +28,7 @@ internal sealed class ShadowedNameAnalyzer : DiagnosticAnalyzer
     private static IEnumerable<Diagnostic> Check(Compilation compilation, CancellationToken cancel)
     {
         var code = new MyTestsCode(compilation, cancel);
+        // In code that only plain NUnit tests use, the name does mean the student's class, so the editor is right.
         return ShadowedName.FindIn(code, cancel)
             .Where(name => !code.IsOnlyForPlainTests(name.Syntax))
             .Select(name => name.CreateDiagnostic(Rules.ShadowedInEditor, name.Syntax.GetLocation()));

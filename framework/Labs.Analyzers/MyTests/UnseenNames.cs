@@ -40,7 +40,7 @@ internal sealed class UnseenNames(Compilation seen, Compilation whole, Cancellat
             .OfType<IErrorTypeSymbol>()
             .Select(type => type.Name)
             .Where(name => whole.ContainsSymbolsWithName(name, SymbolFilter.Type, cancel));
-        // If Row is missing, both names in Row.Pattern are unresolved, so report only the first.
+        // If Row is missing, both names in Row.Pattern are unresolved, so report only the attribute's first missing name.
         return missingInAttribute.Take(1).Concat(missingInSerializedTypes);
     }
 
@@ -63,6 +63,7 @@ internal sealed class UnseenNames(Compilation seen, Compilation whole, Cancellat
                 Add(argument);
             var declared = named.OriginalDefinition;
             bool isNew = types.Add(declared);
+            // A type without a declaration in the source is unresolved or comes from a library, so don't look at its members.
             if (!isNew || declared.DeclaringSyntaxReferences.IsEmpty)
                 return;
             Add(declared.BaseType);

@@ -8,9 +8,9 @@ namespace Labs.Analyzers;
 /// <remarks>
 /// <para>This is a breadth-first search over declarations in the source. A declaration uses the symbols that its expressions refer to, and
 /// the type that contains it. Using a type doesn't use all its members, because one class can hold both scenarios and plain NUnit tests. It
-/// uses only those that can run without being named: implementations of interfaces, and what <see cref="ImplicitUse"/> recognizes.</para>
-/// <para>In doubt, a declaration must count as used. The grader removes code that no scenario seems to use, and a build lets such code call
-/// banned APIs.</para>
+/// uses only those that can run without being named, such as constructors, overrides and implementations of interfaces.</para>
+/// <para>In doubt, a declaration must count as used. Code that no scenario seems to use is taken for code outside the simulator. The grader
+/// removes it before compiling, and the student's build doesn't check it for banned APIs.</para>
 /// </remarks>
 internal sealed class UsedCode
 {
@@ -65,6 +65,7 @@ internal sealed class UsedCode
         foreach (var reference in symbol.DeclaringSyntaxReferences)
             Add(reference.GetSyntax(_cancel));
         AddSymbol(symbol.ContainingType);
+        // A use of a partial member refers to its declaration without a body, so add the part with the body too.
         AddSymbol((symbol as IMethodSymbol)?.PartialImplementationPart);
         AddSymbol((symbol as IPropertySymbol)?.PartialImplementationPart);
     }
@@ -100,10 +101,12 @@ internal sealed class UsedCode
     {
         var found = model.GetSymbolInfo(expression, _cancel);
         AddSymbol(found.Symbol);
+        // An ambiguous or invalid use has no symbol, only candidates. Any of them may be the intended one.
         foreach (var candidate in found.CandidateSymbols)
             AddSymbol(candidate);
         if (expression is not SimpleNameSyntax name)
             return;
+        // If the name is an alias, this adds the using directive that declares it.
         AddSymbol(model.GetAliasInfo(name, _cancel));
         if (found.Symbol is not null)
             return;
