@@ -4,9 +4,14 @@ using Labs.Checking.Models;
 namespace Labs.Checking;
 
 /// <summary>Puts the operations of a history into words for failure messages, as in <c>client 1 got "ab" from "x", 30 to 41</c>.</summary>
-/// <remarks>Values can be very long, so they are shortened. But a message often contrasts a wrong value with the right one, and shortening
+/// <remarks>
+/// <para>An operation belongs either to a built-in model (a key-value store or a register), or to a <see cref="Model{TState}"/> that a
+/// lab's author wrote, in which case its kind is <c>Defined</c>. <c>Call</c> and <c>Return</c> are its times. If <c>Return</c> is null, the
+/// operation never returned, and its <c>Result</c> has no meaning.</para>
+/// <para>Values can be very long, so they are shortened. But a message often contrasts a wrong value with the right one, and shortening
 /// must not hide the difference. So several methods take <c>beside</c>, the other value in the message (null if there is none), and keep
-/// the first difference between the two visible.</remarks>
+/// the first difference between the two visible.</para>
+/// </remarks>
 internal static class OperationText
 {
     // A shortened value keeps a third of this many characters from its start, and half of this many from its end.
@@ -26,7 +31,7 @@ internal static class OperationText
         $"{WithoutTimes(operation, beside)}, {DescribeTimes(operation, time)}";
 
     /// <summary>Describes what a client asked for, and the result.</summary>
-    /// <param name="beside">The value to contrast with the operation's <see cref="ObservedValue"/> value or its result, if any.</param>
+    /// <param name="beside">The value to contrast with <see cref="ObservedValue"/>, or with a <c>Defined</c> operation's result.</param>
     public static string WithoutTimes(Operation operation, string? beside = null) =>
         $"client {operation.Client} {DescribeAction(operation, beside)}";
 
@@ -41,6 +46,7 @@ internal static class OperationText
     {
         if (value is null) return "null";
         if (value.Length <= UncutLengthMax) return $"\"{Escape(value)}\"";
+        // Shorten uses CutMiddle, unless that would hide the first difference from "beside". Then it keeps the text around the difference.
         return $"\"{Escape(TextContrast.Shorten(value, beside, CutMiddle))}\" ({value.Length:N0} characters)";
     }
 
@@ -53,13 +59,15 @@ internal static class OperationText
         string key = Quote(operation.Key);
         return operation.Kind switch
         {
+            // Value holds the result, already formatted as text such as [1, 2], so it is shortened but not quoted.
             OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {Shortening.KeepingDifference(operation.Value!, beside)}")}",
             OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation, beside)} from {key}",
-            // A plain put, or a conditional put that creates its key. Every other put falls through to the last case.
+            // A put's Version is the version that it expects the key to have. It is 0 for a plain put, and for one that creates its key.
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
             OperationKind.Append => $"appended {Quote(operation.Value)} to {key}",
             OperationKind.Write => $"wrote {Quote(operation.Value)} to {key}",
             OperationKind.Cas => $"{CasVerb(operation)} {key} from {Quote(operation.Expected, beside)} to {Quote(operation.Value)}",
+            // Every other put is described as conditional.
             _ => $"put {Quote(operation.Value)} in {key} if its version was {operation.Version}{PutResultSuffix(operation)}",
         };
     }
@@ -68,6 +76,7 @@ internal static class OperationText
     {
         if (operation.Return is null) return "asked for the value";
         if (operation.Result == OperationResult.NoKey) return "got 'no such key'";
+        // Version is 0 in a model without versions.
         string version = operation.Version > 0 ? $" of version {operation.Version}" : "";
         string value = Quote(operation.Value, beside);
         return operation.Kind == OperationKind.Get ? $"got {value}{version}" : $"read {value}";

@@ -3,9 +3,12 @@ using Labs.Checking.Search;
 namespace Labs.Checking;
 
 /// <summary>A built-in specification for the linearizability checker: how one key behaves when operations run one at a time.</summary>
-/// <remarks>Each model states its behaviour twice. <see cref="Compile"/> builds the fast automaton on which the search decides the verdict,
-/// and <see cref="Apply"/> replays the order that explains a violation. The two must agree, or the replay can throw. To specify a service
-/// of your own, use <see cref="Model{TState}"/>.</remarks>
+/// <remarks>
+/// <para>The checker searches, key by key, for an order of the recorded operations in which the model allows every result.</para>
+/// <para>Each model states its behaviour twice. <see cref="Compile"/> builds the fast automaton on which the search decides the verdict. If
+/// the search gets stuck, <see cref="Apply"/> replays the longest legal order to explain the violation. The two must agree, or the replay
+/// can throw. To specify a service of your own, use <see cref="Model{TState}"/>.</para>
+/// </remarks>
 public abstract class SequentialModel : ServiceModel
 {
     private protected SequentialModel()
@@ -32,13 +35,12 @@ public abstract class SequentialModel : ServiceModel
     internal override ISearchModel SearchModel => new BuiltInSearchModel(this);
 
     /// <summary>Applies an operation to the state of its key, and checks the operation's recorded result against that state.</summary>
-    /// <remarks>An operation that is <see cref="Operation.IsUncertain"/> is assumed to have taken effect.</remarks>
+    /// <remarks>If the client never learned the outcome (<see cref="Operation.IsUncertain"/>), the operation takes effect here.</remarks>
     /// <returns>The next state; null if the operation can't have had its result in this state.</returns>
     public abstract KeyState? Apply(KeyState state, Operation operation);
 
     /// <summary>Describes a state with a phrase that completes "the key ...", such as <c>holds "a"</c> or <c>is empty</c>.</summary>
-    /// <param name="beside">Another value in the same message, if any. Shortening a long value keeps their first difference
-    /// visible.</param>
+    /// <param name="beside">Another value in the same message, if any. A shortened value must still show how the two differ.</param>
     internal abstract string Describe(KeyState state, string? beside);
 
     /// <summary>Builds the automaton that the search uses for one key, specialized to the operations that occur.</summary>

@@ -4,8 +4,9 @@ using Labs.Checking.Search;
 namespace Labs.Checking;
 
 /// <summary>The specification against which a service's history is checked: which operations exist, and which results are legal.</summary>
-/// <remarks>A <see cref="SequentialModel"/> (built in) or a <see cref="Model{TState}"/> (written by a lab's author) demands
-/// linearizability. <see cref="Sessions"/> demands less, and has a checker of its own.</remarks>
+/// <remarks>A history records the clients' calls and their results. A <see cref="SequentialModel"/> (built in) or a
+/// <see cref="Model{TState}"/> (written by a lab's author) demands linearizability: each operation must seem to take effect at one instant
+/// between its call and its return. <see cref="Sessions"/> demands less, and has a checker of its own.</remarks>
 public abstract class ServiceModel
 {
     private protected ServiceModel()

@@ -19,7 +19,7 @@ internal static class TextContrast
         if (other is null || other == text || usual == text) return usual;
         int at = FirstDifference(text, other);
         string otherUsual = shorten(other);
-        // Test both texts, so that the call for the other text makes the same choice.
+        // A message calls this method once for each of its two texts. The test is symmetric, so that both are cut in the same way.
         bool isDifferenceHidden = usual == otherUsual || OmitsIndex(usual, text, at) || OmitsIndex(otherUsual, other, at);
         return isDifferenceHidden ? AroundDifference(text, other) : usual;
     }

@@ -18,7 +18,8 @@ internal sealed class VersionedKvModel : SequentialModel
 
     public override KeyState Initial => default;
 
-    // Returns null if the operation can't have had its result in this state.
+    // Returns the next state, or null if the operation can't have had its result in this state. operation.Version is the version that a get
+    // returned, or that a put expects the key to have.
     public override KeyState? Apply(KeyState state, Operation operation)
     {
         bool exists = state.Version > 0;
@@ -31,13 +32,14 @@ internal sealed class VersionedKvModel : SequentialModel
         }
 
         bool versionMatches = state.Version == operation.Version;
-        // A put whose outcome the client doesn't know is treated as successful here; the search also tries leaving it out.
+        // An uncertain put (no return, or the result Maybe) is treated as successful here; the search also tries leaving it out.
         if (operation.IsUncertain || operation.Result == OperationResult.Ok)
             return versionMatches ? new KeyState(operation.Value, state.Version + 1) : null;
         // A refused put needs a version mismatch, and must give the right reason: Version if the key exists, and NoKey if it doesn't.
         return !versionMatches && exists == (operation.Result == OperationResult.Version) ? state : null;
     }
 
+    // Completes "the key ...". If Quote shortens the value, it keeps the part that differs from "beside", another value in the message.
     internal override string Describe(KeyState state, string? beside) =>
         state.Version == 0 ? "does not exist" : $"holds {OperationText.Quote(state.Value, beside)} with version {state.Version}";
 
@@ -47,6 +49,7 @@ internal sealed class VersionedKvModel : SequentialModel
     private protected override string? DescribeMisuse(Operation operation)
     {
         if (operation.Version < 0) return $"{operation.Version} is not a version; versions start at 0, for a key that doesn't exist";
+        // An operation that never returned has no result to check.
         if (operation.Return is null) return null;
         return operation.Kind == OperationKind.Get ? MisuseOfGet(operation) : MisuseOfPut(operation);
     }

@@ -6,24 +6,29 @@ namespace Labs.Checking.Models;
 /// <summary>Decides when two states or two results of a <see cref="Model{TState}"/> are equal, by turning each into a canonical
 /// text.</summary>
 /// <remarks>
-/// <para><c>Equals</c> won't do, because it compares collections by reference. So <see cref="ContentText"/> writes a value's content,
-/// guided by its declared type: an array and a list that are both declared as <c>IReadOnlyList&lt;int&gt;</c> give <c>[1, 2]</c>. The
-/// model's author can override this for a type with <c>CompareBy</c>. That takes a function from a value to its content, and not a
-/// comparer, because the search needs a hash of each state, and messages and history files need its text.</para>
-/// <para>In two cases, <see cref="RuntimeContentText"/> takes over, and goes by run-time types. The first is a result whose declared type
-/// has an <i>opaque</i> part: a type that doesn't reveal its content, such as <c>StringBuilder</c>. The second is any value that turns out
-/// to hold a delegate or a cycle. The fallback skips the fields of collections, which may avoid the delegate or cycle, and otherwise
-/// throws. It also ignores <c>CompareBy</c>, so the author gets a warning in both cases.</para>
+/// <para>A lab's author writes such a model to specify a service, and the linearizability checker compares the service's results with the
+/// model's. <c>Equals</c> won't do, because it compares collections by reference. So there are two writers of text:</para>
+/// <list type="bullet">
+/// <item><see cref="ContentText"/>, the usual writer, goes by declared types. An array and a list that are both declared as
+/// <c>IReadOnlyList&lt;int&gt;</c> give <c>[1, 2]</c>. With <c>CompareBy</c>, the author can map a type to other content to write.</item>
+/// <item><see cref="RuntimeContentText"/>, the <i>fallback</i>, goes by run-time types and ignores <c>CompareBy</c>. It skips the fields of
+/// collections, and throws if it still meets a delegate or a cycle.</item>
+/// </list>
+/// <para>The fallback writes any value in which the usual writer meets a delegate or a cycle. It also writes each result whose declared
+/// type has an <i>opaque</i> part: a type that doesn't reveal its content, such as <c>StringBuilder</c>. The author is warned in both
+/// cases.</para>
+/// <para>History files store the texts of results, so changing which types are opaque can change their verdicts.</para>
 /// </remarks>
 internal sealed class ContentEquality
 {
     // Bounds the walk over a type's parts, which can be endless, as for a Nest<T> with a field of type Nest<List<T>>.
     private const int TypesMax = 1000;
 
-    // Caches FindOpaque. The answers depend on Stated and are never invalidated, so Stated must be complete before the first lookup.
+    // Caches FindOpaque. The answers depend on Overrides and are never invalidated, so fill Overrides before the first lookup.
     private readonly ConcurrentDictionary<Type, Type?> _opaqueParts = new();
 
-    /// <summary>The author's <c>CompareBy</c> overrides: for each type, the function that returns the content to compare instead.</summary>
+    /// <summary>The author's <c>CompareBy</c> functions, by the type that they take.</summary>
+    /// <remarks>In each entry, <c>Read</c> is the function, and <c>Type</c> is the type of the content that it returns.</remarks>
     public Dictionary<Type, ContentMember> Overrides { get; } = [];
 
     /// <summary>The declared type of the last value in which <see cref="ContentText"/> met a delegate or a cycle, kept for
@@ -40,8 +45,8 @@ internal sealed class ContentEquality
     }
 
     /// <summary>Returns the text of a result, which goes by run-time types if the declared type has an opaque part.</summary>
-    /// <remarks>States don't need this care. A result with the wrong text can change the verdict, but if equal states seem to differ, the
-    /// check only takes longer.</remarks>
+    /// <remarks>States need no fallback for opaque types. If equal results get different texts, the verdict can be wrong. If equal states
+    /// do, the check only takes longer.</remarks>
     /// <exception cref="InvalidOperationException">The value holds a delegate or a cycle that the fallback can't avoid.</exception>
     public string TextOfResult(object? value, Type declared) =>
         OpaquePartOf(declared) is null ? TextOf(value, declared) : RuntimeContentText.Of(value, declared);
@@ -71,6 +76,7 @@ internal sealed class ContentEquality
     {
         if (seen.Contains(type) || seen.Count > TypesMax || type.IsGenericParameter) return null;
         seen.Add(type);
+        // The shape lists the parts that ContentText would write. Its Type is "type" without any Nullable<>.
         var shape = ContentShape.Of(type);
         // With an override, only the type that its function returns matters. If that is the same type again, inspect it as usual.
         if (Overrides.TryGetValue(shape.Type, out var content) && content.Type != shape.Type) return FindOpaque(content.Type, seen);
@@ -86,12 +92,12 @@ internal sealed class ContentEquality
     {
         if (type.IsAssignableTo(typeof(Delegate))) return true;
 
-        // The private fields of a .NET class, such as StringBuilder, can differ between equal values. A .NET struct is judged by its fields
-        // instead, and "object" stands for the value's run-time class.
+        // A .NET class, such as StringBuilder, is opaque, because its private fields can differ between equal values. A .NET struct is not,
+        // but FindOpaque goes on to inspect its fields. Nor is "object", because the value's run-time class is written instead.
         if (IsLibraryTypeComparedByFields(shape)) return type.IsClass && type != typeof(object);
 
-        // An interface without properties or known implementations (Cases) says nothing about its values. If such an interface had
-        // properties, it would not be open.
+        // An interface is opaque if it has neither known implementations (Cases) nor properties. IsOpen tests for the latter here: an
+        // interface without Cases is open only if it has no properties or items to compare.
         return shape is { IsOpen: true, Type.IsInterface: true, Family.Cases: [] };
     }
 
@@ -99,7 +105,8 @@ internal sealed class ContentEquality
     private static bool IsLibraryTypeComparedByFields(ContentShape shape) =>
         shape.Kind == ContentKind.Record && TypeOrigin.IsLibrary(shape.Type) && !shape.Family.IsException;
 
-    // Lists the types of the members, of a collection's items, and of the known subclasses if those are told apart.
+    // Lists the types of the fields or properties, and of a collection's items. A value of an open type is written as its subclass, so the
+    // known subclasses (Cases) are parts too.
     private static IEnumerable<Type> PartsOf(ContentShape shape) =>
         shape.Members.Select(member => member.Type).Append(shape.Item).Concat(shape.IsOpen ? shape.Family.Cases : []).OfType<Type>();
 }

@@ -45,9 +45,11 @@ internal static class ContentKinds
         typeof(ImmutableSortedDictionary<,>),
     ];
 
-    // The order of the tests matters: a string is also an IEnumerable, and a SortedSet also an ISet.
+    // family.Is(...) tests whether the type is, extends or implements any of the given types, ignoring type arguments. The order of the
+    // tests matters: a string is also an IEnumerable, and a SortedSet also an ISet.
     public static ContentKind Of(TypeFamily family)
     {
+        // A library type is one of .NET's own, from the System namespaces.
         bool isLibrary = TypeOrigin.IsLibrary(family.Type);
         if (family.Type.IsArray) return ContentKind.List;
         if (family.Is(typeof(string), typeof(bool), typeof(Enum))) return ContentKind.Simple;

@@ -5,9 +5,9 @@ namespace Labs.Checking.Models;
 
 /// <summary>A part of a value, such as a field or property, that counts when the checker compares a model's states or results by
 /// content.</summary>
-/// <remarks>The static members select these parts for a <see cref="ContentShape"/>. Values are compared by texts that list the parts in
-/// order, and history files store those texts, so the selection and its order must stay stable. Reflection promises no order, so members
-/// are sorted by metadata token, which is their declaration order.</remarks>
+/// <remarks>The checker compares values by texts that list the parts in order, such as <c>Point(1, 2)</c>. The static members select the
+/// parts of a type for its <see cref="ContentShape"/>. History files store the texts, so the selection and its order must stay stable.
+/// Reflection promises no order, so members are sorted by metadata token, which is their declaration order.</remarks>
 /// <param name="Type">The part's declared type, which decides how the part is compared in turn.</param>
 /// <param name="Read">Gets the part from the value that contains it.</param>
 internal sealed record ContentMember(Type Type, Func<object, object?> Read)
@@ -21,11 +21,13 @@ internal sealed record ContentMember(Type Type, Func<object, object?> Read)
     public static ContentMember LengthsOfArray { get; } = new(typeof(int[]), array => LengthsOf((Array)array));
 
     /// <summary>Lists the fields to compare, including private ones, beginning with those of the topmost base class.</summary>
+    /// <param name="family">The type, with its supertypes.</param>
+    /// <param name="kind">The type's notation. A <c>Simple</c> value, such as a number or string, has no parts.</param>
     public static IEnumerable<ContentMember> FieldsOf(TypeFamily family, ContentKind kind)
     {
         if (kind == ContentKind.Simple) return [];
 
-        // In a collection or an exception, the fields that .NET declares are implementation details, such as a capacity or a stack trace.
+        // In a collection or an exception, the fields of .NET's own (library) classes are implementation details, such as a capacity.
         bool skipsLibraryFields = kind.IsCollection() || family.IsException;
         var owners = TypeFamily.ClassesOf(family.Type).Where(owner => !(skipsLibraryFields && TypeOrigin.IsLibrary(owner)));
         FieldInfo[] fields = [.. owners.SelectMany(owner => owner.GetFields(OwnInstanceMembers).OrderBy(field => field.MetadataToken))];
@@ -37,6 +39,7 @@ internal sealed record ContentMember(Type Type, Func<object, object?> Read)
     /// <remarks>Of the properties that .NET declares, only <c>IGrouping.Key</c> is included. Others, such as <c>Count</c>, add nothing
     /// to the items.</remarks>
     public static IEnumerable<ContentMember> AbstractPropertiesOf(TypeFamily family) => family.Supertypes
+        // Supertypes includes the type itself. For a class, keep only the classes, and skip the interfaces that it implements.
         .Where(owner => owner.IsInterface == family.Type.IsInterface)
         .Where(owner => !TypeOrigin.IsLibrary(owner) || TypeFamily.DefinitionOf(owner) == typeof(IGrouping<,>))
         .SelectMany(owner => owner.GetProperties(OwnInstanceMembers).OrderBy(property => property.MetadataToken))
@@ -48,9 +51,9 @@ internal sealed record ContentMember(Type Type, Func<object, object?> Read)
 
     private static int[] LengthsOf(Array array) => [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
 
-    // Whether a collection with this single field merely wraps another collection, like a class Bag : IEnumerable<int> around a List<int>.
-    // The field would then only repeat the items. But if the field's class extends a collection, that base class holds the items, and the
-    // field is additional content.
+    // Whether the type's only field just holds its items, which are written separately. Examples:
+    // - Bag : IEnumerable<int> with a List<int> field: true, because the field would repeat the items.
+    // - Bag : List<int> with a List<int> field: false, because the base class holds the items, and the field is additional content.
     private static bool HoldsOnlyItems(TypeFamily family, FieldInfo field) =>
         family.FindSupertype(typeof(IEnumerable<>)) is { } sequence
         && field.FieldType.IsAssignableTo(sequence)

@@ -7,9 +7,9 @@ namespace Labs.Checking.Models;
 /// <para>The checker compares a model's states and results by texts such as <c>Point(1, 2)</c>, which <see cref="ContentText"/> writes from
 /// the shapes of their types. Going by the declared type keeps a student's choice of implementation out of the comparison: an array equals
 /// a list if both are declared as <c>IReadOnlyList&lt;int&gt;</c>.</para>
-/// <para>A shape answers two questions, from which its members follow. Its <see cref="ContentKind"/> gives the notation, and its
-/// <see cref="SubclassRule"/> says how to treat a value whose run-time type differs from the declared one. History files store the texts,
-/// so changing a shape can change their verdicts.</para>
+/// <para>Two decisions determine a shape's <see cref="Members"/>. <see cref="ContentKind"/> gives the notation, such as list, set or
+/// record. <see cref="SubclassRule"/> says how to treat a value whose run-time type differs from the declared one. History files store the
+/// texts, so changing a shape can change their verdicts.</para>
 /// </remarks>
 internal sealed class ContentShape
 {
@@ -42,7 +42,7 @@ internal sealed class ContentShape
         OwnCase,
     }
 
-    /// <summary>The type with its supertypes and its known subclasses, which are its <c>Cases</c>.</summary>
+    /// <summary>The type with its supertypes and its <c>Cases</c>, which are the concrete subclasses in the type's own assembly.</summary>
     public TypeFamily Family { get; }
 
     public Type Type { get; }
@@ -57,8 +57,8 @@ internal sealed class ContentShape
     /// <summary>The fields or properties to compare, besides a collection's items, in the order in which they are written.</summary>
     public List<ContentMember> Members { get; }
 
-    /// <summary>Whether values are told apart by their subclass. A type can be open without any known subclass, as <c>object</c>
-    /// is.</summary>
+    /// <summary>Whether a value is written as its subclass, so that values of different subclasses are unequal.</summary>
+    /// <remarks>A type can be open without any known subclass, as <c>object</c> is.</remarks>
     public bool IsOpen => _subclassRule == SubclassRule.OwnCase;
 
     /// <summary>Returns the cached shape of a type. A nullable value type has the shape of its underlying type.</summary>
@@ -68,11 +68,12 @@ internal sealed class ContentShape
     /// <summary>Returns the shape with which to write a value of this declared type: this shape or, for an open type, a
     /// subclass's.</summary>
     /// <remarks>A student may subclass one of the lab's classes, and the added name and fields must not make a right result look wrong. So
-    /// the value counts as its most derived class from outside the submission. If that is only <c>object</c>, or is not of the declared
-    /// type, the student's own class is used.</remarks>
+    /// a student's <c>MyFound : Found</c> is written as the lab's <c>Found</c>. The student's own class is used only if it has no such base
+    /// class of the declared type, other than <c>object</c>.</remarks>
     public ContentShape CaseOf(object value)
     {
         if (!IsOpen || value.GetType() == Type) return this;
+        // ClassesOf runs from object down to the given class, so this is the most derived class from outside the submission.
         var labClass = TypeFamily.ClassesOf(value.GetType()).Last(candidate => !TypeOrigin.IsSubmission(candidate.Assembly));
         bool isLabCase = labClass != typeof(object) && labClass.IsAssignableTo(Type);
         return Of(isLabCase ? labClass : value.GetType());
@@ -98,8 +99,10 @@ internal sealed class ContentShape
     {
         var members = new List<ContentMember>();
         if (family.IsException) members.Add(ContentMember.MessageOfException);
+        // FieldsOf includes private and inherited fields. For a collection or an exception, it omits those that .NET's own classes declare.
         members.AddRange(ContentMember.FieldsOf(family, kind));
         if (rule == SubclassRule.AbstractProperties) members.AddRange(ContentMember.AbstractPropertiesOf(family));
+        // The items of a multidimensional array don't tell 2 by 3 from 3 by 2.
         if (family.Type.IsVariableBoundArray) members.Add(ContentMember.LengthsOfArray);
         return members;
     }

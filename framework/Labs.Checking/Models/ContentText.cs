@@ -10,11 +10,13 @@ namespace Labs.Checking.Models;
 /// <para>The checker must compare the states and results of a model, but <c>Equals</c> compares collections by reference, even inside
 /// records. So two values of a type count as equal if their texts are equal. For example, a record with a list and a set is written as
 /// <c>Cart([2, 1], {"a", "b"})</c>. The items of a set are sorted, so their original order doesn't matter.</para>
-/// <para>This class walks the value recursively, and the <see cref="ContentShape"/> of each declared type says which parts to write. Stored
-/// histories contain these texts, so the format must not change.</para>
+/// <para>This class walks the value recursively. The <see cref="ContentShape"/> of each declared type says what to write: <c>Kind</c> is
+/// the notation, <c>Item</c> is the type of a collection's items (otherwise null), and <c>Members</c> are the fields or properties that
+/// count. Stored histories contain these texts, so the format must not change.</para>
 /// </remarks>
-/// <param name="equality">Holds the functions that the model's author has registered with <c>CompareBy</c>. Each maps a value to the
-/// content that is written in its place.</param>
+/// <param name="equality">Its <c>Overrides</c> hold the functions that the model's author has registered with <c>CompareBy</c>. Each maps a
+/// value of one type to the content that is written in its place.</param>
+/// <param name="text">The buffer to append to.</param>
 /// <param name="writeString">Appends a string: quoted for readable text, or in a cheaper form for hashing.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
@@ -32,6 +34,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
 
     /// <summary>Returns the text of a value, without applying any <c>CompareBy</c> functions.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data: it contains a delegate or a cycle, for example.</exception>
+    /// <remarks><c>TextOf</c> runs <see cref="Write"/> on a new buffer, with <see cref="Quote"/> for the strings.</remarks>
     public static string Of<T>(T value) => DefaultEquality.TextOf(value, typeof(T));
 
     /// <summary>Formats an operation's input as an argument list. A tuple loses its parentheses, as in <c>"a", 1</c>.</summary>
@@ -80,21 +83,21 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _hasMetDelegateOrCycle |= depth > DepthMax;
         if (_hasMetDelegateOrCycle) return;
 
-        // CaseOf switches to the shape of the value's subclass, where subclasses count. But a CompareBy function (in Stated) for the
-        // declared type takes precedence over a function for the subclass.
+        // Where subclasses count, as for a Result that is either Found or Missing, CaseOf returns the shape of the value's subclass. A
+        // CompareBy function for the declared type takes precedence over that subclass and any function for it.
         var declaredShape = ContentShape.Of(declared);
         var shape = equality.Overrides.ContainsKey(declaredShape.Type) ? declaredShape : declaredShape.CaseOf(value);
-        if (equality.Overrides.TryGetValue(shape.Type, out var stated)) WriteWithCompareBy(stated, shape, value, depth + 1);
+        if (equality.Overrides.TryGetValue(shape.Type, out var compareBy)) WriteWithCompareBy(compareBy, shape, value, depth + 1);
         else WriteWithShape(shape, value, depth + 1);
     }
 
-    private void WriteWithCompareBy(ContentMember stated, ContentShape shape, object value, int depth)
+    private void WriteWithCompareBy(ContentMember compareBy, ContentShape shape, object value, int depth)
     {
-        // The function may return the type that it takes, such as a rounded double. Bypass WriteValue then, which would apply the function
-        // again and again.
-        object? content = stated.Read(value);
-        if (content is not null && stated.Type == shape.Type) WriteWithShape(shape.CaseOf(content), content, depth);
-        else WriteValue(content, stated.Type, depth);
+        // Read calls the function, and compareBy.Type is its return type. That may be the type that it takes, as when it rounds a double.
+        // Bypass WriteValue then, which would apply the function again and again.
+        object? content = compareBy.Read(value);
+        if (content is not null && compareBy.Type == shape.Type) WriteWithShape(shape.CaseOf(content), content, depth);
+        else WriteValue(content, compareBy.Type, depth);
     }
 
     private static string TextOfSimple(object value) => value switch
@@ -107,9 +110,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _ => ((IFormattable)value).ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture),
     };
 
-    // Whether the keys of a sorted collection are strings, numbers or the like, in ascending order. Such a collection is written as a set,
-    // because stored histories contain it in that form. Any other sorted collection, such as one with a reversed comparer or with several
-    // tuples as keys, is written as a list, so its order counts.
+    // Whether the keys of a sorted collection are strings, numbers or the like, in ascending order. If so, the collection is written as a
+    // set, because stored histories contain it in that form. Otherwise, as with a reversed comparer, it is written as a list.
     private static bool IsAscending(IEnumerable items)
     {
         object?[] keys = [.. ((items as IDictionary)?.Keys ?? items).Cast<object?>()];
@@ -121,8 +123,12 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         });
     }
 
-    // Writes a simple value as 1, a dictionary entry as "a": 1, and a collection without further members as [1, 2]. A tuple gets
-    // parentheses, and any other value also gets its type's name, as in Point(1, 2).
+    // The notations, in the order of the branches:
+    // - a simple value: "a" or 1
+    // - a dictionary entry: "a": 1
+    // - a collection without further members: [1, 2] or {1, 2}
+    // - a tuple: (1, 2)
+    // - anything else: Point(1, 2)
     private void WriteWithShape(ContentShape shape, object value, int depth)
     {
         if (value is Delegate or Type or Task) _hasMetDelegateOrCycle = true;

@@ -3,9 +3,13 @@ using Labs.Checking.Search;
 namespace Labs.Checking.Models;
 
 /// <summary>Adapts a <see cref="Model{TState}"/>, which a lab's author has defined, to the linearizability search.</summary>
-/// <remarks>The search knows only numbered states, while such a model has arbitrary objects as states and a function for each operation.
-/// This class splits a history into independent groups, compiles a <see cref="ModelAutomaton"/> for each group, and words the explanation
-/// of a violation. Every operation must have an <see cref="Operation.ModelCall"/>, which holds its keys and its function.</remarks>
+/// <remarks>
+/// <para>The search looks for a <i>legal order</i>: a sequence of the recorded operations in which the model allows every result. It knows
+/// only numbered states, while such a model has arbitrary objects as states and a function for each operation. The checker calls
+/// <see cref="Split"/>, then <see cref="Compile"/> for each group, and <see cref="Explain"/> only for a group without a legal order.</para>
+/// <para>Every operation must have an <see cref="Operation.ModelCall"/>. Its <c>Keys</c> name the parts of the state that the operation
+/// touches. Its <c>Outcomes</c> function lists, for a given state, each possible result (as text) with the next state.</para>
+/// </remarks>
 internal sealed class CustomSearchModel(object? initial, Type stateType) : ISearchModel
 {
     private const int AlternativesShownMax = 3;
@@ -36,23 +40,30 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
             .Select(group => group.ToArray())];
     }
 
+    /// <summary>Builds the automaton for one group, which numbers the model's states as the search reaches them.</summary>
     public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => new ModelAutomaton(this, operations, limit);
 
     /// <summary>Replays a legal order, and describes the resulting state and the results that it allows for the blocked
     /// operation.</summary>
     /// <remarks>The text completes a sentence that begins with "the state", as in "is [1, 2], so the result must be 1".</remarks>
+    /// <param name="order">The longest legal order that the search found.</param>
+    /// <param name="blocked">The operation that can't follow that order. Its <c>Value</c> is the result that the client got.</param>
+    /// <param name="isFirst">Whether it is certain that no other order gets further; false if a limit ended the search for one.</param>
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
         var automaton = new ModelAutomaton(this, order, new SearchLimit(CheckLimit.None));
+        // ClassOf holds the automaton's input symbol for each operation of the order, so this runs the automaton over the whole order.
         int finalState = automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step);
 
         // An operation may have several outcomes, so the same order can end in several of the model's states.
         var states = automaton.StatesOf(finalState).ToList();
         var results = states.SelectMany(blocked.ModelCall!.Outcomes).Select(outcome => outcome.Result).ToList();
+        // No outcome means that the operation blocks in this state.
         string expectation = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results, blocked.Value)}";
         var texts = states.Select(state => Equality.TextOf(state, stateType));
         return new Contradiction(blocked.Key, order, $"is {AnyOf(texts, beside: null)}, so {expectation}", blocked, isFirst)
         {
+            // The most similar of the results shown. If the message shortens the wrong result, it keeps the part that differs from this.
             RightValue = TextContrast.Closest(blocked.Value, results.Distinct().Take(AlternativesShownMax)),
         };
     }

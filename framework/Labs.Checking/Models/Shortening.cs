@@ -9,7 +9,9 @@ internal static class Shortening
     public static string InMiddle(string text) =>
         text.Length <= UncutLengthMax ? text : InMiddle(text, UncutLengthMax / 3, UncutLengthMax / 2);
 
-    /// <inheritdoc cref="Wire.Ellipsis.InMiddle"/>
+    /// <summary>Keeps at most <paramref name="head"/> characters of the start and <paramref name="tail"/> of the end.</summary>
+    /// <remarks>Brackets and quotes stay well formed. If the middle can't be cut cleanly, the end is cut instead. A text with no safe place
+    /// for a cut, like a single number, is returned unchanged.</remarks>
     public static string InMiddle(string text, int head, int tail) => Wire.Ellipsis.InMiddle(text, head, tail);
 
     /// <summary>Shortens a text that a message contrasts with another text, keeping the place where the two first differ.</summary>

@@ -6,8 +6,8 @@ namespace Labs.Checking.Models;
 
 /// <summary>Hashes the states of a model, so that the linearizability search can recognize a state that it has reached before.</summary>
 /// <remarks>States must be compared by content, which <see cref="ContentText"/> writes as text. Keeping the text of every state would take
-/// too much memory, so the search keeps only a 128-bit hash of the text, the <i>fingerprint</i>. States with the same fingerprint are
-/// treated as equal. An instance reuses its buffer, and is not thread-safe.</remarks>
+/// too much memory, so the search keeps only a 128-bit hash of the text. States with the same hash are treated as equal. An instance reuses
+/// its buffer, and is not thread-safe.</remarks>
 internal sealed class StateHasher
 {
     // Successive states usually share their string objects. So a long string is hashed only once, and its hash is cached by reference.
@@ -20,11 +20,13 @@ internal sealed class StateHasher
 
     public StateHasher(ContentEquality equality, Type stateType)
     {
+        // The writer appends to _text, and calls WriteString for each string in a state. "equality" has the model's custom comparisons.
         _writer = new ContentText(equality, _text, WriteString);
         _stateType = stateType;
     }
 
     /// <summary>The total number of characters hashed so far, as a measure of the time and memory that the states have cost.</summary>
+    /// <remarks>The search gives up when this count exceeds a limit, so a longer format makes it give up sooner.</remarks>
     public long CharactersHashed { get; private set; }
 
     public UInt128 HashState(object? state)

@@ -5,8 +5,8 @@ namespace Labs.Checking.Models;
 
 /// <summary>Answers questions about a type's supertypes and subclasses, from which <see cref="ContentShape"/> decides how values of the
 /// type are compared.</summary>
-/// <remarks>Values are compared by their texts, which stored histories contain. So no result may depend on the unspecified order in which
-/// reflection lists interfaces.</remarks>
+/// <remarks>The checker compares values by texts such as <c>Point(1, 2)</c>, and stored histories contain those texts. So no answer may
+/// depend on the unspecified order in which reflection lists interfaces.</remarks>
 internal sealed class TypeFamily(Type type)
 {
     public Type Type => type;

@@ -57,8 +57,8 @@ public static class Convergence
                 return $"server {i} has {Describe(replicas[i], value)}, but server 0 has {Describe(replicas[0], replicas[i].Value)}";
         }
 
-        // The replicas agree. An uncertain put, whose client never learned the outcome, may have been lost. A confirmed put must not be
-        // newer than what the replicas hold.
+        // The replicas agree. No confirmed put may have a higher stamp than theirs. An uncertain put, whose client never learned the
+        // outcome, is exempt, because it may have been lost.
         if (puts.Where(put => !put.IsUncertain).MaxBy(put => put.Version) is { } newest && newest.Version > stamp)
             return $"all servers have {Describe(replicas[0], newest.Value)}, but {OperationText.Quote(newest.Value, value)} was put with stamp {newest.Version}";
         // The value must come from a client's put. The stamp of an uncertain put is unknown, so only its value has to match.

@@ -5,15 +5,18 @@ namespace Labs.Checking.Replicas;
 /// <remarks>
 /// <para>A <i>session</i> is the sequence of one client's operations. Each put has a <i>stamp</i> (<see cref="Operation.Version"/>) that
 /// orders the puts of its key, and a get has the stamp of the put whose value it returned.</para>
-/// <para>The vector clock <see cref="Seen"/> says how many operations of each session this client has seen. <see cref="FindHighestStamp"/>,
-/// called on each of those sessions, translates the count into the highest stamp of a key. The client's next get of the key must not return
-/// a lower stamp.</para>
+/// <para>The vector clock <see cref="Seen"/> says how many operations of each session this client has seen. For example:</para>
+/// <list type="number">
+/// <item>Ana puts x with stamp 5, and then puts y. The put of y carries a copy of her clock, which covers her first operation.</item>
+/// <item>Ben gets that y. <see cref="RecordGet"/> merges the copy into his clock, and <see cref="Add"/> then counts the get itself.</item>
+/// <item>Ben gets x. <see cref="FindHighestStamp"/> on Ana's session, with Ben's count for her, finds 5. A lower stamp is stale.</item>
+/// </list>
 /// </remarks>
 /// <param name="index">This session's position in every vector clock.</param>
 internal sealed class Session(int index, int sessionCount)
 {
-    // For each key, the operations that raised the highest stamp so far, in order. Count is the operation's position in this session,
-    // starting at 1. Both the counts and the stamps increase, which allows a binary search.
+    // For each key, its "peaks": the operations that raised the key's highest stamp in this session, in order. Count is the operation's
+    // position in this session, starting at 1. Both the counts and the stamps increase, which allows a binary search.
     private readonly Dictionary<string, List<(int Count, Operation Operation)>> _peaksByKey = [];
 
     // Each get that returned a put's value, with that put. This list serves only to explain a violation.
@@ -33,8 +36,8 @@ internal sealed class Session(int index, int sessionCount)
         if (peaks.Count == 0 || peaks[^1].Operation.Version < operation.Version) peaks.Add((Seen[index], operation));
     }
 
-    /// <summary>Records that a get returned the value of a put, and merges the put's vector clock, if it is known, into this session's
-    /// clock.</summary>
+    /// <summary>Records that a get returned the value of a put, and merges the put's vector clock into this session's clock.</summary>
+    /// <param name="put">The put. Its <c>Seen</c> is the writer's clock at the time of the call; null if that is unknown.</param>
     public void RecordGet(Operation get, SessionPut put)
     {
         _gets.Add((get, put));
@@ -47,6 +50,7 @@ internal sealed class Session(int index, int sessionCount)
     public (int Count, Operation Operation)? FindHighestStamp(string key, int count)
     {
         if (!_peaksByKey.TryGetValue(key, out var peaks)) return null;
+        // Binary search for the number of peaks within the first "count" operations.
         int low = 0;
         for (int high = peaks.Count; low < high;)
         {

@@ -2,6 +2,8 @@ namespace Labs.Checking.Replicas;
 
 /// <summary>A violation of a session guarantee, such as read-your-writes, with the operations that prove it and methods to describe
 /// it.</summary>
+/// <remarks>The operations are gets and puts. <see cref="Operation.Version"/> holds the <i>stamp</i>, the number with which the store
+/// orders the puts of a key. A put of <see langword="null"/> deletes the key.</remarks>
 /// <param name="Summary">The problem, in one sentence without a full stop.</param>
 /// <param name="Operations">The operations that prove the violation, in the order in which the description lists them.</param>
 public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, IReadOnlyList<Operation> Operations)
@@ -36,7 +38,7 @@ public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, 
             (_, null) => $"deleted {key}",
             (_, var value) => $"put {OperationText.Quote(value, mostSimilarValue)} in {key}",
         };
-        // An uncertain operation has no known stamp, and stamp 0 means that the key was never put.
+        // The stamp is unknown if the client never learned the outcome (IsUncertain). Stamp 0 means that the key was never put.
         string stamp = operation.IsUncertain || operation.Version == 0 ? "" : $" with stamp {operation.Version}";
         return $"{client?.Invoke(operation.Client) ?? $"client {operation.Client}"} {action}{stamp}, {OperationText.DescribeTimes(operation, time)}";
     }

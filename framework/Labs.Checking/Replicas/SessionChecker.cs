@@ -15,6 +15,7 @@ public static class SessionChecker
 {
     /// <summary>Checks a history, and stops at the first violation.</summary>
     /// <param name="operations">The operations, in any order. Puts of the same key must have different values.</param>
+    /// <returns>The violation, if any, and the number of gets that could have revealed one.</returns>
     public static SessionResult Check(IReadOnlyList<Operation> operations)
     {
         ArgumentNullException.ThrowIfNull(operations);

@@ -9,6 +9,7 @@ internal sealed class SessionModel : ServiceModel
 
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Get, OperationKind.Put];
 
+    // Says what makes a get or put malformed, or returns null if it is well-formed.
     private protected override string? DescribeMisuse(Operation operation) => operation switch
     {
         // A client that never learned the outcome has no stamp to report.
