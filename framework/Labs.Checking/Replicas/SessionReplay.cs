@@ -9,12 +9,13 @@ namespace Labs.Checking.Replicas;
 /// session's clock, and a get that shows the put merges that copy into its own session's clock. A get is stale if its clock covers an
 /// operation on the same key with a higher stamp. For example, Ana puts x and then y. If Ben gets that y, he has seen both puts, and must
 /// not get an older x.</para>
-/// <para>Coarse timestamps can hide the order of some operations of a session. These form a single <see cref="SessionStep"/>, and each is
-/// compared only with what the session had seen before that step. So coarse timestamps can hide a violation, but must never cause a false
-/// one.</para>
+/// <para>The replay goes through <see cref="SessionStep"/>s. A step is normally one call of a put, or one return of a get or put. If equal
+/// timestamps hide the order of a session's operations, they share a step, and each is compared only with what the session had seen before
+/// that step. So coarse timestamps can hide a violation, but must never cause a false one.</para>
 /// </remarks>
 internal sealed class SessionReplay
 {
+    // The steps of all clients, sorted by Moment, which is the timestamp plus a tie-breaker.
     private readonly List<SessionStep> _steps;
 
     // The steps that have not been replayed yet, by client. A session can get ahead of the loop in Run; see the end of CheckGet.
@@ -26,8 +27,8 @@ internal sealed class SessionReplay
     private readonly Dictionary<long, Session> _sessions = [];
     private readonly Dictionary<Operation, SessionPut> _puts = new(ReferenceEqualityComparer.Instance);
 
-    // The stamp of an uncertain put, whose client never learned the outcome, is unknown. Such a put is looked up by its value, and enters
-    // _putsByStamp only when a get returns that value.
+    // A put is "uncertain" if its client never learned the outcome, so that its stamp is unknown. Such a put is looked up by its value, and
+    // enters _putsByStamp only when a get returns that value.
     private readonly Dictionary<(string Key, long Stamp), SessionPut> _putsByStamp = [];
     private readonly Dictionary<(string Key, string? Value), List<SessionPut>> _uncertainPuts = [];
 
@@ -36,7 +37,7 @@ internal sealed class SessionReplay
         _steps = SessionStep.AllOf(operations);
         _remainingSteps = _steps.GroupBy(step => step.Client).ToDictionary(steps => steps.Key, steps => new Queue<SessionStep>(steps));
         long[] clients = [.. operations.Select(operation => operation.Client).Distinct()];
-        foreach (long client in clients) _sessions.Add(client, new Session(_sessions.Count, clients.Length));
+        foreach (long client in clients) _sessions.Add(client, new Session(index: _sessions.Count, sessionCount: clients.Length));
         foreach (var put in operations.Where(operation => !operation.IsRead)) _puts.Add(put, new SessionPut(put));
     }
 
@@ -81,8 +82,9 @@ internal sealed class SessionReplay
     /// <summary>Replays a session's remaining steps up to and including a moment.</summary>
     private SessionAnomaly? Advance(long client, (long Time, StepPhase Phase) until)
     {
-        // CheckGet calls this method recursively. With equal timestamps, that can lead back to a session that is in the middle of a get,
-        // and which must not move past that get. The clock of the put that CheckGet needs may then still be unknown.
+        // CheckGet calls this method recursively. With equal timestamps, the recursion can come back to a session that is in the middle of
+        // a get, and must not move past that get. The put that CheckGet asked for is then left without a clock for now. That can only hide
+        // a violation.
         bool isAlreadyAdvancing = !_advancingClients.Add(client);
         if (isAlreadyAdvancing) return null;
         var remaining = _remainingSteps[client];
@@ -100,6 +102,7 @@ internal sealed class SessionReplay
         var session = _sessions[step.Client];
         if (step.IsCall)
         {
+            // Each put gets a copy of the session's vector clock, Seen.
             foreach (var put in step.Operations) _puts[put].Seen = [.. session.Seen];
             return null;
         }
@@ -110,6 +113,7 @@ internal sealed class SessionReplay
             if ((operation.IsRead ? CheckGet(operation) : CheckPut(operation)) is { } anomaly) return anomaly;
         }
 
+        // Update the clock: RecordGet merges in the clock of the put that was shown, and Add counts the session's own operation.
         foreach (var operation in step.Operations.Where(operation => !FindsNothing(operation)))
         {
             if (operation.IsRead) session.RecordGet(operation, _putsByStamp[(operation.Key, operation.Version)]);
@@ -155,10 +159,9 @@ internal sealed class SessionReplay
         if (!_uncertainPuts.TryGetValue((get.Key, get.Value), out var putsOfValue)) return null;
         var put = putsOfValue.Find(candidate => candidate.Operation.Call <= get.Return);
         if (put is null) return null;
-        // If several puts have this value, any of them may have taken effect. Use a stand-in without a clock, from which the reader learns
-        // nothing.
+        // If several puts have this value, any of them may have taken effect. Use a stand-in without a clock, which adds nothing to the
+        // reader's clock. A single put is removed from the list instead, so that a later get can't match it with a different stamp.
         if (putsOfValue.Count > 1) put = new SessionPut(put.Operation);
-        // A single put takes effect only once, so a later get must not match it with a different stamp.
         else putsOfValue.Clear();
         _putsByStamp.Add((get.Key, get.Version), put);
         return put;
@@ -171,10 +174,11 @@ internal sealed class SessionReplay
         SeenOperation? newest = null;
         foreach (var session in _sessions.Values)
         {
-            if (session.FindHighestStamp(key, reader.Seen[session.Index]) is { } peak
-                && (newest is null || peak.Operation.Version > newest.Value.Operation.Version))
+            // Search only those first operations of this session that the reader's clock covers.
+            if (session.FindHighestStamp(key, reader.Seen[session.Index]) is { } highest
+                && (newest is null || highest.Operation.Version > newest.Value.Operation.Version))
             {
-                newest = new SeenOperation(session, peak.Count, peak.Operation);
+                newest = new SeenOperation(session, highest.Count, highest.Operation);
             }
         }
 
@@ -185,7 +189,7 @@ internal sealed class SessionReplay
     // put, or through another session.
     private static SessionAnomaly StaleGetAnomaly(Session reader, SeenOperation seen, Operation get)
     {
-        var (session, count, newer) = seen;
+        var (session, position, newer) = seen;
         if (session == reader)
         {
             return newer.IsRead
@@ -193,8 +197,9 @@ internal sealed class SessionReplay
                 : new(SessionGuarantee.ReadYourWrites, "a get shows a put that is older than the session's own last put", [newer, get]);
         }
 
-        // The reader's earlier sourceGet showed a put whose clock covered the newer operation.
-        var (sourceGet, put) = reader.FindFirstSighting(session.Index, count);
+        // The reader learned of the newer operation indirectly: sourceGet is its first get that showed a put whose clock covers that
+        // operation.
+        var (sourceGet, put) = reader.FindFirstSighting(session.Index, position);
         Operation[] evidence = [newer, put.Operation, sourceGet, get];
         return !newer.IsRead && newer.Client == put.Operation.Client
             ? new(SessionGuarantee.MonotonicWrites, "a session sees a put, but not an earlier put by the same writer", evidence)

@@ -3,11 +3,13 @@ namespace Labs.Checking.Search;
 /// <summary>A service's model compiled into a deterministic automaton for the operations of one key, so that the linearizability search
 /// works only with integers.</summary>
 /// <remarks>
-/// <para>States are numbered from 0. States that none of the operations can tell apart may be merged, so that the search visits them only
-/// once. Equivalent operations form a <i>class</i>, such as all gets that returned "a", and a <i>step</i> applies a class to a state. The
-/// search itself evaluates the steps that follow a simple <see cref="StepRule"/>. The others are computed on demand and cached.</para>
-/// <para>A subclass must register all classes with <see cref="RegisterClass"/> in its constructor, because the layout of the cache depends
-/// on their count.</para>
+/// <para>The search looks for an order of the operations in which each has the result that its client saw. An operation includes its
+/// result, so a get that returned "a" is legal only in a state whose value is "a".</para>
+/// <para>States are numbered from 0, and states that no operation can tell apart may be merged. Equivalent operations form a <i>class</i>,
+/// such as all gets that returned "a". A <i>step</i> applies a class to a state. For speed, the search evaluates the simple
+/// <see cref="StepRule"/>s itself, and calls <see cref="Step"/> only for <see cref="StepRule.Computed"/>.</para>
+/// <para>A subclass's constructor must set <see cref="Initial"/> and <see cref="ClassOf"/>, and call <see cref="RegisterClass"/> for every
+/// class. Adding a class later would corrupt the cache of steps, whose layout depends on the number of classes.</para>
 /// <para>A subclass may also describe <i>demands</i>, which let <see cref="LookAhead"/> prune dead ends early. For example, a get that
 /// returned "a" demands that the value is "a", and a put of "a" <i>produces</i> that demand. Once no producer is left, a state that can't
 /// lead to "a" is a dead end.</para>
@@ -20,9 +22,11 @@ internal abstract class Automaton
     /// <summary>Returned instead of a demand's number if a class has no demand.</summary>
     public const int NoDemand = -1;
 
-    // The table stores each next state plus TableOffset, so that even Illegal differs from the 0 of an entry that was never filled.
+    // _table stores each next state plus TableOffset, so that even Illegal (-1) differs from the 0 of an entry that was never filled.
     private const int NotComputed = 0;
     private const int TableOffset = 2;
+
+    // Keeps _table within 16 MiB.
     private const int TableLengthMax = 1 << 22;
 
     private readonly Dictionary<StepClass, int> _classNumbers = [];
@@ -35,14 +39,13 @@ internal abstract class Automaton
 
     public int Initial { get; protected init; }
 
-    /// <summary>The most restrictive state: whatever is legal in it is also legal in every other state. It is -1 if there is no such
-    /// state.</summary>
-    /// <remarks>Typically, it stands for all values that no read has returned. A legal order stays legal if an operation that leads to this
-    /// state is removed, which the search uses as a shortcut.</remarks>
+    /// <summary>The state that stands for all values that no read has returned; -1 if the automaton has no such state.</summary>
+    /// <remarks>Every operation that is legal in this state must be legal in all other states too. The search relies on that to handle the
+    /// writes that lead here in bulk, instead of trying each of their orders.</remarks>
     public int UnobservedState { get; protected init; } = -1;
 
-    /// <summary>The bytes that the automaton has reserved from the search's memory limit. Its owner releases them after the
-    /// search.</summary>
+    /// <summary>The bytes that a subclass has taken with <see cref="SearchLimit.Reserve"/>, which the checker releases after its last
+    /// search with this automaton.</summary>
     public long ReservedBytes { get; protected set; }
 
     /// <summary>For each of the compiled operations, in their given order, the index of its class in <see cref="Classes"/>.</summary>
@@ -84,7 +87,9 @@ internal abstract class Automaton
     /// <summary>Returns the demand of a class's operations, or <see cref="NoDemand"/>.</summary>
     protected virtual int Demand(int classId) => NoDemand;
 
-    /// <summary>Returns the demands that may be met after an operation of a class.</summary>
+    /// <summary>Returns the demands that may be met after an operation of a class, from any state.</summary>
+    /// <remarks>If an operation can lead towards a demand from a state that <see cref="CanLeadTo"/> rules out, that demand must be listed.
+    /// Otherwise, the search prunes legal orders.</remarks>
     protected virtual ArraySegment<int> Produces(int classId) => [];
 
     /// <summary>Returns the next state, or <see cref="Illegal"/>. It is called at most once for each state and class.</summary>

@@ -10,11 +10,13 @@ internal sealed class BuiltInSearchModel(SequentialModel model) : ISearchModel
 
     public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => model.Compile(operations);
 
+    /// <summary>Replays the longest legal order, to report the key's value at the point where the search got stuck.</summary>
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
         // The automaton has accepted this order, so Apply never returns null, which would mean an illegal step.
         var state = order.Aggregate(model.Initial, (state, operation) => model.Apply(state, operation)!.Value);
-        string described = model.Describe(state, OperationText.ObservedValue(blocked));
+        // Describe shortens a long value. Given the value that the blocked operation saw, it keeps their first difference visible.
+        string described = model.Describe(state, beside: OperationText.ObservedValue(blocked));
         return new Contradiction(blocked.Key, order, described, blocked, isFirst) { RightValue = state.Value };
     }
 }

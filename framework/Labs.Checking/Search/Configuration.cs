@@ -3,10 +3,12 @@ namespace Labs.Checking.Search;
 /// <summary>The current node of a <see cref="LinearizationSearch"/>: which operations are <i>done</i> (placed in the order that is being
 /// built), and the model's state after them.</summary>
 /// <remarks>
-/// <para>The search changes this single instance as it descends, and undoes the changes when it backtracks. It also remembers every visited
-/// configuration, so the set of done operations needs a compact form. Take the operations in the order of their returns: the
-/// <i>frontier</i> counts those at the start that are all done, and a bit mask covers the done operations beyond it. For example, if A, B,
-/// C and D return in this order, and only C is not done, the frontier is 2 and the mask has the bit of D.</para>
+/// <para>The search looks for a legal order of concurrent operations. It changes this single instance as it descends, and undoes the
+/// changes when it backtracks.</para>
+/// <para>The search also remembers every visited configuration, so the set of done operations needs a compact form. Take the operations in
+/// the order of their returns: the <i>frontier</i> counts those at the start that are all done, and a bit mask covers the done operations
+/// beyond it. For example, if A, B, C and D return in this order, and only C is not done, the frontier is 2 and the mask has the bit of
+/// D.</para>
 /// <para>Operations are indexes into the arrays of <see cref="SearchInput"/>. An <i>optional</i> operation may never have taken effect, so
 /// the search may also <i>drop</i> it, which counts as done.</para>
 /// <para>This is a mutable struct only to save the search an indirection, so never copy it.</para>
@@ -17,8 +19,11 @@ internal struct Configuration
     /// backtracking.</summary>
     public Position At;
 
-    private readonly SearchInput _problem;
+    private readonly SearchInput _input;
+
+    // The lists of the operations that are not done; see ReadsHead. Operations must be restored in the reverse order of their removal.
     private readonly DancingLinks _remaining;
+
     private readonly bool[] _isDone;
 
     // The undo stack: its first At.Done entries are the operations that were done or dropped, in that order.
@@ -27,22 +32,25 @@ internal struct Configuration
     // The buffer that Key returns. Word 0 is packed from At, and the other words are the Mask itself.
     private readonly ulong[] _key;
 
-    public Configuration(SearchInput problem, StepClass[] classes)
+    /// <summary>Creates the configuration in which nothing is done. The caller must set the initial state.</summary>
+    /// <param name="classes">The effect of each class of equivalent operations. <see cref="SearchInput.Class"/> maps an operation to its
+    /// index here.</param>
+    public Configuration(SearchInput input, StepClass[] classes)
     {
-        _problem = problem;
-        (ReadsHead, WritesHead, OptionalHead, UnobservedHead) = (problem.Count, problem.Count + 1, problem.Count + 2, problem.Count + 3);
-        _remaining = new DancingLinks(problem.Count, rings: 4);
-        _isDone = new bool[problem.Count];
-        _trail = new TrailEntry[problem.Count];
-        _key = new ulong[problem.MaskWordCount + 1];
-        LookAhead = new LookAhead(problem);
+        _input = input;
+        (ReadsHead, WritesHead, OptionalHead, UnobservedHead) = (input.Count, input.Count + 1, input.Count + 2, input.Count + 3);
+        _remaining = new DancingLinks(input.Count, rings: 4);
+        _isDone = new bool[input.Count];
+        _trail = new TrailEntry[input.Count];
+        _key = new ulong[input.MaskWordCount + 1];
+        LookAhead = new LookAhead(input);
         Longest = new LongestOrder(_trail);
-        for (int i = 0; i < problem.Count; i++) _remaining.Add(i, ListHeadOf(i, classes));
+        for (int i = 0; i < input.Count; i++) _remaining.Add(i, ListHeadOf(i, classes));
     }
 
-    // Each operation that is not done is in one of four circular linked lists, sorted by call time: reads, writes, optional operations, and
-    // unobserved writes, whose values no read returned. The head of a list is a sentinel node with a number above those of the operations.
-    // Iterate with Next, from the head until the head comes up again.
+    // Each operation that is not done is in one of four circular linked lists, sorted by call time. ListHeadOf chooses the list. A write is
+    // "unobserved" if no read in the whole history returned its value. The head of a list is a sentinel node, whose number is above those
+    // of the operations. Iterate with Next, from the head until the head comes up again.
     public int ReadsHead { get; }
 
     public int WritesHead { get; }
@@ -59,17 +67,18 @@ internal struct Configuration
     public LongestOrder Longest { get; }
 
     /// <summary>A bit for each operation that is done, but that the frontier has not passed yet.</summary>
-    /// <remarks>The bit's index is the operation's <see cref="SearchInput.Slot"/>. Operations that don't overlap in time can share a slot,
-    /// which keeps the mask short.</remarks>
+    /// <remarks>The bit's index is the operation's <see cref="SearchInput.Slot"/>. To keep the mask short, operations that don't overlap in
+    /// time can share a slot. That is safe because the later operation can't be done until the frontier has passed the earlier
+    /// one.</remarks>
     public readonly Span<ulong> Mask => _key.AsSpan(1);
 
     /// <summary>Whether every operation that returned is done, so that the search has found a legal order.</summary>
-    public readonly bool IsComplete => At.Frontier == _problem.IndexesByReturn.Length;
+    public readonly bool IsComplete => At.Frontier == _input.IndexesByReturn.Length;
 
     /// <summary>The remaining operation that returns first, which must be done or dropped before any operation called after that
     /// return.</summary>
     /// <remarks>It exists only while <see cref="IsComplete"/> is false.</remarks>
-    public readonly int Due => _problem.IndexesByReturn[At.Frontier];
+    public readonly int Due => _input.IndexesByReturn[At.Frontier];
 
     public readonly bool IsDone(int operation) => _isDone[operation];
 
@@ -92,30 +101,32 @@ internal struct Configuration
     public void MarkDone(int operation, bool isDropped = false)
     {
         _remaining.Remove(operation);
-        LookAhead.Remove(_problem.Class[operation], _problem.IsOptional[operation]);
+        LookAhead.Remove(_input.Class[operation], _input.IsOptional[operation]);
         _isDone[operation] = true;
         _trail[At.Done++] = new TrailEntry(operation, isDropped);
 
         // "slot >> 6" selects the 64-bit word. The shift needs no "% 64", because C# uses only the low 6 bits of its count for a ulong.
         var mask = Mask;
-        mask[_problem.Slot[operation] >> 6] |= 1UL << _problem.Slot[operation];
+        mask[_input.Slot[operation] >> 6] |= 1UL << _input.Slot[operation];
         // Move the frontier past all operations that are now done without a gap. Their bits are cleared, so that later operations can reuse
         // the slots.
-        for (; !IsComplete && _isDone[Due]; At.Frontier++) mask[_problem.Slot[Due] >> 6] &= ~(1UL << _problem.Slot[Due]);
+        for (; !IsComplete && _isDone[Due]; At.Frontier++) mask[_input.Slot[Due] >> 6] &= ~(1UL << _input.Slot[Due]);
     }
 
     /// <summary>Backtracks to an earlier configuration on the current path, by undoing the later operations in reverse order.</summary>
     public void ReturnTo(in Position earlier, ReadOnlySpan<ulong> earlierMask)
     {
+        // Longest reads _trail directly, so let it copy the order before the order is undone.
         Longest.KeepIfLonger(At.Frontier, At.Done);
         while (At.Done > earlier.Done)
         {
             int operation = _trail[--At.Done].Operation;
             _remaining.Restore(operation);
-            LookAhead.Restore(_problem.Class[operation], _problem.IsOptional[operation]);
+            LookAhead.Restore(_input.Class[operation], _input.IsOptional[operation]);
             _isDone[operation] = false;
         }
 
+        // The entries from here on will be overwritten, so Longest must include them in its next copy.
         Longest.TrailWasCutTo(At.Done);
         At = earlier;
         earlierMask.CopyTo(Mask);
@@ -123,10 +134,10 @@ internal struct Configuration
 
     private readonly int ListHeadOf(int operation, StepClass[] classes)
     {
-        int classId = _problem.Class[operation];
-        if (_problem.IsOptional[operation]) return OptionalHead;
+        int classId = _input.Class[operation];
+        if (_input.IsOptional[operation]) return OptionalHead;
         if (classes[classId].IsRead) return ReadsHead;
-        return _problem.Automaton.IsUnobservedWrite(classId) ? UnobservedHead : WritesHead;
+        return _input.Automaton.IsUnobservedWrite(classId) ? UnobservedHead : WritesHead;
     }
 }
 

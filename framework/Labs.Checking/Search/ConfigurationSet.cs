@@ -20,7 +20,8 @@ internal sealed class ConfigurationSet(int words, SearchLimit limit) : IDisposab
 
     private ulong[] _table = new ulong[CapacityMin * words];
 
-    // The number of slots minus 1. That number is a power of two, and doubles when the table is half full.
+    // The number of slots minus 1. The number of slots is a power of two. It doubles when the table is half full, so probing always reaches
+    // an empty slot.
     private int _slotMask = CapacityMin - 1;
 
     public int Count { get; private set; }

@@ -10,13 +10,13 @@ internal readonly struct DancingLinks
     private readonly int[] _previous;
 
     /// <summary>Creates empty rings.</summary>
-    /// <param name="count">The number of operations. Ring r begins and ends at a sentinel, its <i>head</i>, with the number count +
-    /// r.</param>
+    /// <remarks>The operations have the numbers 0 to count - 1. Ring r begins and ends at a sentinel, its <i>head</i>, whose number is
+    /// count + r.</remarks>
     public DancingLinks(int count, int rings)
     {
         _next = new int[count + rings];
         _previous = new int[count + rings];
-        for (int ring = count; ring < count + rings; ring++) _next[ring] = _previous[ring] = ring;
+        for (int head = count; head < count + rings; head++) _next[head] = _previous[head] = head;
     }
 
     /// <summary>Appends an operation to the ring whose head has the number <paramref name="ring"/>.</summary>

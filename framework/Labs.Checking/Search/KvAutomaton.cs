@@ -8,19 +8,20 @@ namespace Labs.Checking.Search;
 /// <para>Texts are never concatenated. The values that gets returned are sorted, so those with a common prefix are adjacent, and a prefix
 /// is stored as a range of values and a length. For example, if gets returned "ab", "ac" and "b", then "a" is the first two values with the
 /// length 1. An append narrows the range by binary search.</para>
-/// <para>The search handles equal operations as one <i>class</i>. To let it see dead ends early (<see cref="LookAhead"/>), a get
-/// <i>demands</i> the value that it returned, and a put <i>produces</i> the demands that can be met after it without another put.</para>
+/// <para>The search handles equal operations as one <i>class</i>, whose <see cref="StepClass"/> gives their effect. A get is legal in only
+/// one state, a put always leads to the same state, and only appends need <see cref="Compute"/>.</para>
 /// <para>This class must allow the same steps as <see cref="KvModel.Apply"/>, which replays operations to explain a violation.</para>
 /// </remarks>
 internal sealed class KvAutomaton : Automaton
 {
-    // State 0 stands for all texts that are not a prefix of any value. Next come the whole values (see StateOfValue), and then the shorter
-    // prefixes, which are numbered as they are reached.
+    // State 0 stands for all texts that are not a prefix of any value. Next come the whole values (see StateOfValue), and then the partial
+    // states: the prefixes that are not whole values, which are numbered as they are reached.
     private const int OtherText = 0;
 
-    // Above these sizes, the look-ahead and the detection of unobserved appends, respectively, cost too much and are skipped. Both are only
-    // optimizations.
+    // The look-ahead (see the constructor) is turned off if the puts together produce more demands than this. It only saves time.
     private const int ProducedDemandsMax = 1_000_000;
+
+    // FindUnobservedAppends, which also only saves time, gives up if it would have to scan more characters than this.
     private const long ScannedCharsMax = 4_000_000;
 
     // The distinct values that gets returned, in ordinal order. An int named "value" in this file is an index into this array.
@@ -29,17 +30,20 @@ internal sealed class KvAutomaton : Automaton
     private readonly List<Prefix> _states;
     private readonly Dictionary<Prefix, int> _partialStates = [];
 
-    // The distinct appended texts. The Detail of an append's class is an index into this list and into _isUnobservedAppend.
+    // The distinct appended texts. An append's StepClass stores an index into this list and _isUnobservedAppend as its Detail.
     private readonly List<string> _appends = [];
     private readonly Dictionary<string, int> _appendNumbers = [];
     private readonly bool[] _isUnobservedAppend;
 
-    // There is one demand for each value. Values are sorted by content but demands by length, so these arrays map between the two.
+    // Demands let LookAhead prune dead ends. A get "demands" the value that it returned, and a put "produces" the demands that can be met
+    // after it without another put. There is one demand for each value. Values are sorted by content but demands by length, so these arrays
+    // map between the two.
     private readonly int[] _valueOfDemand;
     private readonly int[] _demandOfValue;
 
     public KvAutomaton(IReadOnlyList<Operation> operations)
     {
+        // ClassOf must end up with the class id of each operation.
         ClassOf = new int[operations.Count];
         _values = NumberValuesOfGets(operations, ClassOf);
         // The default Prefix represents OtherText: its range is empty, so it leads to no value.
@@ -47,7 +51,8 @@ internal sealed class KvAutomaton : Automaton
         Initial = After(EmptyPrefix, "");
         UnobservedState = OtherText;
 
-        // ClassOf already holds the index of each get's value. Register the classes of the gets first, so that these indexes are their ids.
+        // RegisterClass numbers distinct classes from 0. Register those of the gets first, so that a get's class id equals the index of its
+        // value. NumberValuesOfGets has already stored that index in ClassOf, and Demand relies on it too.
         for (int value = 0; value < _values.Length; value++) RegisterClass(StepClass.Read(StateOfValue(value)));
         for (int i = 0; i < operations.Count; i++)
         {
@@ -71,6 +76,7 @@ internal sealed class KvAutomaton : Automaton
 
     private Prefix EmptyPrefix => new(0, _values.Length, 0);
 
+    /// <summary>Whether a write always leads to <see cref="OtherText"/>, which saves the search from trying it in every order.</summary>
     public override bool IsUnobservedWrite(int classId) =>
         Classes[classId].Rule == StepRule.Computed ? _isUnobservedAppend[Classes[classId].Detail] : base.IsUnobservedWrite(classId);
 
@@ -87,6 +93,7 @@ internal sealed class KvAutomaton : Automaton
     protected override ArraySegment<int> Produces(int classId) =>
         Classes[classId].Rule == StepRule.Always ? DemandsAfter(Classes[classId].Next) : [];
 
+    /// <summary>Returns the state after appending <c>_appends[detail]</c>. The base class caches the result.</summary>
     protected override int Compute(int state, int detail) => state == OtherText ? OtherText : After(_states[state], _appends[detail]);
 
     private static int StateOfValue(int value) => value + 1;
@@ -108,8 +115,8 @@ internal sealed class KvAutomaton : Automaton
         return [.. distinct];
     }
 
-    // Sorts the values in ordinal order, and their gets along with them. Comparing long values is slow, but they usually come from appends,
-    // so that each is a prefix of the next. So sort by length first, and sort by content only if the result is out of order.
+    // Sorts the values in ordinal order, and their gets along with them. Comparing long values is slow. But values usually grow by appends,
+    // so that each is a prefix of the next, and sorting by length is enough. Sort by content only if that result is out of order.
     private static void Sort(string[] values, int[] gets)
     {
         int[] lengths = Array.ConvertAll(values, value => value.Length);
@@ -129,7 +136,7 @@ internal sealed class KvAutomaton : Automaton
     private static Prefix[] PrefixesOfWholeValues(string[] sorted)
     {
         var prefixes = new Prefix[sorted.Length];
-        // The values whose ranges have not ended yet. Each is a prefix of the value above it. The extra last iteration ends all ranges.
+        // The values whose ranges are still open. Each is a prefix of the next one on the stack. The extra last iteration ends all ranges.
         var open = new Stack<int>();
         for (int i = 0; i <= sorted.Length; i++)
         {
@@ -181,6 +188,7 @@ internal sealed class KvAutomaton : Automaton
         int length = prefix.Length + text.Length;
         int first = FindBound(prefix, text, skipsMatches: false);
         if (first == prefix.End || string.CompareOrdinal(_values[first], prefix.Length, text, 0, text.Length) != 0) return OtherText;
+        // A value that equals the new text sorts before all longer values that start with it, so only the first match needs a look.
         if (_values[first].Length == length) return StateOfValue(first);
         return InternPartialState(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
     }

@@ -11,35 +11,41 @@ namespace Labs.Checking.Search;
 /// <para>As in G. Lowe, 'Testing for linearizability', 2017, no <i>configuration</i> is entered twice. A configuration is the model's state
 /// and the set of done operations. That set is stored as the <i>frontier</i>, which counts the operations that returned before the due one,
 /// and a bit for each other operation that is done.</para>
-/// <para>Pruning rules keep the search small, and must never change the verdict. Each is explained where it is applied, in these terms. A
-/// <i>blind</i> write, such as a put, always leads to the same state. An <i>unobserved</i> write is one whose effect no read in the whole
-/// history shows; it leads to the automaton's unobserved state. An <i>optional</i> operation may never have taken effect, so the search may
-/// <i>drop</i> it. A <i>dead end</i> is a state from which <see cref="LookAhead"/> can tell that a remaining operation will never
-/// fit.</para>
-/// <para>The order in which steps are tried matters, too. It decides which order is reported as the evidence of a violation, and how many
-/// configurations count against the limit.</para>
+/// <para>Pruning rules keep the search small, and must never change the verdict. Trying the steps in a different sequence can change the
+/// evidence that is reported for a violation, and the number of configurations that count against the limit.</para>
+/// <para>Three kinds of operations get special treatment:</para>
+/// <list type="bullet">
+/// <item>An <i>optional</i> operation has an unknown outcome. The search may do it, or <i>drop</i> it as if it had no effect.</item>
+/// <item>A <i>blind</i> write, such as a put, leads to the same state from every state.</item>
+/// <item>An <i>unobserved</i> write has an effect that no read in the whole history shows.</item>
+/// </list>
 /// </remarks>
 internal sealed class LinearizationSearch : IDisposable
 {
-    private readonly SearchInput _problem;
+    private readonly SearchInput _input;
 
-    // What each class of equal operations does to the state, indexed by SearchInput.Class.
+    // The model is an automaton with numbered states. Equal operations, such as all gets that returned "a", form a class. This array says
+    // what each class does to the state, and _input.Class maps an operation to its index here.
     private readonly StepClass[] _classes;
 
+    // The one state to which all unobserved writes lead; -1 if the model has none.
     private readonly int _unobservedState;
+
     private readonly ConfigurationSet _seen;
+
+    // Mutable structs, so these fields must be neither readonly nor copied. _current.At holds the model's state and the frontier.
     private Configuration _current;
     private SearchPath _path;
 
     /// <summary>Prepares a search that can enter at most <paramref name="statesMax"/> configurations.</summary>
-    public LinearizationSearch(SearchInput problem, SearchLimit limit, long statesMax)
+    public LinearizationSearch(SearchInput input, SearchLimit limit, long statesMax)
     {
-        _problem = problem;
-        _classes = [.. problem.Automaton.Classes];
-        _unobservedState = problem.Automaton.UnobservedState;
-        _current = new Configuration(problem, _classes);
-        _seen = new ConfigurationSet(problem.MaskWordCount + 1, limit);
-        _path = new SearchPath(_seen, problem.MaskWordCount, limit, statesMax);
+        _input = input;
+        _classes = [.. input.Automaton.Classes];
+        _unobservedState = input.Automaton.UnobservedState;
+        _current = new Configuration(input, _classes);
+        _seen = new ConfigurationSet(input.MaskWordCount + 1, limit);
+        _path = new SearchPath(_seen, input.MaskWordCount, limit, statesMax);
     }
 
     /// <summary>The number of visited configurations.</summary>
@@ -51,15 +57,18 @@ internal sealed class LinearizationSearch : IDisposable
 
     /// <summary>After the search, the legal order that got furthest. If the search succeeded, this order has every operation that must have
     /// taken effect.</summary>
-    public Operation[] Order => [.. _current.Longest.Operations.Select(operation => _problem.Operations[operation])];
+    public Operation[] Order => [.. _current.Longest.Operations.Select(operation => _input.Operations[operation])];
 
     /// <summary>Runs the search, and returns whether a legal order exists.</summary>
     /// <exception cref="SearchLimitException">The search reached a limit before it could decide.</exception>
     public bool Run()
     {
-        _current.At.State = _problem.Automaton.Initial;
+        _current.At.State = _input.Automaton.Initial;
         DoAllThatKeepState();
+        // The order is complete once every operation that returned is done or dropped. MayMeetDemands is false only in a dead end: a state
+        // from which some remaining operation can never fit, such as a get of "a" after the last put of "a" was overwritten.
         bool isFound = _current.IsComplete || (_current.LookAhead.MayMeetDemands(_current.At.State) && Descend());
+        // Backtracking records the longest order so far, but the final order has not been recorded yet.
         _current.Longest.KeepIfLonger(_current.At.Frontier, _current.At.Done);
         return isFound;
     }
@@ -76,6 +85,7 @@ internal sealed class LinearizationSearch : IDisposable
             if (TryNextStep())
             {
                 if (_current.IsComplete) return true;
+                // TryEnter pushes the configuration unless it is in _seen already. It throws if the search has reached a limit.
                 if (!_path.TryEnter(_current)) Backtrack();
             }
             else
@@ -93,15 +103,16 @@ internal sealed class LinearizationSearch : IDisposable
     private bool TryNextStep()
     {
         ref var frame = ref _path.Last;
+        // TryEnter starts a frame in this phase, with its cursor at the first remaining write. Reads need no phase: see DoAllThatKeepState.
         if (frame.Phase == SearchPhase.Writes)
         {
-            if (TryRestOfRing(ref frame.Cursor, _current.WritesHead)) return true;
+            if (TryRestOfList(ref frame.Cursor, _current.WritesHead)) return true;
             (frame.Phase, frame.Cursor) = (SearchPhase.OptionalOperations, _current.Next(_current.OptionalHead));
         }
 
         if (frame.Phase == SearchPhase.OptionalOperations)
         {
-            if (TryRestOfRing(ref frame.Cursor, _current.OptionalHead)) return true;
+            if (TryRestOfList(ref frame.Cursor, _current.OptionalHead)) return true;
             frame.Phase = SearchPhase.UnobservedWrites;
         }
 
@@ -117,12 +128,13 @@ internal sealed class LinearizationSearch : IDisposable
         return TryDropDue();
     }
 
-    // The remaining operations are kept in circular lists (rings), one for each kind, and sorted by call time. This tries a ring's
-    // operations from the cursor on, until one can be done, or the rest were called too late to be next.
-    private bool TryRestOfRing(ref int cursor, int head)
+    // _current keeps the remaining operations in circular lists, one for each kind, sorted by call time. A list begins and ends at a
+    // sentinel, its head. This tries a list's operations from the cursor on, until one can be done, or the rest were called too late to be
+    // next.
+    private bool TryRestOfList(ref int cursor, int head)
     {
-        long dueReturn = _problem.ReturnTime[_current.Due];
-        while (cursor != head && _problem.CallTime[cursor] <= dueReturn)
+        long dueReturn = _input.ReturnTime[_current.Due];
+        while (cursor != head && _input.CallTime[cursor] <= dueReturn)
         {
             int operation = cursor;
             cursor = _current.Next(operation);
@@ -134,34 +146,38 @@ internal sealed class LinearizationSearch : IDisposable
 
     private bool TryDo(int operation)
     {
-        if (WaitsForTwin(operation)) return false;
-        int classId = _problem.Class[operation];
+        if (WaitsForEquivalent(operation)) return false;
+        int classId = _input.Class[operation];
         bool isBlind = _classes[classId].Rule == StepRule.Always;
 
         // Don't overwrite an optional write before a read has seen it. If that order is legal, so is the order without the optional write.
         if (isBlind && _current.At.HasUnreadOptionalWrite) return false;
         int next = StateAfter(operation);
         if (next == Automaton.Illegal) return false;
-        bool isOptional = _problem.IsOptional[operation];
+        bool isOptional = _input.IsOptional[operation];
         if (isOptional && HelpsNoRead(classId, next)) return false;
+        // A cheap early test, which can save undoing the step. TryMoveTo tests again, when this operation no longer counts as remaining.
         if (_current.LookAhead.IsDeadEnd(next, classId)) return false;
 
-        // Unobserved writes are harmless just before a blind write overwrites them, so do them here. They may already complete the order,
-        // if the blind write never returned and so need not be in it.
+        // Unobserved writes are harmless just before a blind write overwrites them, so do them here. If the blind write never returned, the
+        // order doesn't need it, and so may be complete after the unobserved writes alone.
         if (isBlind) DoUnobservedWrites();
         if (_current.IsComplete) return true;
         _current.MarkDone(operation);
+        // MarkDone has taken the operation off its list and advanced the frontier, but has not changed the model's state.
         return TryMoveTo(next, hasUnreadOptionalWrite: isOptional);
     }
 
-    // An operation's twin is an equal operation that was called no later and returned no later. If a legal order has the twin second, the
-    // two can be swapped. So it is enough to try the orders that have the twin first.
-    private bool WaitsForTwin(int operation) => _problem.EarlierEquivalent[operation] is >= 0 and int twin && !_current.IsDone(twin);
+    // EarlierEquivalent is an equal operation that was called no later and returned no later, or -1. If a legal order has that operation
+    // second, the two can be swapped. So it is enough to try the orders that have it first.
+    private bool WaitsForEquivalent(int operation) =>
+        _input.EarlierEquivalent[operation] is >= 0 and int earlier && !_current.IsDone(earlier);
 
     // An optional operation that leaves the state unchanged, or that is an unobserved write, may as well be left out.
-    private bool HelpsNoRead(int classId, int next) => next == _current.At.State || _problem.Automaton.IsUnobservedWrite(classId);
+    private bool HelpsNoRead(int classId, int next) => next == _current.At.State || _input.Automaton.IsUnobservedWrite(classId);
 
-    // Does all unobserved writes that can be next, as a single step. TryDo does them before a blind write, but there may be none.
+    // Does all unobserved writes that can be next, as a single step. This covers the orders in which no blind write follows them, and which
+    // TryDo therefore doesn't build.
     private bool TryUnobservedWrites()
     {
         int first = _current.Next(_current.UnobservedHead);
@@ -175,7 +191,7 @@ internal sealed class LinearizationSearch : IDisposable
     // An optional operation is dropped only when it is due, because only then does it hold up other operations.
     private bool TryDropDue()
     {
-        if (!_problem.IsOptional[_current.Due]) return false;
+        if (!_input.IsOptional[_current.Due]) return false;
         _current.MarkDone(_current.Due, isDropped: true);
         return TryMoveTo(_current.At.State, _current.At.HasUnreadOptionalWrite);
     }
@@ -201,9 +217,9 @@ internal sealed class LinearizationSearch : IDisposable
     {
         if (_current.At.State == _unobservedState) DoUnobservedWrites();
         if (_current.IsComplete) return;
-        long dueReturn = _problem.ReturnTime[_current.Due];
+        long dueReturn = _input.ReturnTime[_current.Due];
         int operation = _current.Next(_current.ReadsHead);
-        while (operation != _current.ReadsHead && _problem.CallTime[operation] <= dueReturn)
+        while (operation != _current.ReadsHead && _input.CallTime[operation] <= dueReturn)
         {
             int following = _current.Next(operation);
             if (StateAfter(operation) != Automaton.Illegal)
@@ -212,7 +228,7 @@ internal sealed class LinearizationSearch : IDisposable
                 _current.At.HasUnreadOptionalWrite = false;
                 if (_current.IsComplete) return;
                 // If this read was due, a later operation is due instead, which may let more reads be next.
-                dueReturn = _problem.ReturnTime[_current.Due];
+                dueReturn = _input.ReturnTime[_current.Due];
             }
 
             operation = following;
@@ -231,19 +247,19 @@ internal sealed class LinearizationSearch : IDisposable
     }
 
     // An operation can't be next while one that returned before its call remains. Equal times count as concurrent.
-    private bool CanBeNext(int operation) => _problem.CallTime[operation] <= _problem.ReturnTime[_current.Due];
+    private bool CanBeNext(int operation) => _input.CallTime[operation] <= _input.ReturnTime[_current.Due];
 
     // Returns Automaton.Illegal if the operation can't have had its result in the current state.
     private int StateAfter(int operation)
     {
-        int classId = _problem.Class[operation];
+        int classId = _input.Class[operation];
         ref readonly var step = ref _classes[classId];
         return step.Rule switch
         {
             StepRule.Always => step.Next,
             StepRule.If => _current.At.State == step.Needs ? step.Next : Automaton.Illegal,
             StepRule.Unless => _current.At.State != step.Needs ? _current.At.State : Automaton.Illegal,
-            _ => _problem.Automaton.Step(_current.At.State, classId),
+            _ => _input.Automaton.Step(_current.At.State, classId),
         };
     }
 

@@ -2,8 +2,8 @@ namespace Labs.Checking.Search;
 
 /// <summary>Keeps a copy of the legal order of operations with which a linearizability search has got furthest.</summary>
 /// <remarks>If the history is not linearizable, the report shows this order and the operation that can't follow it. The search keeps
-/// extending and undoing its current order, the <i>trail</i>, so each new record copies only the part that has changed since the
-/// last.</remarks>
+/// extending and undoing its current order, the <i>trail</i>. To save time, each copy takes only the entries that have changed since the
+/// previous copy.</remarks>
 /// <param name="trail">The search's own array, which it changes in place.</param>
 internal sealed class LongestOrder(TrailEntry[] trail)
 {
@@ -13,8 +13,10 @@ internal sealed class LongestOrder(TrailEntry[] trail)
     // The number of entries at the start that still equal those of the trail, and so need not be copied again.
     private int _sharedLength;
 
-    /// <summary>How far the order got: the number of operations, in the order of their returns, that it covers without a gap. Orders are
-    /// compared by this <see cref="Position.Frontier"/>, and not by their lengths.</summary>
+    /// <summary>How far the order got, as the number of operations that it covers without a gap when they are listed by return
+    /// time.</summary>
+    /// <remarks>For example, if A, B and C return in this order, the order "C, A" has the frontier 1. Orders are compared by their
+    /// frontiers, and not by their lengths.</remarks>
     public int Frontier { get; private set; }
 
     /// <summary>The order, as indexes into <see cref="SearchInput.Operations"/>, without the dropped operations.</summary>

@@ -5,9 +5,9 @@ namespace Labs.Checking.Search;
 /// <summary>Prunes the linearizability search, by recognizing a dead end long before the search reaches the operation that won't
 /// fit.</summary>
 /// <remarks>
-/// <para>Suppose that a get that is not yet in the search's order returned "a". That get <i>demands</i> the value "a", and each put of "a"
-/// <i>produces</i> it. Once the last such put is in the order, the demand is <i>unsupplied</i>: only the current state can still lead to
-/// it. So doing a put of "b" before that get is a dead end.</para>
+/// <para>The search builds a legal order one operation at a time. Suppose that a get that is not yet in the order returned "a". That get
+/// <i>demands</i> the value "a", and each put of "a" <i>produces</i> that demand. Once the last such put is in the order, the demand is
+/// <i>unsupplied</i>: it can be met only if the current state leads to it. So doing a put of "b" before that get is a dead end.</para>
 /// <para>The <see cref="Automaton"/> defines and numbers the demands, and this class counts their remaining demanders and producers.
 /// Missing a dead end only costs time, but a false dead end could reject a correct history.</para>
 /// </remarks>
@@ -19,7 +19,8 @@ internal sealed class LookAhead
 
     private readonly Automaton _automaton;
 
-    // For each class of equal operations, its demand (or NoDemand), and the demands that it produces.
+    // Equal operations, such as all gets that returned "a", form a class. For each class, these hold its demand (or NoDemand), and the
+    // demands that it produces.
     private readonly int[] _demandOf;
     private readonly ArraySegment<int>[] _producedBy;
 
@@ -31,18 +32,18 @@ internal sealed class LookAhead
     // A bit for each demand that has demanders, but no producers.
     private readonly ulong[] _unsupplied;
 
-    public LookAhead(SearchInput problem)
+    public LookAhead(SearchInput input)
     {
-        _automaton = problem.Automaton;
+        _automaton = input.Automaton;
         _demandOf = _automaton.DemandOf;
         _producedBy = _automaton.ProducedBy;
         _demanders = new int[_automaton.DemandCount];
         _producers = new int[_automaton.DemandCount];
         _unsupplied = new ulong[(_automaton.DemandCount + 63) / 64];
-        for (int i = 0; i < problem.Count; i++)
+        for (int i = 0; i < input.Count; i++)
         {
-            int classId = problem.Class[i];
-            if (!problem.IsOptional[i] && _demandOf[classId] != Automaton.NoDemand) _demanders[_demandOf[classId]]++;
+            int classId = input.Class[i];
+            if (!input.IsOptional[i] && _demandOf[classId] != Automaton.NoDemand) _demanders[_demandOf[classId]]++;
             foreach (int demand in _producedBy[classId].AsSpan()) _producers[demand]++;
         }
 
@@ -56,8 +57,9 @@ internal sealed class LookAhead
     public void Restore(int classId, bool isOptional) => AdjustCounts(classId, isOptional, 1);
 
     /// <summary>Whether doing an operation of the given class, which leads to <paramref name="state"/>, would be a dead end.</summary>
-    /// <remarks>This is asked before <see cref="Remove"/>. So the answer is always false for an operation that has a demand: its own demand
-    /// is still counted, and might look impossible to meet from the state after it.</remarks>
+    /// <remarks>The search asks this before <see cref="Remove"/>, so the operation's own demand is still counted. That demand might look
+    /// impossible to meet from the state after the operation. To avoid a false dead end, only operations without a demand are
+    /// tested.</remarks>
     public bool IsDeadEnd(int state, int classId) => _demandOf[classId] == Automaton.NoDemand && !MayMeetDemands(state);
 
     /// <summary>Whether all unsupplied demands might still be met from a state. False is certain, but true is not.</summary>
@@ -69,6 +71,7 @@ internal sealed class LookAhead
             // Visit the set bits from the lowest up.
             for (ulong rest = _unsupplied[word]; rest != 0; rest &= rest - 1)
             {
+                // CanLeadTo says whether the demand may still be met from the state without any producer, for example through appends.
                 if (!_automaton.CanLeadTo(state, (word * 64) + BitOperations.TrailingZeroCount(rest))) return false;
                 checkedCount++;
                 if (checkedCount == CheckedDemandsMax) return true;

@@ -9,8 +9,9 @@ internal sealed class RegisterAutomaton : Automaton
     // A register can hold null, but a dictionary key can't be null, hence the pair.
     private readonly Dictionary<(bool IsNull, string Text), int> _stateOfValue = [];
 
-    // An operation that is legal in only one state "demands" that state (see LookAhead), and a demand has the same number as its state.
-    // This array holds 0, 1, 2, ..., so that Produces can return a slice of it without allocating.
+    // Demands let LookAhead prune dead ends. An operation that is legal in only one state "demands" that state, and an operation that leads
+    // to the state "produces" the demand. A demand has the same number as its state. This array holds 0, 1, 2, ..., so that Produces can
+    // return a slice of it without allocating.
     private readonly int[] _demands;
 
     public RegisterAutomaton(IReadOnlyList<Operation> operations)
@@ -24,21 +25,25 @@ internal sealed class RegisterAutomaton : Automaton
         Initial = State(null);
         DemandCount = _stateOfValue.Count;
         _demands = [.. Enumerable.Range(0, _stateOfValue.Count)];
-        // The UnobservedState must allow only what every other state allows, too. The state for all other values qualifies unless a
-        // compare-and-set was refused: it allows that refusal, while the state of the expected value does not.
+        // The search takes a shortcut for writes that lead to UnobservedState, and -1 turns it off. The shortcut is valid only if whatever
+        // is legal in that state is legal in all states. A refused compare-and-set breaks this rule: it is legal in the state for all other
+        // values, but not in the state of the value that it expected.
         bool hasRefusals = operations.Any(IsRefused);
         UnobservedState = hasRefusals ? -1 : _stateOfValue.Count;
+        // The search handles operations with equal StepClasses as one class. RegisterClass returns the index of the class in Classes.
         ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
     }
 
+    // Once no producer of a state is left, the demand for it can be met only if the register is in that state already.
     public override bool CanLeadTo(int state, int demand) => state == demand;
 
+    // Reads and successful compare-and-sets have the rule If: they are legal only in the state Needs. -1 means no demand.
     protected override int Demand(int classId) => Classes[classId].Rule == StepRule.If ? Classes[classId].Needs : -1;
 
     /// <summary>A write or compare-and-set produces the state that it leads to, except the state for all other values, which nothing
     /// demands.</summary>
     protected override ArraySegment<int> Produces(int classId) =>
-        Classes[classId] is { IsRead: false } set && set.Next < DemandCount ? new ArraySegment<int>(_demands, set.Next, 1) : [];
+        Classes[classId] is { IsRead: false } write && write.Next < DemandCount ? new ArraySegment<int>(_demands, write.Next, 1) : [];
 
     private static (bool IsNull, string Text) Key(string? value) => (value is null, value ?? "");
 
@@ -51,8 +56,9 @@ internal sealed class RegisterAutomaton : Automaton
     {
         OperationKind.Write => StepClass.Set(State(operation.Value)),
         OperationKind.Read => StepClass.Read(State(operation.Value)),
+        // A refusal is legal in every state but the expected one, and changes nothing.
         _ when IsRefused(operation) => StepClass.ReadUnless(State(operation.Expected)),
         // A compare-and-set that succeeded or never returned. In the second case, the search may also leave it out.
-        _ => StepClass.Swap(State(operation.Expected), State(operation.Value)),
+        _ => StepClass.Swap(needs: State(operation.Expected), next: State(operation.Value)),
     };
 }

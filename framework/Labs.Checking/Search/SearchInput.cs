@@ -2,8 +2,12 @@ namespace Labs.Checking.Search;
 
 /// <summary>The input of a <see cref="LinearizationSearch"/>: one key's operations, with what the search needs to know about them
 /// precomputed in flat arrays.</summary>
-/// <remarks>An operation is identified by its index in <see cref="Operations"/>, which is sorted by call time. The other arrays use the
-/// same index, except for <see cref="IndexesByReturn"/>, which lists such indexes.</remarks>
+/// <remarks>
+/// <para>The search looks for a sequential order of the operations that the model allows, and in which each operation comes after those
+/// that returned before it was called. Equal times count as concurrent.</para>
+/// <para>An operation is identified by its index in <see cref="Operations"/>, which is sorted by call time. The other arrays use the same
+/// index, except for <see cref="IndexesByReturn"/>, which lists such indexes.</para>
+/// </remarks>
 internal sealed class SearchInput
 {
     /// <summary>The return time of an operation that never returned.</summary>
@@ -25,7 +29,7 @@ internal sealed class SearchInput
             (CallTime[i], ReturnTime[i], IsOptional[i]) = (Operations[i].Call, Operations[i].Return ?? Never, Operations[i].IsUncertain);
         IndexesByReturn = SortByTime(ReturnTime, [.. Enumerable.Range(0, Count).Where(i => Operations[i].Return is not null)]);
         (Slot, MaskWordCount) = AssignSlots();
-        EarlierEquivalent = FindTwins();
+        EarlierEquivalent = FindEarlierEquivalents();
     }
 
     // Builds a Prefix. The history is cut off at the last included return: operations called later are left out, and those still running
@@ -43,7 +47,7 @@ internal sealed class SearchInput
         Array.Fill(IsOptional, true);
         foreach (int i in IndexesByReturn) (ReturnTime[i], IsOptional[i]) = (original.ReturnTime[i], original.IsOptional[i]);
         (Slot, MaskWordCount) = AssignSlots();
-        EarlierEquivalent = FindTwins();
+        EarlierEquivalent = FindEarlierEquivalents();
     }
 
     /// <summary>The operations, in the order of their calls.</summary>
@@ -67,15 +71,16 @@ internal sealed class SearchInput
     public long[] ReturnTime { get; }
 
     /// <summary>Whether each operation may never have taken effect, so that the search may leave it out.</summary>
+    /// <remarks>Such an operation either never returned, or returned with an unknown outcome.</remarks>
     public bool[] IsOptional { get; }
 
     /// <summary>The operations that returned, in the order of their returns.</summary>
     public int[] IndexesByReturn { get; }
 
-    /// <summary>Each operation's bit in the mask with which the search records which of the running operations it has put in its
-    /// order.</summary>
-    /// <remarks>Concurrent operations have different slots, but slots are reused after a return. So the mask grows with the concurrency,
-    /// and not with the length of the history.</remarks>
+    /// <summary>Each operation's bit in the search's mask.</summary>
+    /// <remarks>To remember which operations are in its order, the search stores how many of the earliest returns the order covers without
+    /// a gap, and a bit mask for the other operations. Operations that overlap in time need different slots, but a slot can be reused after
+    /// a return. So the mask grows with the concurrency, and not with the length of the history.</remarks>
     public int[] Slot { get; }
 
     /// <summary>The number of 64-bit words in a mask with a bit for each slot.</summary>
@@ -124,33 +129,33 @@ internal sealed class SearchInput
         int[] slot = new int[Count];
         int[] freeSlots = new int[Count];
         int freeCount = 0;
-        int returned = 0;
+        int returnCount = 0;
         int slotCount = 0;
         for (int i = 0; i < Count; i++)
         {
-            for (; returned < IndexesByReturn.Length && ReturnTime[IndexesByReturn[returned]] < CallTime[i]; returned++)
-                freeSlots[freeCount++] = slot[IndexesByReturn[returned]];
+            for (; returnCount < IndexesByReturn.Length && ReturnTime[IndexesByReturn[returnCount]] < CallTime[i]; returnCount++)
+                freeSlots[freeCount++] = slot[IndexesByReturn[returnCount]];
             slot[i] = freeCount > 0 ? freeSlots[--freeCount] : slotCount++;
         }
 
         return (slot, Math.Max(1, (slotCount + 63) / 64));
     }
 
-    private int[] FindTwins()
+    private int[] FindEarlierEquivalents()
     {
-        int[] twin = new int[Count];
+        int[] equivalents = new int[Count];
         int[] lastOfClass = new int[Automaton.Classes.Count];
         Array.Fill(lastOfClass, -1);
         for (int i = 0; i < Count; i++)
         {
             int previous = lastOfClass[Class[i]];
-            // The only candidate is the previous operation of the same class. It must also return no later. And a mandatory operation must
-            // not wait for an optional one, which the search may leave out.
+            // The only candidate is the previous operation of the same class, which must also return no later. The search won't place i
+            // before its equivalent, so an operation that certainly took effect must not get an optional equivalent.
             bool goesFirst = previous >= 0 && ReturnTime[previous] <= ReturnTime[i] && (!IsOptional[previous] || IsOptional[i]);
-            twin[i] = goesFirst ? previous : -1;
+            equivalents[i] = goesFirst ? previous : -1;
             lastOfClass[Class[i]] = i;
         }
 
-        return twin;
+        return equivalents;
     }
 }

@@ -3,17 +3,18 @@ namespace Labs.Checking.Search;
 /// <summary>The explicit stack of the depth-first <see cref="LinearizationSearch"/>, which also keeps the search from entering a
 /// configuration twice, and enforces its limits on states and time.</summary>
 /// <remarks>
-/// <para>A <see cref="Configuration"/> says which operations the search has put in order, and which state results. For each configuration
-/// on the path, the stack saves what backtracking needs: a <see cref="Frame"/>, and a bit mask of the operations that are still running but
-/// already in the order.</para>
+/// <para>The search builds a legal order of concurrent operations, one step at a time. A <see cref="Configuration"/> says which operations
+/// are in the order so far, and which state of the model results. It consists of a few numbers (<c>At</c>) and a bit mask of operations
+/// (<c>Mask</c>). The stack saves both for each configuration on the path, so that the search can backtrack to it.</para>
 /// <para>This is a mutable struct only to save the search an indirection, so never copy it.</para>
 /// </remarks>
 /// <param name="seen">All configurations that were ever entered, including those that have been popped.</param>
 /// <param name="words">The length of a <see cref="Configuration.Mask"/>.</param>
+/// <param name="statesMax">The most configurations that may be entered. The limits call configurations "states".</param>
 internal struct SearchPath(ConfigurationSet seen, int words, SearchLimit limit, long statesMax)
 {
     private const int CapacityMin = 64;
-    private const int StatesPerTimeCheck = 1024;
+    private const int StatesPerCancellationCheck = 1024;
 
     private Frame[] _frames = new Frame[CapacityMin];
 
@@ -31,20 +32,21 @@ internal struct SearchPath(ConfigurationSet seen, int words, SearchLimit limit, 
 
     /// <summary>Pushes a configuration, or returns false if it has been entered before.</summary>
     /// <exception cref="SearchLimitException">The search has reached a limit.</exception>
-    public bool TryEnter(in Configuration now)
+    public bool TryEnter(in Configuration current)
     {
-        bool isNew = seen.Add(now.Key());
+        bool isNew = seen.Add(current.Key());
         if (!isNew) return false;
         if (seen.Count > statesMax) throw new SearchLimitException("states");
-        if (seen.Count % StatesPerTimeCheck == 0) limit.ThrowIfCanceled();
+        if (seen.Count % StatesPerCancellationCheck == 0) limit.ThrowIfCanceled();
         if (_depth == _frames.Length)
         {
             Array.Resize(ref _frames, 2 * _depth);
             Array.Resize(ref _masks, 2 * _masks.Length);
         }
 
-        _frames[_depth] = new Frame { At = now.At, Phase = SearchPhase.Writes, Cursor = now.Next(now.WritesHead) };
-        now.Mask.CopyTo(_masks.AsSpan(_depth * words));
+        // WritesHead is the sentinel of the circular list of remaining writes, so the cursor starts at the first write.
+        _frames[_depth] = new Frame { At = current.At, Phase = SearchPhase.Writes, Cursor = current.Next(current.WritesHead) };
+        current.Mask.CopyTo(_masks.AsSpan(_depth * words));
         _depth++;
         return true;
     }
@@ -59,12 +61,15 @@ internal struct Frame
 
     public SearchPhase Phase;
 
-    /// <summary>In the first two phases, which each walk a circular list of operations, the operation to try next. At the end of the list,
-    /// it is the list's head.</summary>
+    /// <summary>In the phases <see cref="SearchPhase.Writes"/> and <see cref="SearchPhase.OptionalOperations"/>, the operation to try
+    /// next.</summary>
+    /// <remarks>Each of these phases walks a circular list of operations. At the end, the cursor is the list's sentinel.</remarks>
     public int Cursor;
 }
 
 /// <summary>The kinds of steps from a configuration, in the order in which they are tried.</summary>
+/// <remarks>The order is coded in <c>LinearizationSearch.TryNextStep</c>, and doesn't depend on these values. Reads have no phase, because
+/// the search does each read as soon as it fits.</remarks>
 internal enum SearchPhase : byte
 {
     /// <summary>Do one of the writes that certainly took effect, other than the unobserved writes.</summary>

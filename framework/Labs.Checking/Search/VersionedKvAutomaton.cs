@@ -25,7 +25,7 @@ internal sealed class VersionedKvAutomaton : Automaton
     private readonly List<PutStep> _puts = [];
     private readonly Dictionary<PutStep, int> _putNumbers = [];
 
-    // The distinct demands in ascending order, and for each class of equal operations, the index of its demand, or NoDemand.
+    // The distinct demands in ascending order, and for each class, the index of its demand, or NoDemand.
     private readonly List<(long Version, int State)> _demands;
     private readonly int[] _demandOf;
 
@@ -38,14 +38,16 @@ internal sealed class VersionedKvAutomaton : Automaton
         }
 
         Initial = Missing;
+        // The search handles operations with equal StepClasses as one class. RegisterClass returns the index of the class in Classes.
         ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
         var demands = Classes.Select(FindDemand).ToArray();
-        // The look-ahead checks the lowest-numbered demands first. Sort by version, because the lowest version is the first to be passed.
+        // The look-ahead checks only the lowest-numbered open demands. Sort by version, because the key outgrows the lowest version first.
         _demands = [.. demands.Where(demand => demand is { Version: >= 0 }).Select(demand => demand!.Value).Distinct().Order()];
         _demandOf = [.. demands.Select(IndexOfDemand)];
         DemandCount = _demands.Count;
     }
 
+    /// <summary>Whether a demand may still be met from a state. A wrong false would prune a legal order.</summary>
     public override bool CanLeadTo(int state, int demand)
     {
         var (version, wanted) = _demands[demand];
@@ -54,6 +56,8 @@ internal sealed class VersionedKvAutomaton : Automaton
 
     protected override int Demand(int classId) => _demandOf[classId];
 
+    /// <summary>Returns the state after the put <c>_puts[detail]</c>, or <see cref="Automaton.Illegal"/> if the put can't have had its
+    /// result in this state.</summary>
     protected override int Compute(int state, int detail)
     {
         var put = _puts[detail];
@@ -73,6 +77,7 @@ internal sealed class VersionedKvAutomaton : Automaton
     // Returns null for a refused put and for a get of a missing key, which declare no demand.
     private (long Version, int State)? FindDemand(StepClass step)
     {
+        // StepClass.Read, which ToStepClass uses for a get, has the rule If: the step is legal only in the state Needs.
         bool isGet = step.Rule == StepRule.If;
         if (isGet) return step.Needs == Missing ? null : (_versionOfState[step.Needs], step.Needs);
         bool isRefusedPut = step.IsRead;
@@ -88,8 +93,8 @@ internal sealed class VersionedKvAutomaton : Automaton
             return StepClass.Read(IsGetOfValue(operation) ? State(operation.Version, operation.Value) : Missing);
         // A put with an unknown outcome is modelled as a success, since the search also tries leaving it out. A refused put changes
         // nothing, so it counts as a read.
-        bool isApplied = operation.IsUncertain || operation.Result == OperationResult.Ok;
-        var put = isApplied
+        bool succeeds = operation.IsUncertain || operation.Result == OperationResult.Ok;
+        var put = succeeds
             ? new PutStep(operation.Version, OperationResult.Ok, State(operation.Version + 1, operation.Value))
             : new PutStep(operation.Version, operation.Result, Next: Illegal);
         if (!_putNumbers.TryGetValue(put, out int number))
@@ -98,7 +103,7 @@ internal sealed class VersionedKvAutomaton : Automaton
             _puts.Add(put);
         }
 
-        return StepClass.Compute(number, isRead: !isApplied);
+        return StepClass.Compute(number, isRead: !succeeds);
     }
 
     // Returns the state for a version and a value. All values that no get returned with this version share the entry (version, null), which

@@ -55,6 +55,7 @@ internal sealed class CycleSearch(IReadOnlyList<IReadOnlyList<Edge>> edges, int 
         var indexInWalk = new Dictionary<int, int>();
         for (int i = Array.FindIndex(inDegree, count => count > 0); indexInWalk.TryAdd(i, walk.Count); i = predecessor[i])
             walk.Add(i);
+        // The predecessor of the walk's last vertex is the vertex that was repeated.
         return walk[indexInWalk[predecessor[walk[^1]]]..];
     }
 
@@ -78,6 +79,7 @@ internal sealed class CycleSearch(IReadOnlyList<IReadOnlyList<Edge>> edges, int 
         }
     }
 
+    // Follows reachedBy backwards around the cycle. Returns the edges in forward order, without those that leave auxiliary vertices.
     private List<Edge> Path(Edge?[] reachedBy, int start)
     {
         var path = new List<Edge>();
