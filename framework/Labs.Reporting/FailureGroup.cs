@@ -16,9 +16,10 @@ internal sealed record FailureGroup(TestResult Test, TrialFailure Failure, IRead
     /// <summary>Whether the scenario passed in spite of the failure, because it tolerates a few failed trials.</summary>
     public bool IsTolerated => Test.Verdict == TestVerdict.Passed;
 
-    /// <summary>Makes a group of failures that have the same cause. The first failure with evidence (a stored timeline of the trial)
-    /// represents the group, or the first failure if none has evidence.</summary>
-    /// <remarks>In a result file of release 1.7.0, the evidence may belong to a scenario other than the group's first.</remarks>
+    /// <summary>Makes a group of one or more failures that have the same cause.</summary>
+    /// <remarks>The first failure with evidence (a stored timeline of the trial) represents the group, or the first failure if none has
+    /// evidence. Only a few failures have evidence, because making it takes a replay. In a result file of release 1.7.0, the evidence may
+    /// belong to a scenario other than the group's first.</remarks>
     public static FailureGroup Of(IEnumerable<(TestResult Test, TrialFailure Failure)> sameCause)
     {
         var ordered = sameCause.OrderBy(pair => pair.Failure.Evidence is null).ToList();

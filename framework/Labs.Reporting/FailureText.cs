@@ -5,15 +5,17 @@ namespace Labs.Reporting;
 /// <remarks>
 /// <para>A <i>bug</i> is a group of scenarios that failed for the same cause, represented by one failed trial. The lines are safe to print,
 /// and all but the reason are indented. The commands are separate, so that each format can place them as it likes.</para>
-/// <para>A submission controls many of these texts. So pass each through <see cref="PlainText"/>, directly or with
-/// <see cref="ReportText.SafeLine"/>, before it becomes part of a line.</para>
+/// <para>A submission controls many of these texts. So pass each through <see cref="PlainText"/>, which escapes control characters and cuts
+/// long text. <see cref="ReportText.SafeLine"/> does the same with a higher length limit. The titles and replay commands that
+/// <see cref="ReportText"/> returns are already safe.</para>
 /// </remarks>
 internal sealed class FailureText(ReportText report, FailureGroup bug)
 {
     // How many of the bug's other scenarios are listed by name. The rest are only counted.
     private const int OthersMax = 5;
 
-    private readonly FailureWording _words = report.WordingOf(bug.Test, bug.Failure);
+    // The sentences about the failure. They are not yet safe to print.
+    private readonly FailureWording _wording = report.WordingOf(bug.Test, bug.Failure);
 
     /// <summary>Whether the student should begin with this bug.</summary>
     public bool IsFirst { get; init; }
@@ -33,17 +35,20 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
 
     public string Scenario => bug.Test.Name;
 
-    /// <inheritdoc cref="FailureWording.Model"/>
-    public (string Purpose, string Command)? ModelSuggestion => _words.Model;
+    /// <summary>A suggestion to rerun the scenario with <i>models</i>, the tests' stand-ins for the student's solutions of earlier labs, in
+    /// case the bug is in those solutions; null if there is no such suggestion.</summary>
+    /// <remarks><c>Purpose</c> is the phrase that introduces the command.</remarks>
+    public (string Purpose, string Command)? ModelSuggestion => _wording.Model;
 
-    private string Reason => ReportText.SafeLine(_words.Reason);
+    private string Reason => ReportText.SafeLine(_wording.Reason);
 
-    private IEnumerable<string> ScenarioContext => _words.During.Select(ReportText.SafeLine);
+    // What the scenario was doing when it failed.
+    private IEnumerable<string> ScenarioContext => _wording.During.Select(ReportText.SafeLine);
 
     // The broken rule, and where to read more. A timeline already ends with the rule, including the limit that the check applied, so the
     // rule is left out if there is a timeline.
     private IEnumerable<string> RuleAndLinks =>
-        (Timeline.Length > 0 ? _words.ToRead : _words.Rule.Concat(_words.ToRead)).Select(ReportText.SafeLine);
+        (Timeline.Length > 0 ? _wording.ToRead : _wording.Rule.Concat(_wording.ToRead)).Select(ReportText.SafeLine);
 
     private string Trial =>
         report.ShowsSeeds ? $"  trial {bug.Failure.Trial}, seed {Hex.Format(bug.Failure.Seed)}" : $"  trial {bug.Failure.Trial}";
@@ -52,6 +57,7 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     {
         get
         {
+            // The scenario passed in spite of this failure, because it tolerates a few failed trials.
             if (bug.IsTolerated) return "Within tolerance";
             return IsFirst ? "Start here" : "Then";
         }
@@ -64,14 +70,14 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     public IEnumerable<string> FullLines() =>
         [Reason, .. ScenarioContext, .. Timeline, .. StackTrace(), .. RuleAndLinks, Trial, .. OtherScenarios()];
 
-    /// <summary>Returns the lines with the replay command, unless the seed is secret, and with the <see cref="ModelSuggestion"/>
-    /// suggestion, if any.</summary>
+    /// <summary>Returns a line each for <see cref="Command"/> and <see cref="ModelSuggestion"/>, unless it is null.</summary>
     public IEnumerable<string> CommandLines()
     {
         if (Command is { } replay) yield return $"  {replay}";
         if (ModelSuggestion is var (purpose, command)) yield return $"  {purpose}: {command}";
     }
 
+    // The submission's own frames, from the line that failed outwards; empty if no line is known.
     private IEnumerable<string> StackTrace()
     {
         var innermost = bug.Failure.Place;

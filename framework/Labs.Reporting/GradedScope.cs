@@ -9,6 +9,7 @@ internal sealed record GradedScope
     [Description("The parts that were graded; empty if single scenarios were selected.")]
     public required IReadOnlyList<string> Parts { get; init; }
 
+    // Hidden scenarios are the instructor's own. The students' copy of the lab lacks them, but knows their points.
     [Description("The points of the whole lab, with those of its hidden scenarios.")]
     public required int LabMaxScore { get; init; }
 

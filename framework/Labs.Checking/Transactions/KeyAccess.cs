@@ -19,14 +19,15 @@ internal sealed class KeyAccess(int transaction)
     /// <summary>The result of the transaction's last read; null if no read with a result was added.</summary>
     public IReadOnlyList<long>? LastRead { get; private set; }
 
-    /// <summary>The number of values at the start of <see cref="LastRead"/> that come from other transactions. The list must not be
-    /// null.</summary>
+    /// <summary>The number of values at the start of <see cref="LastRead"/> that come from other transactions.</summary>
+    /// <remarks>It throws if <see cref="LastRead"/> is null.</remarks>
     public int ForeignValueCount => LastRead!.Count - _appendsBeforeLastRead;
 
     /// <summary>Adds the transaction's next step on this key.</summary>
     /// <returns>False if the step is a read that contradicts the transaction's earlier steps.</returns>
     public bool Add(ListStep step)
     {
+        // An append has only Appended. A read has only List, which is null if the result is unknown.
         if (step.Appended is { } value) _appended.Add(value);
         if (step.List is not { } list) return true;
         int foreign = list.Count - _appended.Count;

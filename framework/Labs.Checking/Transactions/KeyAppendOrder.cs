@@ -13,7 +13,8 @@ internal sealed class KeyAppendOrder(string name)
 
     public string Name => name;
 
-    /// <summary>One entry for each transaction that used the key, in the order of the history.</summary>
+    /// <summary>One entry for each transaction that used the key, in the order of the history. The entry holds the transaction's appends
+    /// and its last read.</summary>
     public IReadOnlyList<KeyAccess> Accesses => _accesses;
 
     /// <summary>The longest list that was read. In a correct history, every other list that was read is a prefix of it.</summary>
@@ -42,9 +43,10 @@ internal sealed class KeyAppendOrder(string name)
     public int PositionOf(long value) => _positions.GetValueOrDefault(value, int.MaxValue);
 
     /// <summary>Finds the longest list that was read, and records the position of each of its values.</summary>
-    /// <returns>Normally null. If the list holds a value twice, which is an anomaly, that value.</returns>
+    /// <returns>The first value that occurs twice in the list, which is an anomaly; null if there is none.</returns>
     public long? InferOrder()
     {
+        // Only last reads matter, because a transaction's earlier reads are prefixes of its last one.
         foreach (var access in Accesses)
         {
             if (access.LastRead?.Count > LongestRead.Count) (LongestRead, Reader) = (access.LastRead, access.Transaction);

@@ -5,13 +5,15 @@ namespace Labs.Checking.Transactions;
 /// <remarks>
 /// <para>Transactions append unique values to lists, and read whole lists. A list only grows at its end, so the longest list that was read
 /// from a key gives the order of its values. For example, if one read shows [1, 2, 3], another may show [1, 2], but not [1, 3].</para>
+/// <para>A transaction is <i>committed</i> if it returned with success, and <i>aborted</i> if it returned without an effect. If it never
+/// returned, it may or may not have taken effect. Transactions are identified by their indexes in <see cref="Transactions"/>.</para>
 /// <para>Only the first anomaly is reported, so the order of the checks decides which one the user sees. Later checks also assume that the
-/// earlier ones have passed. Transactions are identified by their indexes in <see cref="Transactions"/>.</para>
+/// earlier ones have passed. In a message, T1 and T2 stand for the first and second transaction that is passed with it.</para>
 /// </remarks>
 internal sealed class ListHistory
 {
     private readonly Dictionary<string, KeyAppendOrder> _keys = [];
-    private readonly bool[] _happened;
+    private readonly bool[] _tookEffect;
 
     // The first read that contradicts the earlier steps of its own transaction.
     private TransactionAnomaly? _inconsistentRead;
@@ -21,7 +23,7 @@ internal sealed class ListHistory
     public ListHistory(IReadOnlyList<Transaction> transactions)
     {
         Transactions = transactions;
-        _happened = [.. transactions.Select(transaction => transaction.IsCommitted)];
+        _tookEffect = [.. transactions.Select(transaction => transaction.IsCommitted)];
         for (int i = 0; i < transactions.Count; i++) Add(i);
         WrongRead = _inconsistentRead ?? OrderAndCheckKeys();
     }
@@ -39,7 +41,7 @@ internal sealed class ListHistory
 
     /// <summary>Whether a transaction certainly took effect: either it committed, or a committed transaction read a value that it
     /// appended.</summary>
-    public bool TookEffect(int transaction) => _happened[transaction];
+    public bool TookEffect(int transaction) => _tookEffect[transaction];
 
     private TransactionAnomaly? OrderAndCheckKeys()
     {
@@ -56,18 +58,20 @@ internal sealed class ListHistory
     {
         var transaction = Transactions[i];
         if (transaction.Return < transaction.Call)
-            throw new HistoryException($"it returned at {transaction.Return}, before its call at {transaction.Call}", i);
+            throw new HistoryException($"it returned at {transaction.Return}, before its call at {transaction.Call}", operation: i);
         foreach (var step in transaction.Steps)
         {
             if (!_keys.TryGetValue(step.Key, out var key)) _keys.Add(step.Key, key = new KeyAppendOrder(step.Key));
+            // An access sums up one transaction's steps on one key: the values that it appended, and the result of its last read.
             var access = key.GetOrAddAccess(i);
+            // AddWriter returns false if the value already has a writer.
             if (step.Appended is { } value && !key.AddWriter(value, access))
             {
                 string twice = $"it appends {value} to {OperationText.Quote(step.Key)}, as another step does";
-                throw new HistoryException(twice, i, key.WriterOf(value)?.Transaction);
+                throw new HistoryException(twice, operation: i, other: key.WriterOf(value)?.Transaction);
             }
 
-            // Only the reads of committed transactions are checked. Appends are always recorded, since others may have read their values.
+            // Skip a read (List is its result) unless its transaction committed. Appends always count, since others may have read them.
             if (step.List is not null && !transaction.IsCommitted) continue;
             bool fitsEarlierSteps = access.Add(step);
             if (!fitsEarlierSteps)
@@ -80,13 +84,15 @@ internal sealed class ListHistory
     private TransactionAnomaly? OrderValues(KeyAppendOrder key)
     {
         string name = OperationText.Quote(key.Name);
+        // InferOrder sets key.LongestRead, the positions of its values, and key.Reader, the transaction that read that list. It returns a
+        // value only if that value occurs twice.
         if (key.InferOrder() is { } twice) return Wrong($"T1 reads {twice} twice in {name}", key.Reader);
         foreach (long value in key.LongestRead)
         {
             string read = $"T1 reads {value} in {name}";
             if (key.WriterOf(value)?.Transaction is not { } writer) return Wrong($"{read}, which no transaction appended", key.Reader);
             if (Transactions[writer].IsAborted) return Wrong($"{read}, which T2 appended, although T2 was aborted", key.Reader, writer);
-            _happened[writer] = true;
+            _tookEffect[writer] = true;
         }
 
         return null;
@@ -131,7 +137,7 @@ internal sealed class ListHistory
         for (int i = 0; i < list.Count; i++)
         {
             if (list[i] == key.LongestRead[i]) continue;
-            // The summary names both values, because the transactions show only the end of a long list.
+            // The message names both values, because the report prints only the end of a long list.
             string wrong = $"T1 reads {list[i]} and T2 reads {key.LongestRead[i]} at place {i + 1} of {name}, although values are only added at the end";
             return Wrong(wrong, access.Transaction, key.Reader);
         }
@@ -139,7 +145,8 @@ internal sealed class ListHistory
         return null;
     }
 
-    // The first access.Foreign values of a read were there before the transaction began to append, so none of them can be its own.
+    // A read shows the values that were there before its transaction, followed by the transaction's own appends so far. ForeignValueCount
+    // is the length of the first part, which can't hold any of the transaction's own values.
     private TransactionAnomaly? FutureRead(KeyAppendOrder key, KeyAccess access, string name)
     {
         if (access.LastRead is null) return null;
@@ -166,7 +173,6 @@ internal sealed class ListHistory
         return Wrong($"T1 reads only a part of what T2 appended to {name}: {seen} without {last}", access.Transaction, writer.Transaction);
     }
 
-    // In the summary, T1 and T2 stand for the first and second of the given transactions.
     private TransactionAnomaly Wrong(string summary, params int[] transactions) =>
-        new(summary, [.. transactions.Select(i => Transactions[i])], []);
+        new(summary, [.. transactions.Select(i => Transactions[i])], Reasons: []);
 }

@@ -3,8 +3,8 @@ namespace Labs.Checking.Transactions;
 /// <summary>The dependency graph of the transactions that took effect, in which a cycle proves that the history is not strictly
 /// serializable.</summary>
 /// <remarks>
-/// <para>An edge from A to B means that A must come before B in any serial order, either because of the values in a list, or because A
-/// returned before B was called.</para>
+/// <para>Transactions append unique values to lists, one for each key, and read whole lists. An edge from A to B means that A must come
+/// before B in any serial order, either because of the values in a list, or because A returned before B was called.</para>
 /// <para>The first vertices are the transactions, numbered by their indexes in the history. <i>Auxiliary</i> vertices follow, which keep
 /// the graph's size linear in the history. For example, if n transactions all precede m others, a vertex between the two groups needs n + m
 /// edges instead of n * m. A path through auxiliary vertices must never lead from a transaction to itself, or it would be reported as a
@@ -16,7 +16,8 @@ internal sealed class OrderGraph
     private readonly List<List<Edge>> _edges = [];
 
     /// <summary>Finds all edges that the reads and the times prove.</summary>
-    /// <param name="lists">A history without a <see cref="ListHistory.WrongRead"/>.</param>
+    /// <param name="lists">A history without a <see cref="ListHistory.WrongRead"/>. So each value that was read has a writer, and each list
+    /// that was read is a prefix of its key's longest read.</param>
     public OrderGraph(ListHistory lists)
     {
         _lists = lists;
@@ -28,6 +29,7 @@ internal sealed class OrderGraph
     /// <summary>Finds a cycle and explains each of its edges, or returns null if there is no cycle.</summary>
     public TransactionAnomaly? FindCycle()
     {
+        // The cycle has one edge for each of its transactions: the edge that leaves that transaction.
         if (new CycleSearch(_edges, _lists.Transactions.Count).Find() is not { } cycle) return null;
         var reasons = new List<string>();
         for (int i = 0; i < cycle.Count; i++)
@@ -51,17 +53,20 @@ internal sealed class OrderGraph
     {
         if (edge.Key is not { } key) return $"it returned before {second} was called";
         string name = OperationText.Quote(key.Name);
-        var (from, after) = (Access(key, edge.From), Access(key, to));
+        // What the two transactions did to the key. The first ForeignValueCount values of a LastRead come from other transactions, and the
+        // rest are the reader's own appends.
+        var (before, after) = (Access(key, edge.From), Access(key, to));
+        // PositionOf is a value's index in the longest read, or int.MaxValue, later than all others, if no read shows the value.
         switch (edge.Kind)
         {
             case OrderKind.Read:
                 return $"{second} reads the {after.LastRead![after.ForeignValueCount - 1]} that {first} appended to {name}";
             case OrderKind.NotRead:
-                return $"it reads {name} without the {after.Appended.First(value => key.PositionOf(value) >= from.ForeignValueCount)} that {second} appended";
+                return $"it reads {name} without the {after.Appended.First(value => key.PositionOf(value) >= before.ForeignValueCount)} that {second} appended";
             default:
-                // AppendedBefore. A value that no read shows has the position int.MaxValue, so it counts as later than all others.
+                // The only other kind of edge that has a key is AppendedBefore.
                 long later = after.Appended[^1];
-                long earlier = from.Appended.Last(value => key.PositionOf(value) < key.PositionOf(later));
+                long earlier = before.Appended.Last(value => key.PositionOf(value) < key.PositionOf(later));
                 bool wasRead = key.PositionOf(later) < key.LongestRead.Count;
                 return wasRead
                     ? $"its {earlier} is in {name} before the {later} of {second}"
@@ -82,8 +87,8 @@ internal sealed class OrderGraph
         if (from != to) _edges[from].Add(new Edge(from, to, kind, key));
     }
 
-    // Adds Elle's three kinds of dependencies (see ListAppendChecker) for one key. The longest list that was read gives the order of the
-    // key's values, and Writer(i) is the transaction that appended the value at index i of that list.
+    // Adds the edges that one key's values prove. The longest list that was read gives the order of the values, and Writer(i) is the
+    // transaction that appended the value at index i of that list.
     private void AddDependencyEdges(KeyAppendOrder key)
     {
         var longest = key.LongestRead;
@@ -91,6 +96,8 @@ internal sealed class OrderGraph
 
         // Write-write: each value's writer precedes the next value's writer, and the last of them precedes the writers of unread values.
         for (int i = 1; i < longest.Count; i++) Add(Writer(i - 1), Writer(i), OrderKind.AppendedBefore, key);
+        // An unread value was appended by a transaction that took effect, but appears in no read. This constructor adds auxiliary vertices
+        // that lead to the writers of such values.
         var unread = new UnreadAppends(key, _lists.TookEffect, AddVertex, (from, to) => Add(from, to));
         if (longest.Count > 0) AddEdgesToUnread(Writer(longest.Count - 1), OrderKind.AppendedBefore);
         foreach (var access in key.Accesses)
@@ -98,7 +105,7 @@ internal sealed class OrderGraph
             if (access.LastRead is null) continue;
 
             // Write-read: a reader follows the writer of the last value that it read from other transactions. The list that it read starts
-            // with access.Foreign such values, and ends with its own appends.
+            // with ForeignValueCount such values, and ends with its own appends.
             if (access.ForeignValueCount > 0) Add(Writer(access.ForeignValueCount - 1), access.Transaction, OrderKind.Read, key);
 
             // Read-write: a reader precedes the next writer other than itself, because it did not see that writer's value. If the longest
@@ -109,6 +116,7 @@ internal sealed class OrderGraph
             else AddEdgesToUnread(access.Transaction, OrderKind.NotRead);
         }
 
+        // Makes a transaction precede the writers of all unread values. VerticesAfter leaves out the transaction itself.
         void AddEdgesToUnread(int from, OrderKind kind)
         {
             foreach (int vertex in unread.VerticesAfter(from)) Add(from, vertex, kind, key);
@@ -121,12 +129,13 @@ internal sealed class OrderGraph
     private void AddRealTimeEdges()
     {
         var transactions = _lists.Transactions;
-        int[] happened = [.. Enumerable.Range(0, transactions.Count).Where(_lists.TookEffect)];
-        long[] times = [.. happened.Select(i => transactions[i].Return).OfType<long>().Distinct().Order()];
+        // TookEffect includes a transaction that never returned, if a committed transaction read one of its values.
+        int[] tookEffect = [.. Enumerable.Range(0, transactions.Count).Where(_lists.TookEffect)];
+        long[] times = [.. tookEffect.Select(i => transactions[i].Return).OfType<long>().Distinct().Order()];
         int chainStart = _edges.Count;
         foreach (long _ in times) AddVertex();
         for (int i = 1; i < times.Length; i++) Add(chainStart + i - 1, chainStart + i);
-        foreach (int i in happened)
+        foreach (int i in tookEffect)
         {
             if (transactions[i].Return is { } returned) Add(i, chainStart + Array.BinarySearch(times, returned), OrderKind.Returned);
             int found = Array.BinarySearch(times, transactions[i].Call);
