@@ -7,7 +7,7 @@ namespace Labs.Reporting;
 /// they are printed.</remarks>
 internal interface IReportWording
 {
-    /// <summary>Describes one failed trial of a scenario.</summary>
+    /// <summary>Describes one failed trial of the scenario whose result is <paramref name="test"/>.</summary>
     FailureWording Of(TestResult test, TrialFailure failure);
 
     /// <summary>Describes the advice in these scenarios: findings that cost no points.</summary>
@@ -27,12 +27,13 @@ internal sealed record FailureWording(string Reason)
     /// <summary>The lines that point to the test's source code and to the relevant documentation, as far as those are known.</summary>
     public IReadOnlyList<string> ToRead { get; init; } = [];
 
-    /// <summary>A suggestion to rerun the scenario with <i>models</i>, the tests' stand-ins for the student's solutions of earlier labs, in
-    /// case the bug is in those solutions; null if there is no such suggestion.</summary>
-    /// <remarks><c>Purpose</c> is the phrase that introduces the command.</remarks>
+    /// <summary>A suggestion to rerun the scenario without the student's solutions of earlier labs, in case the bug is in those; null if
+    /// there is no such suggestion.</summary>
+    /// <remarks>The rerun uses <i>models</i>, the tests' own stand-ins for those solutions. <c>Purpose</c> is the phrase that introduces
+    /// the command.</remarks>
     public (string Purpose, string Command)? Model { get; init; }
 }
 
 /// <summary>The text of a finding that costs no points, with the scenario and seed that reproduce it.</summary>
-/// <param name="Lines">The finding, its rule, and the page to read.</param>
+/// <param name="Lines">The finding, the lab's rule that it concerns, and where to read about that rule.</param>
 internal sealed record AdviceWording(IReadOnlyList<string> Lines, string Scenario, ulong Seed);

@@ -1,12 +1,16 @@
 namespace Labs.Reporting;
 
-/// <summary>Puts a student's result into the figures and sentences that all report formats (text, HTML, JUnit and so on) share, so that
-/// they agree with each other.</summary>
+/// <summary>Provides the points and sentences of a student's report to all file formats (text, HTML, JUnit and so on), so that the formats
+/// agree with each other.</summary>
 /// <remarks>
-/// <para>Hidden scenarios must not leak. This class keeps only the <see cref="StudentReport.Redacted"/> copy of its report, in which a
-/// <i>concealed</i> (hidden and not yet released) scenario has no details, so a format that reads from here can't show them.</para>
-/// <para>That copy still has the seeds, which may be shown only if <see cref="ShowsSeeds"/> is set. Also, a submission controls many texts
-/// in <see cref="Result"/>, so they must go through <see cref="PlainText"/> before they are printed.</para>
+/// <para>In this code, a <i>test</i> is the result of one scenario. A change must keep these three rules:</para>
+/// <para>1. Hidden scenarios must not leak. An instructor can keep scenarios from students, and their details are <i>concealed</i> unless
+/// the course reveals them. So this class reads only the <see cref="StudentReport.Redacted"/> copy of its report, in which a concealed
+/// scenario has just a placeholder name, its part, its points and its verdict.</para>
+/// <para>2. That copy still has the trials' seeds. Print one only if <see cref="ShowsSeeds"/> is set.</para>
+/// <para>3. A submission controls many texts in <see cref="Result"/>, <see cref="Tests"/> and <see cref="Bugs"/>. Pass them through
+/// <see cref="PlainText"/>, which escapes control characters and limits the length. The strings that this class returns are ready to print
+/// unless their comment says otherwise, but each format must still escape its own markup.</para>
 /// </remarks>
 internal sealed class ReportText(StudentReport unredacted)
 {
@@ -22,6 +26,7 @@ internal sealed class ReportText(StudentReport unredacted)
     public IReadOnlyList<TestResult> Tests => Result.Tests;
 
     /// <summary>The failures, grouped by cause into <i>bugs</i>, in the order in which the student should fix them.</summary>
+    /// <remarks>The redacted copy always has this list.</remarks>
     public IReadOnlyList<FailureGroup> Bugs => _report.Bugs!;
 
     public IReadOnlyList<PartResult> Parts =>
@@ -30,6 +35,7 @@ internal sealed class ReportText(StudentReport unredacted)
             .Select(part => new PartResult(part.Key, [.. part]) { Title = _report.PartTitles.GetValueOrDefault(part.Key, "") }),
     ];
 
+    /// <summary>Whether the trials' seeds, and the commands that contain them, may be printed.</summary>
     public bool ShowsSeeds => _report.ShowsSeeds;
 
     // ---- The whole grade ------------------------------------------------------------------------------------------------------------
@@ -45,17 +51,20 @@ internal sealed class ReportText(StudentReport unredacted)
 
     public string RefusalText => PlainText.Lines(Result.Refusal ?? "", RefusalLengthMax);
 
-    /// <summary>The points that count after the course's rules, such as a late penalty, as in <c>24 of 30 points (only part
-    /// A)</c>.</summary>
+    /// <summary>The points that count after the course's rules, such as a late penalty, have been applied.</summary>
+    /// <remarks>If only some of the lab was graded, a suffix says so, as in <c>24 of 30 points (only part A)</c>.</remarks>
     public string FinalPoints => PlainText.Line(_report.FinalPoints ?? SumInWords) + GradedScope.SuffixFor(Result);
 
     /// <summary>The sum of the scenarios' points in words, before the course's rules. It also says if the submission was not run.</summary>
     public string ScenarioPoints => $"{SumInWords}{GradedScope.SuffixFor(Result)}{(IsRefused ? ": the submission was not run" : "")}";
 
+    // HiddenPoints belong to hidden scenarios that were not run at all, because the students' copy of the lab lacks them. Unlike the points
+    // of concealed scenarios, they are not part of MaxScore.
     private string SumInWords => LabResult.DescribePoints(Score, MaxScore, Result.HiddenPoints);
 
-    /// <summary>The result's notes, one line each, preceded by a note for each earlier lab that was replaced by the tests' stand-in (its
-    /// <i>model</i>).</summary>
+    /// <summary>The notes on how the submission was graded, one line each.</summary>
+    /// <remarks>A lab can build on earlier labs. <c>Models</c> names those for which the tests' own stand-in ran instead of the student's
+    /// code.</remarks>
     public IEnumerable<string> Notes => Result.Models
         .Select(lab => $"The scenarios ran on the model of {lab}, and not on your own {lab}.")
         .Concat(Result.Notes).Select(note => PlainText.Line(note));
@@ -63,16 +72,22 @@ internal sealed class ReportText(StudentReport unredacted)
     /// <summary>Returns the sentences that follow the points: the course's rules, what was graded, and with which seeds.</summary>
     public IEnumerable<string> GradingRemarks()
     {
-        foreach (string term in _report.PolicyNotes) yield return PlainText.Line(term);
+        foreach (string note in _report.PolicyNotes) yield return PlainText.Line(note);
+        // Coverage is set only if some of the lab was left out.
         if (Result.Coverage is { } coverage) yield return $"This grade covers {coverage.Describe(MaxScore + Result.HiddenPoints)}.";
+        // Seeds that are derived from an instructor's secret differ from those on the student's own machine ("at home"). The instructor may
+        // still choose to show them.
         if (!_report.HasSecretSeeds || IsRefused) yield break;
         string advice = ShowsSeeds ? "each failure's command repeats its trial" : "ask your instructor to repeat a failed trial for you";
         yield return $"This grade used secret seeds, so its trials differ from those at home; {advice}.";
     }
 
-    /// <summary>Returns the seeds, hashes and versions that identify the grade and are needed to repeat it. A value can be empty.</summary>
+    /// <summary>Returns the seed, hashes and versions that identify the grade and are needed to repeat it.</summary>
+    /// <remarks>A value can be empty. The hashes and the version come from the grader, and are not passed through
+    /// <see cref="PlainText"/>.</remarks>
     public IEnumerable<(string Name, string Value)> GradeIdentifiers()
     {
+        // This needs no check of ShowsSeeds. With secret seeds, BaseSeed is only an id that reveals none of them.
         yield return ("seedSet", Hex.Format(Result.BaseSeed));
         yield return ("suiteHash", Result.SuiteHash);
         yield return ("framework", Result.Framework);
@@ -89,7 +104,8 @@ internal sealed class ReportText(StudentReport unredacted)
     public bool IsPassed(TestResult test) => _report.IsPassed(test);
 
     /// <summary>Describes the result of a scenario's trials in one line, such as <c>2 failed in 100 trials, 1 not checked</c>.</summary>
-    /// <remarks>A trial is <i>not checked</i> if it ended without a verdict.</remarks>
+    /// <remarks>A trial is <i>not checked</i> if it ended without a verdict. A scenario's <i>tolerance</i> lets it pass despite a few
+    /// unlucky trials.</remarks>
     public string DescribeTrials(TestResult test)
     {
         if (IsRefused) return "not run";
@@ -102,24 +118,30 @@ internal sealed class ReportText(StudentReport unredacted)
         return $"{failed} in {trials}{notChecked}{(IsPassed(test) ? "; within its tolerance" : "")}";
     }
 
-    /// <summary>Returns the file beside the report that draws a scenario's failed run as a diagram; null if there is none.</summary>
+    /// <summary>Returns the name of the HTML file, stored beside the report, that draws a scenario's failure; null if there is
+    /// none.</summary>
+    /// <remarks>The grader chooses the name, so it is returned unescaped.</remarks>
     public string? PictureOf(TestResult test) => _report.Pictures.GetValueOrDefault(test.Name);
 
     // ---- Failures and advice --------------------------------------------------------------------------------------------------------
 
+    /// <summary>Returns the description of each bug, with the first marked as the one to start with.</summary>
     public IReadOnlyList<FailureText> BugTexts() => [.. Bugs.Select((bug, index) => new FailureText(this, bug) { IsFirst = index == 0 })];
 
-    /// <summary>Describes a single scenario's failures in full, one for each kind of failure, without grouping them into bugs.</summary>
+    /// <summary>Describes one scenario's failures in full, with their replay commands, without grouping them into bugs.</summary>
+    /// <remarks>It picks one failed trial of each kind, such as safety or liveness.</remarks>
     public IEnumerable<string> FailureLines(TestResult test) => test.OneFailureOfEachKind()
         .Select(failure => new FailureText(this, new FailureGroup(test, failure, Others: [])))
         .SelectMany(text => text.FullLines().Concat(text.CommandLines()));
 
-    /// <summary>Returns the findings that cost no points, each with its <see cref="ReplayCommandFor"/> command.</summary>
+    /// <summary>Returns the <i>advice</i> (findings that cost no points), each with the command that repeats its trial.</summary>
+    /// <remarks><c>Wording</c> is the grader's formatter, and a report without one has no advice. Concealed scenarios are not passed to it,
+    /// since they have only placeholder names and no findings.</remarks>
     public IEnumerable<(string[] Lines, string? Command)> AdviceTexts() =>
         from advice in _report.Wording?.AdviceIn([.. Tests.Where(test => !_report.IsConcealed(test))]) ?? []
         select (advice.Lines.Select(SafeLine).ToArray(), ReplayCommandFor(advice.Scenario, advice.Seed));
 
-    /// <summary>Returns the command that repeats a trial in the student's repository; null if its seed is secret.</summary>
+    /// <summary>Returns the command that repeats a trial in the student's repository; null if seeds may not be shown.</summary>
     public string? ReplayCommandFor(string scenario, ulong seed)
     {
         if (!ShowsSeeds) return null;
@@ -127,8 +149,8 @@ internal sealed class ReportText(StudentReport unredacted)
         return PlainText.Line(ReplayCommand.For("replay", Result.Lab, scenario, seed, Result.Framework) + models);
     }
 
-    /// <summary>Returns the grader's wording of a failure or, if the report has none, the stored kind and reason. The text is not yet safe
-    /// to print.</summary>
+    /// <summary>Returns the texts that describe a failure, which are not yet safe to print.</summary>
+    /// <remarks>They come from the grader's formatter. A report without one falls back on the failure's stored kind and reason.</remarks>
     public FailureWording WordingOf(TestResult test, TrialFailure failure) =>
         _report.Wording?.Of(test, failure) ?? new FailureWording($"{failure.Kind}: {failure.Reason}");
 
