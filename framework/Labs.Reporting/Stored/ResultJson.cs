@@ -6,7 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Labs.Reporting;
 
-/// <summary>Defines how a <see cref="StoredResult"/> is serialized to a result file.</summary>
+/// <summary>Defines how a <see cref="StoredResult"/>, the result of grading a submission, is serialized to a JSON file.</summary>
 /// <remarks>These options are part of the file format. Always go through <see cref="File"/>, because the generated <c>Default</c> context
 /// lacks them.</remarks>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
@@ -17,7 +17,7 @@ internal sealed partial class ResultJson : JsonSerializerContext
     {
         WriteIndented = true,
         NewLine = "\n",
-        // Reasons contain quotation marks, which need no escaping because the file is never embedded in a web page.
+        // Keeps the texts of failures readable. Characters such as < need no escaping, because the file is never embedded in a web page.
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -29,8 +29,8 @@ internal sealed partial class ResultJson : JsonSerializerContext
         },
     }).StoredResult;
 
-    /// <summary>Stores seeds and hashes as strings of the form <c>0x...</c>, because many JSON parsers can't read a 64-bit integer
-    /// exactly.</summary>
+    /// <summary>Stores every <c>ulong</c> (seeds and hashes) as a string of <c>0x</c> and 16 hex digits, because many JSON parsers can't
+    /// read a 64-bit integer exactly.</summary>
     private sealed class HexConverter : JsonConverter<ulong>
     {
         public override ulong Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -1,10 +1,13 @@
 namespace Labs.Reporting;
 
-/// <summary>What a traced replay has revealed about a failure, kept in the result so that reports can show it without running the trial
+/// <summary>The explanation of a failed trial, kept in the result file so that reports can show it without running the trial
 /// again.</summary>
-/// <remarks>It affects no points, and <c>grade --verify</c> ignores it when it compares results. This record is part of the result file's
-/// format, so a new member must be optional, or older files would no longer load. The <c>Description</c> texts become the published
-/// <c>result.schema.json</c>.</remarks>
+/// <remarks>
+/// <para>The grader gets the explanation by replaying the trial while recording its events. It affects no points, and <c>grade --verify</c>
+/// ignores it when it compares results.</para>
+/// <para>A new property must be optional, or older result files would no longer load. The <c>Description</c> texts become the published
+/// <c>result.schema.json</c>, and a test checks that this schema is up to date.</para>
+/// </remarks>
 internal sealed record StoredEvidence
 {
     [Description("The events that led to the failure, as lines for a reader. The layout can change between releases.")]

@@ -2,11 +2,12 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Reporting;
 
-/// <summary>The JSON form of a <see cref="TrialFailure"/> in a result file.</summary>
+/// <summary>The JSON form of a <see cref="TrialFailure"/>, a trial that failed or reached no verdict, in a result file.</summary>
 /// <remarks>
 /// <para>The properties' names and order are those of the file. Files of all earlier releases must still load, so a new property must be
 /// optional. Copy it in both <see cref="Of"/> and <see cref="ToFailure"/>.</para>
-/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>, and a test checks that this schema is up to date.
+/// They can refer to "the next" properties, so take care when you insert one.</para>
 /// </remarks>
 internal sealed record StoredFailure
 {
@@ -22,6 +23,7 @@ internal sealed record StoredFailure
     [Description("What went wrong. The wording can change between releases.")]
     public required string Reason { get; init; }
 
+    // Reason is the complete line, made of Text, Cause and See.
     [Description("The reason, without the cause and the link. Results of release 1.2.0 and earlier lack this member and the next four.")]
     public string? Text { get; init; }
 
@@ -31,6 +33,7 @@ internal sealed record StoredFailure
     [Description("The id of the lab's rule that was broken.")]
     public string? Rule { get; init; }
 
+    // A probe is an optional method through which a student's server shows its state.
     [Description("The first wrong state that a probe showed before the failure.")]
     public CheckFinding? Cause { get; init; }
 
@@ -52,6 +55,7 @@ internal sealed record StoredFailure
     [Description("The command that repeats the trial.")]
     public required string Replay { get; init; }
 
+    // The grader groups similar failures into "bugs". A "share" is the part of a grade that one machine runs with --shard.
     [Description("The explanation. Only one failure of each of the first five bugs has one; in a share, one of each scenario. No hidden scenario has one.")]
     public StoredEvidence? Evidence { get; init; }
 
@@ -67,6 +71,7 @@ internal sealed record StoredFailure
         Cause = failure.Cause,
         Place = failure.Place,
         Unwritten = failure.IsUnwritten,
+        // RepeatableAt is At, but null if there is no TraceHash, as when the trial was killed. So regrading writes the same value.
         AtSeconds = failure.RepeatableAt is { } at ? Seconds.Of(at) : null,
         TraceHash = failure.TraceHash,
         Replay = failure.Replay,

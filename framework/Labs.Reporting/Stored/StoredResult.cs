@@ -5,8 +5,8 @@ namespace Labs.Reporting;
 /// <para>It is a separate type so that <see cref="LabResult"/> can change while the file format stays stable. The properties' names and
 /// order are those of the file, and null properties are omitted. Files of all earlier releases must still load, so a new property must be
 /// optional. Copy it in both <see cref="Of"/> and <see cref="ToResult"/>.</para>
-/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. In them, a <i>share</i> is the part of a grade
-/// that one machine runs with <c>--shard</c>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>, and a test checks that this schema is up to date. In
+/// them, a <i>share</i> is the part of a grade that one machine runs with <c>--shard</c>.</para>
 /// </remarks>
 [Description("The result of grading one submission for one lab.")]
 internal sealed record StoredResult
@@ -23,6 +23,7 @@ internal sealed record StoredResult
     [Description("The SHA-256 hash of the submitted paths and files; empty if they can't be read.")]
     public required string SubmissionHash { get; init; }
 
+    // An instructor can derive the trials' seeds from a secret instead. The id that is then stored here reveals none of the seeds.
     [Description("The seed from which all seeds are derived. With a secret, the id of the set of seeds.")]
     public required ulong BaseSeed { get; init; }
 
@@ -32,6 +33,7 @@ internal sealed record StoredResult
     [Description("The sum of the scenarios' points.")]
     public required int MaxScore { get; init; }
 
+    // A handout is the students' copy of the course, which lacks the instructor's hidden scenarios.
     [Description("In a handout: the points of the hidden scenarios, which were not graded and are not part of maxScore.")]
     public int? HiddenPoints { get; init; }
 
@@ -44,6 +46,7 @@ internal sealed record StoredResult
     [Description("The elapsed time of the grading.")]
     public required decimal WallSeconds { get; init; }
 
+    // The names of the protections, such as "memory". Unknown names are ignored when a file is read.
     [Description("The parts of the sandbox that were in effect.")]
     public IReadOnlyList<string>? Walls { get; init; }
 
@@ -59,12 +62,14 @@ internal sealed record StoredResult
     [Description("The SHA-256 hash of the lab's contract, suite and lab.json.")]
     public required string SuiteHash { get; init; }
 
+    // A lab can build on earlier ("lower") labs. A model is the tests' own stand-in for the student's solution of such a lab.
     [Description("The lower labs that the suite's models replaced (--with-model), if any.")]
     public IReadOnlyList<string>? Models { get; init; }
 
     [Description("Why no trial was run, such as a compile error.")]
     public string? Refusal { get; init; }
 
+    // For example, a note says that there were two archives with the same files.
     [Description("How the submission was read, if there was a choice.")]
     public IReadOnlyList<string>? Notes { get; init; }
 
@@ -77,6 +82,7 @@ internal sealed record StoredResult
     [Description("The share of the scenarios, such as 2/5, if the grading had --shard.")]
     public string? Shard { get; init; }
 
+    // Merging compares this hash to check that the shares belong together.
     [Description("For a share: a hash of all scenarios and their numbers of trials.")]
     public string? ShardOf { get; init; }
 

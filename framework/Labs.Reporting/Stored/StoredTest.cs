@@ -6,8 +6,8 @@ namespace Labs.Reporting;
 /// <remarks>
 /// <para>The properties' names and order are those of the file, and null properties are omitted. Files of all earlier releases must still
 /// load, so a new property must be optional. Copy it in both <see cref="Of"/> and <see cref="ToResult"/>.</para>
-/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. <see cref="TestResult"/> explains the members in more
-/// detail.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>, and a test checks that this schema is up to
+/// date.</para>
 /// </remarks>
 internal sealed record StoredTest
 {
@@ -17,6 +17,7 @@ internal sealed record StoredTest
     [Description("The scenario's part of the lab.")]
     public required string Part { get; init; }
 
+    // A hidden scenario is kept from students. For other scenarios this is null and not false, so that the file omits it.
     [Description("True for a hidden scenario.")]
     public bool? Hidden { get; init; }
 
@@ -42,18 +43,22 @@ internal sealed record StoredTest
     [Description("The number of trials that failed.")]
     public required int Failed { get; init; }
 
+    // These trials neither passed nor failed. To "draw plans" is to generate the steps of each trial at random.
     [Description("The number of trials that were not checked. A scenario that draws its plans can pass with a few.")]
     public required int Inconclusive { get; init; }
 
     [Description("The first ten trials that did not pass.")]
     public required IReadOnlyList<StoredFailure> Failures { get; init; }
 
+    // A probe is an optional method through which a student's server shows its state.
     [Description("A wrong state that a probe showed in a trial that passed. It costs no points.")]
     public string? Advice { get; init; }
 
     [Description("The first rule that a trial broke without losing points, because the rule only gives advice.")]
     public CheckFinding? AdvisedRule { get; init; }
 
+    // This total and the next two must be the same on every machine. So they leave out trials that aren't repeatable, such as those whose
+    // process was killed.
     [Description("The virtual time of the trials.")]
     public required decimal VirtualSeconds { get; init; }
 

@@ -1,8 +1,8 @@
 namespace Labs.Runtime;
 
 /// <summary>Writes a node's saved state to the disk on a background thread, so that the node keeps running during the slow flush.</summary>
-/// <remarks>Saves have increasing numbers, and each contains the complete state. So only the newest waiting save needs to be written, and
-/// confirming that save also confirms all earlier ones (group commit).</remarks>
+/// <remarks>Saves have increasing numbers, and each contains the complete state. A save is <i>confirmed</i> once it is on the disk. Only
+/// the newest waiting save needs to be written, and confirming that save also confirms all earlier ones (group commit).</remarks>
 internal sealed class DiskWriter
 {
     private readonly object _gate = new();
@@ -14,6 +14,7 @@ internal sealed class DiskWriter
     private long _lastConfirmed;
     private bool _isStopped;
 
+    /// <param name="file">The writer takes ownership of this file, and disposes it when the thread ends.</param>
     /// <param name="confirmed">Called on the writer's thread each time <see cref="LastConfirmed"/> advances.</param>
     /// <param name="failed">Called on the writer's thread if a write fails. After that, nothing is written or confirmed.</param>
     public DiskWriter(StateFile file, Action confirmed, Action<Exception> failed)
@@ -57,6 +58,7 @@ internal sealed class DiskWriter
         {
             while (WaitForPending() is var (save, parts))
             {
+                // Write replaces the whole state atomically, and returns only after the flush.
                 _file.Write(parts);
                 Volatile.Write(ref _lastConfirmed, save);
                 _onConfirmed();

@@ -17,6 +17,7 @@ internal sealed partial class Folder(string path) : IFolder
         return File.Exists(file) ? File.ReadAllBytes(file) : null;
     }
 
+    // On Windows, BusyFile.Retry repeats an operation for a short time while another process, such as a virus scanner, has the file open.
     public IStoredFile Open(string name) => BusyFile.Retry(() => new StoredFile(Path.Combine(path, name)));
 
     public void Rename(string name, string newName)
@@ -32,11 +33,13 @@ internal sealed partial class Folder(string path) : IFolder
         {
             if (MoveFile(LongPath(file), LongPath(newFile), ReplaceAndFlush) != 0)
                 return;
+            // BusyFile.Retry recognizes a busy file by the HRESULT, so the exception must carry that code.
             var (code, reason) = (Marshal.GetHRForLastWin32Error(), Marshal.GetLastPInvokeErrorMessage());
             throw new IOException($"{newFile} can't be replaced: {reason}", code);
         });
     }
 
+    // Makes new files and renames survive a power failure. The content of a file needs its own flush.
     public void Flush()
     {
         if (OperatingSystem.IsWindows())
@@ -66,6 +69,7 @@ internal sealed partial class Folder(string path) : IFolder
 
         public void Write(long position, ReadOnlySpan<byte> bytes) => RandomAccess.Write(_handle, bytes, position);
 
+        // DiskFlush is used because .NET's own flush can hide a failure on Linux and macOS.
         public void Flush() => DiskFlush.Flush(_handle, file);
 
         public void Dispose() => _handle.Dispose();

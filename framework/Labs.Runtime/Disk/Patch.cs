@@ -12,7 +12,8 @@ namespace Labs.Runtime;
 /// </remarks>
 internal static class Patch
 {
-    // Each changed range has a header, so splitting a range at a few equal bytes doesn't pay. It takes this many in a row to end a range.
+    // A changed range ends only at this many equal bytes in a row. Each range costs an 8-byte header, so splitting at a shorter gap would
+    // save little or nothing. The value is not part of the format.
     private const int GapMin = 16;
 
     /// <summary>Writes the patch that turns <paramref name="before"/> into <paramref name="after"/>.</summary>

@@ -7,12 +7,17 @@ namespace Labs.Runtime;
 
 /// <summary>Implements <see cref="IPersister"/>, the student's view of a node's disk, with real files but without blocking the
 /// node.</summary>
-/// <remarks>A save only updates the state in memory and gets the next number. <see cref="Write"/> later hands the newest save to a
-/// background thread. This is safe because the node holds back every output that others could observe until <see cref="LastConfirmed"/> has
-/// reached the number of the last save before that output.</remarks>
+/// <remarks>
+/// <para>The disk holds one state, which is a record of the student's, and one snapshot, which is plain bytes. The interface promises that
+/// a save is atomic, and durable when the call returns.</para>
+/// <para>Here, a save only updates the memory and gets the next number. <see cref="Write"/> later hands the newest save to a background
+/// thread. No other node can tell the difference, because the owner holds back each output until <see cref="LastConfirmed"/> has reached
+/// the number of the last save before that output.</para>
+/// </remarks>
 internal sealed class Persister : IPersister
 {
-    // The file holds three arrays: the header "SIZE TYPE", the encoded state, and the snapshot. All are empty before the first save.
+    // The format on disk is three byte arrays: the header "SIZE TYPE", the encoded state, and the snapshot. TYPE is the full name of the
+    // state's type, and SIZE is the Size property. All three arrays are empty before the first save.
     private const int PartCount = 3;
 
     private readonly RealNode _owner;
@@ -20,6 +25,7 @@ internal sealed class Persister : IPersister
     // Null if the node has no disk. Every save then counts as confirmed at once.
     private readonly DiskWriter? _writer;
 
+    // The newest save; _state is null if nothing was ever saved. The writer's thread shares the arrays, so never change them in place.
     private SavedState? _state;
     private byte[] _snapshot = [];
     private long _lastSentToWriter;
@@ -34,11 +40,12 @@ internal sealed class Persister : IPersister
         try
         {
             Directory.CreateDirectory(directory);
+            // Opening the file reads the saved arrays, and throws InvalidDataException if a confirmed save is lost.
             var file = new StateFile(new Folder(directory), PartCount);
             Restore(file.Parts);
             // Each confirmation wakes the event loop, so that it releases the output that was waiting for the save.
-            _writer = new DiskWriter(file, owner.Host.Loop.Wake, error => owner.Host.Fail(new NodeFailure(
-                owner.Address, $"{owner.Address} can't save its state in {directory}: {error.Message}", "")));
+            _writer = new DiskWriter(file, confirmed: owner.Host.Loop.Wake, failed: error => owner.Host.Fail(new NodeFailure(
+                owner.Address, $"{owner.Address} can't save its state in {directory}: {error.Message}", Details: "")));
         }
         catch (InvalidDataException error)
         {
@@ -55,6 +62,7 @@ internal sealed class Persister : IPersister
 
     public ReadOnlyMemory<byte> Snapshot => (byte[])_snapshot.Clone();
 
+    /// <summary>The state's nominal size, which the labs limit, and which differs from the length of its encoding.</summary>
     public long Size => _state?.Size ?? 0;
 
     /// <summary>The number of the newest save, counted from 1 since this process started; 0 if there has been none.</summary>
@@ -82,11 +90,13 @@ internal sealed class Persister : IPersister
         _writer.Write(LastSave, [Encoding.UTF8.GetBytes($"{_state.Size} {_state.Type}"), _state.Bytes, _snapshot]);
     }
 
+    /// <summary>Waits for the write in progress, and drops any later save, as a crash would.</summary>
     public void Close() => _writer?.Close();
 
     private void Save<T>(T state, byte[] snapshot)
         where T : class
     {
+        // Stops all nodes of the process, and throws, unless the caller is the owner's own code on the event loop.
         _owner.CheckCaller();
         (_state, _snapshot) = (SavedState.Of(state), snapshot);
         LastSave++;
@@ -96,7 +106,7 @@ internal sealed class Persister : IPersister
     {
         string[] header = Encoding.UTF8.GetString(parts[0]).Split(' ', 2);
         if (header.Length == 2)
-            _state = new SavedState(parts[1], header[1], long.Parse(header[0], CultureInfo.InvariantCulture));
+            _state = new SavedState(Bytes: parts[1], Type: header[1], Size: long.Parse(header[0], CultureInfo.InvariantCulture));
         _snapshot = parts[2];
     }
 }

@@ -4,9 +4,12 @@ using Labs.Wire;
 namespace Labs.Runtime;
 
 /// <summary>Gives one node access to a real directory that it shares with the nodes of other processes.</summary>
-/// <remarks>Other nodes can observe an operation on the folder, just like a message. So each operation is held back until all earlier saves
-/// of the node are on its disk. The shared files themselves are not flushed: they survive the end of a process, but not a power
-/// failure.</remarks>
+/// <remarks>
+/// <para>When a node saves its own state, the call returns before the state is on the disk. Other nodes must not see the effects of a state
+/// that a crash could still erase, and they can observe an operation on the folder just like a message. So each operation is held back
+/// until all earlier saves of the node are on its disk.</para>
+/// <para>The shared files themselves are not flushed: they survive the end of a process, but not a power failure.</para>
+/// </remarks>
 internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFolder
 {
     private readonly SharedFiles _files = new(directory);
@@ -20,6 +23,7 @@ internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFo
 
     public Task<string?> ReadAsync(string name)
     {
+        // Check throws ArgumentException for an invalid name, with the same rules as in the simulator.
         SharedFileName.Check(name);
         return RunWhenDurableAsync(() => _files.Read(name));
     }
@@ -46,27 +50,29 @@ internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFo
         });
     }
 
-    // The operation runs on the event loop, but not as the node's code. The task is therefore completed through owner.Post, so that the
-    // code awaiting it resumes as the node. A student's mistake, such as renaming a missing file, faults the task. An I/O error stops the
-    // host.
+    // A student's mistake, such as renaming a missing file, faults the returned task. An I/O error stops all nodes of the process.
     private Task<T> RunWhenDurableAsync<T>(Func<T> operation)
     {
+        // Stops all nodes of the process, and throws, unless the caller is the owner's own code.
         owner.CheckCaller();
         var done = new TaskCompletionSource<T>();
+        // WhenDurable runs its callbacks in order on the thread that all nodes of the process share, but not as the owner's code. So
+        // complete the task through owner.Post, which runs a callback as the owner's code.
         owner.WhenDurable(() =>
         {
             try
             {
                 var result = operation();
-                owner.Post(_ => done.SetResult(result), null);
+                owner.Post(_ => done.SetResult(result), state: null);
             }
             catch (ArgumentException error)
             {
-                owner.Post(_ => done.SetException(error), null);
+                owner.Post(_ => done.SetException(error), state: null);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                owner.Host.Fail(new NodeFailure(owner.Address, $"{owner.Address} can't use the shared folder {directory}: {error.Message}", ""));
+                owner.Host.Fail(new NodeFailure(
+                    owner.Address, $"{owner.Address} can't use the shared folder {directory}: {error.Message}", Details: ""));
             }
         });
         return done.Task;

@@ -6,16 +6,16 @@ namespace Labs.Runtime;
 /// <summary>Stores a node's saved state, a fixed number of byte arrays, so that each write replaces all of them atomically despite
 /// crashes.</summary>
 /// <remarks>
-/// <para>The file <c>state</c> is an append-only log. It begins with a <see cref="StateHeader"/> and a random ID. A sequence of
+/// <para>The file <c>state</c> is an append-only log. It begins with a line that names the format, and a random ID. A sequence of
 /// <see cref="StateRecord"/>s follows: the first contains the whole arrays, and each later one only the changes. Each checksum is seeded
 /// with the previous checksum, and the first with the ID, so a record is valid only at its own position in its own file.</para>
 /// <para>The file is filled with zeros in advance, because a flush takes twice as long if the file has grown. When it is full, a new file
 /// with a single record is written, flushed, and renamed over the old file.</para>
-/// <para>An unreadable record at the end has one of two causes. If the power failed while the record was being written, this is harmless,
-/// because nothing that depends on the record had left the process. But if the record was <i>confirmed</i> (completely flushed) and damaged
-/// later, the server must not continue. The file <c>confirmed</c> tells the two cases apart: it holds the ID and the position at which the
-/// confirmed records end. It is written after each flush of the log and never flushed itself, so after a power failure it can be out of
-/// date, but never claims too much.</para>
+/// <para>An unreadable record at the end has one of two causes. If the power failed during the write, the loss is harmless, because the
+/// node reveals nothing that depends on a record until the record is <i>confirmed</i> (completely flushed). But if a confirmed record was
+/// damaged later, the node must not continue. The file <c>confirmed</c> tells the two cases apart: it holds the log's ID and the offset at
+/// which the confirmed records end. That file is written after each flush of the log and never flushed itself, so after a power failure it
+/// can be out of date, but never claims too much.</para>
 /// </remarks>
 internal sealed class StateFile : IDisposable
 {
@@ -93,10 +93,13 @@ internal sealed class StateFile : IDisposable
     // Replays the log up to the first record that is incomplete or damaged.
     private void Read(ReadOnlySpan<byte> file)
     {
+        // LengthIn measures the line that names the format. It returns 0 if that line is damaged, or if the file is too old to have one.
         int firstRecordStart = StateHeader.LengthIn(file) + IdSize;
         if (file.Length >= firstRecordStart)
             _id = _checksum = BinaryPrimitives.ReadInt64LittleEndian(file[(firstRecordStart - IdSize)..]);
         _end = Math.Min(firstRecordStart, file.Length);
+        // StateRecord.Read applies one record to _parts in place, advances _checksum, and returns the record's size. If there is no intact
+        // record, it changes nothing and returns 0.
         while (StateRecord.Read(file[(int)_end..], _parts, ref _checksum) is > 0 and var size)
             _end += size;
         // The first record was flushed before the file got its name, so it must be complete.
@@ -124,7 +127,8 @@ internal sealed class StateFile : IDisposable
     private bool TryAppend(IStoredFile file, byte[][] parts)
     {
         long checksum = _checksum;
-        var record = StateRecord.Make(_parts, parts, ref checksum);
+        // Make encodes the changes from _parts to parts, and replaces the checksum with that of the new record.
+        var record = StateRecord.Make(before: _parts, after: parts, ref checksum);
         if (_end + record.Length > _capacity)
             return false;
         file.Write(_end, record);
@@ -138,9 +142,11 @@ internal sealed class StateFile : IDisposable
     private void Replace(byte[][] parts)
     {
         _stateFile?.Dispose();
+        // Open doesn't truncate a file that an earlier crash left behind. Its old records are harmless, because they don't match the new
+        // ID.
         _stateFile = _folder.Open(TempName);
         _id = _checksum = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(IdSize));
-        var record = StateRecord.Make(Empty(parts.Length), parts, ref _checksum);
+        var record = StateRecord.Make(before: Empty(parts.Length), after: parts, ref _checksum);
         var header = StateHeader.Current;
         _end = header.Length + IdSize + record.Length;
         byte[] content = new byte[_end + Math.Max(_spareBytes, record.Length)];

@@ -2,7 +2,8 @@ using System.Text;
 
 namespace Labs.Runtime;
 
-/// <summary>The first line of a <see cref="StateFile"/>, which gives the format version of all files on a node's disk.</summary>
+/// <summary>The first line of a <see cref="StateFile"/> (a node's saved state), which gives the format version of all files on the node's
+/// disk.</summary>
 /// <remarks>It lets a file from a later release of Labs be reported as such, and not as damaged.</remarks>
 internal static class StateHeader
 {

@@ -4,11 +4,13 @@ using System.IO.Hashing;
 
 namespace Labs.Runtime;
 
-/// <summary>Encodes and decodes one entry in the log of a <see cref="StateFile"/>: the changes that one write made to the saved
-/// arrays.</summary>
-/// <remarks>A record consists of the length of its body (32 bits), a checksum of the body (64 bits), and the body: one <see cref="Patch"/>
-/// for each array. The checksum is seeded with that of the previous record, so a stale or misplaced record is rejected like a torn
-/// one.</remarks>
+/// <summary>Encodes and decodes one entry in the append-only log of a <see cref="StateFile"/>, which stores a node's saved state.</summary>
+/// <remarks>
+/// <para>The state is a fixed number of byte arrays, and a record holds the changes that one write made to them. It consists of the length
+/// of its body (32 bits), a checksum of the body (64 bits), and the body: one <see cref="Patch"/>, a binary diff, for each array. Existing
+/// files depend on this layout and on the hash function.</para>
+/// <para>The checksum is seeded with that of the previous record, so a stale or misplaced record is rejected like a torn one.</para>
+/// </remarks>
 internal static class StateRecord
 {
     private const int ChecksumOffset = sizeof(int);
@@ -47,6 +49,7 @@ internal static class StateRecord
             return 0;
 
         checksum = expected;
+        // Apply consumes one patch from the start of patches. It validates nothing, so the checksum must be verified first.
         for (int i = 0; i < parts.Length; i++)
             parts[i] = Patch.Apply(parts[i], ref patches);
         return HeaderSize + length;

@@ -36,7 +36,9 @@ internal sealed class EventLoop(Action endRound, Action ended)
     /// <summary>The node whose code is running; <see langword="null"/> between turns.</summary>
     public RealNode? CurrentNode { get; private set; }
 
-    /// <summary>The number of turns that have begun, which tells the <see cref="Watchdog"/> whether the loop makes progress.</summary>
+    /// <summary>The number of turns that have begun.</summary>
+    /// <remarks>The <see cref="Watchdog"/> polls this and <see cref="CurrentNode"/> from another thread, and aborts the loop if one turn
+    /// lasts too long.</remarks>
     public long Turns { get; private set; }
 
     /// <summary>Starts the thread.</summary>
@@ -50,7 +52,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
 
     /// <summary>Starts a round, even if nothing is ready.</summary>
     /// <remarks>Any thread can call this method.</remarks>
-    public void Wake() => Post(new Work(null, static _ => { }, null));
+    public void Wake() => Post(new Work(Owner: null, static _ => { }, State: null));
 
     /// <summary>Ends the loop after the current round. Work that is queued for a later round never runs.</summary>
     public void Stop()
@@ -120,6 +122,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
             {
                 if (_isStopped)
                     return false;
+                // _ready is empty at this point, so the swap takes all posted work and leaves an empty queue behind.
                 (_ready, _posted) = (_posted, _ready);
                 int waitMilliseconds = TakeDueAlarms();
                 if (_ready.Count > 0)
@@ -160,11 +163,13 @@ internal sealed class EventLoop(Action endRound, Action ended)
             return;
         }
 
+        // IsAlive is false once the process has begun to shut down, as after the failure of any node.
         if (!node.IsAlive)
             return;
         Turns++;
         CurrentNode = node;
-        // The context brings the node's awaits back to this loop. It must be a new object for each turn; see RealTurnContext.
+        // The context brings the node's awaits back to this loop. It must be a new object for each turn. Otherwise, when this turn
+        // completes a task that an earlier turn awaits, .NET would run the awaiting code inline, in the middle of this turn.
         SynchronizationContext.SetSynchronizationContext(new RealTurnContext(node));
         try
         {
@@ -172,7 +177,8 @@ internal sealed class EventLoop(Action endRound, Action ended)
         }
         catch (Exception error)
         {
-            node.FailWithException(error, "a callback");
+            // This records the failure for the report, and stops all nodes of the process.
+            node.FailWithException(error, from: "a callback");
         }
         finally
         {
@@ -183,7 +189,8 @@ internal sealed class EventLoop(Action endRound, Action ended)
 }
 
 /// <summary>A callback that the event loop runs.</summary>
-/// <param name="Owner">The node whose code runs; <see langword="null"/> for the host's own work.</param>
+/// <param name="Owner">The node whose code runs; <see langword="null"/> for the runtime's own work, which doesn't count as a turn, and
+/// whose exceptions the loop doesn't catch.</param>
 internal readonly record struct Work(RealNode? Owner, SendOrPostCallback Run, object? State);
 
 /// <summary>An alarm: work that is due at a later time and can be cancelled until it runs.</summary>
