@@ -13,10 +13,10 @@ namespace Labs.Wire;
 /// <para>Both directions go through MessagePack, the format of messages. To encode, the type's <see cref="Shape{T}"/> (its message
 /// serializer) writes MessagePack, and a <see cref="Translator"/> rewrites those bytes as JSON. Decoding runs the same two steps
 /// backwards.</para>
-/// <para>Of System.Text.Json, only the reader is used. Its serializer would need converters for tuples, keys, derived records, sets and
+/// <para>System.Text.Json is used only for reading. Its serializer would need converters for tuples, keys, derived records, sets and
 /// strings. Its writer either escapes all non-ASCII characters, or chooses its escapes by the version of the runtime.</para>
-/// <para>A change must keep two rules. A value is refused or copied exactly as a member of a message would be. And this class keeps its
-/// name, because <see cref="LabCodec"/> looks it up by reflection.</para>
+/// <para>A value must be refused or copied exactly as a member of a message would be. Don't rename this class: <see cref="LabCodec"/> looks
+/// it up by reflection.</para>
 /// </remarks>
 internal sealed class JsonCodec : IValueCodec
 {
@@ -46,15 +46,18 @@ internal sealed class JsonCodec : IValueCodec
         var buffer = SpareBuffer.Take();
         try
         {
+            // Translate the JSON into MessagePack in the buffer. Next moves to the first token, and End refuses any text after the value.
             var json = new JsonSource(bytes.Span);
             var target = new PackTarget(buffer);
             json.Next();
             translator.FromJson(ref json, ref target);
             json.End();
             target.Content.Flush();
+            // Deserialize the MessagePack. A "part" is any type that a message can contain, whereas a whole message must be a record.
             var pack = new MessagePackReader(buffer.WrittenMemory);
             return Shape.OfPart<T>().Read(ref pack);
         }
+        // Both steps report bad input this way. The exception gives only the reason, so add the input and the type for the student.
         catch (ContentException problem)
         {
             throw Refusal<T>(Describe(bytes), problem.Message, problem.Advice);
@@ -82,7 +85,8 @@ internal sealed class JsonCodec : IValueCodec
         return text.ToString();
     }
 
-    // The result is the thread's reusable buffer. The caller copies the JSON out, and gives the buffer back with SpareBuffer.Keep.
+    // Returns the JSON in a buffer borrowed from SpareBuffer, a per-thread pool. The caller copies the JSON out, and then returns the
+    // buffer to the pool with SpareBuffer.Keep.
     private static ArrayBufferWriter<byte> ToJson<T>(T value)
     {
         var translator = TranslatorOf<T>();
@@ -95,6 +99,7 @@ internal sealed class JsonCodec : IValueCodec
     private static MessageException Refusal<T>(string input, string reason, string? advice = null) =>
         new($"LabCodec can't decode {input} as {TypeName.WithArticle(typeof(T))}: {reason}; {advice ?? GeneralAdvice}.");
 
+    // Throws a MessageException if the type is not allowed in a message.
     private static Translator TranslatorOf<T>() => Cache<T>.Translator ??= TranslatorBuilder.Build(typeof(T));
 
     // A static member of a generic class exists once for each T, so this caches translators without a dictionary.

@@ -88,7 +88,7 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
     {
         JsonTokenType.StartObject => "a record or a dictionary",
         JsonTokenType.StartArray => "a list",
-        // Quote is used only to shorten a very long number, so its quotation marks are removed again.
+        // Quote shortens a very long number. Its quotation marks are not wanted here.
         JsonTokenType.Number => $"the number {Quote(Text()).Replace("\"", "", StringComparison.Ordinal)}",
         _ when IsString => Quote(Text()),
         _ => Encoding.UTF8.GetString(_reader.ValueSpan),

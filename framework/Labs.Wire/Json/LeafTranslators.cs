@@ -10,12 +10,19 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Translates the simple values, such as numbers and strings, between MessagePack and the JSON of <c>LabCodec</c>.</summary>
-/// <remarks><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. <see cref="Translator"/> has already
-/// dealt with null. FORMAT.md specifies the JSON of each type, and later releases must still read it.</remarks>
+/// <remarks>
+/// <para>Each class overrides the hooks of <see cref="Translator"/>, which deals with null itself. <c>Write</c> consumes one MessagePack
+/// value and appends its JSON. <c>Read</c> converts the current JSON token to MessagePack, and must not advance to the next token.</para>
+/// <para>A dictionary's key may become a JSON property name, which must be a string, as in <c>{"7":true}</c>. So a key is written by
+/// <c>ToName</c>, which must add quotes to a number. It is read by the usual <c>Read</c>: both <c>IsString</c> and <c>MayBeNumber</c> are
+/// true for a property name.</para>
+/// <para>FORMAT.md specifies the JSON of each type, and later releases must still read it. <see cref="TranslatorBuilder"/> chooses the
+/// class for each type.</para>
+/// </remarks>
 internal static class LeafTranslators
 {
-    /// <summary>The base class for value types, whose subclasses only format and parse JSON. The MessagePack is read and written by the
-    /// type's <see cref="Shape{T}"/>, which also serializes it in messages.</summary>
+    /// <summary>The base class for value types, whose subclasses only format and parse JSON.</summary>
+    /// <remarks>The MessagePack is read and written by the type's <see cref="Shape{T}"/>, its serializer for messages.</remarks>
     internal abstract class OfValue<T>() : Translator(typeof(T))
         where T : struct
     {
@@ -50,14 +57,14 @@ internal static class LeafTranslators
 
         public override void ToName(ref MessagePackReader pack, JsonTarget json) => json.AppendQuoted(ValueOf(ref pack));
 
+        // AppendPlain formats in the invariant culture, without quotes.
         protected override void Format(T value, JsonTarget json) => json.AppendPlain(value);
 
         protected override T? Parse(in JsonSource json) =>
             json.MayBeNumber && T.TryParse(json.Text(), Style, CultureInfo.InvariantCulture, out var value) ? value : null;
     }
 
-    /// <summary>Translates a <c>float</c> or a <c>double</c>. JSON has no numbers for NaN and the infinities, so these become
-    /// strings.</summary>
+    /// <summary>Translates a <c>float</c> or a <c>double</c>, with strings for NaN and the infinities, which JSON numbers lack.</summary>
     internal sealed class Real<T> : OfValue<T>
         where T : struct, IFloatingPointIeee754<T>
     {
@@ -74,14 +81,13 @@ internal static class LeafTranslators
             if (!json.IsString && !json.MayBeNumber)
                 return null;
             bool isParsed = T.TryParse(json.Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
-            // A finite value must come from a number, and any other from a string. This refuses "1.5" in quotes, and also 1e999, which .NET
-            // parses as infinity.
+            // A finite value must be a JSON number, while NaN and the infinities must be strings. This refuses "1.5" in quotes, and also
+            // the number 1e999, which .NET parses as infinity.
             return isParsed && T.IsFinite(value) != json.IsString ? value : null;
         }
     }
 
-    /// <summary>Translates a <c>char</c> as a string. UTF-8 can't encode half of a surrogate pair, so a surrogate becomes a
-    /// number.</summary>
+    /// <summary>Translates a <c>char</c> as a string, or as a number if it is half of a surrogate pair, which UTF-8 can't encode.</summary>
     internal sealed class Character : OfValue<char>
     {
         protected override void Format(char value, JsonTarget json)
@@ -183,6 +189,7 @@ internal static class LeafTranslators
     }
 
     /// <summary>Translates any collection of bytes, which is binary in MessagePack and a base64 string in JSON.</summary>
+    /// <remarks>As in <see cref="Text"/>, <c>FirstSpan</c> is the whole value.</remarks>
     internal sealed class Bytes(Type type) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json) =>

@@ -6,7 +6,7 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>Writes the MessagePack into which JSON is translated during decoding.</summary>
+/// <summary>Collects the MessagePack that <c>LabCodec</c> makes from JSON, and then deserializes, when it decodes a value.</summary>
 /// <remarks>MessagePack puts a collection's count before its items, but JSON reveals the count only at the end. So a collection begins with
 /// the placeholder <c>int.MaxValue</c>, which forces a header that ends in a four-byte count. <see cref="SetCount"/> later overwrites those
 /// four bytes.</remarks>
@@ -14,14 +14,14 @@ internal ref struct PackTarget(ArrayBufferWriter<byte> buffer)
 {
     private ContentWriter _content = new(buffer);
 
-    /// <summary>The writer that a <see cref="Shape{T}"/> needs. It also tracks the nesting of records, and must be flushed at the
-    /// end.</summary>
+    /// <summary>The wrapper around <see cref="Writer"/> that a type's serializer, its <see cref="Shape{T}"/>, writes to.</summary>
+    /// <remarks>It also tracks how deeply records are nested. Flush it before reading the buffer.</remarks>
     [UnscopedRef]
     public ref ContentWriter Content => ref _content;
 
-    /// <summary>
-    /// The raw writer. <c>AddSize(0)</c> returns it without counting toward a message's size, which decoding doesn't need.
-    /// </summary>
+    /// <summary>The plain MessagePack writer.</summary>
+    /// <remarks><see cref="ContentWriter"/> exposes it only through <c>AddSize</c>, which also adds up a message's size for the labs'
+    /// limits. Decoding needs no size, so it adds 0.</remarks>
     [UnscopedRef]
     public ref MessagePackWriter Writer => ref _content.AddSize(0);
 

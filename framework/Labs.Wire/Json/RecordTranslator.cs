@@ -43,10 +43,13 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
     public static string DescribeKind(ReadOnlySpan<byte> name) =>
         name.IsEmpty ? "a record without a kind" : $"the kind {JsonSource.Quote(name)}";
 
-    /// <summary>Adds the next member. Members are added after construction, because a recursive record needs its own translator.</summary>
+    /// <summary>Adds the next member, in the order of the MessagePack array.</summary>
+    /// <remarks>Members are added after construction, because a record that contains itself needs this translator for a member.</remarks>
     public void Add(string name, Translator value) => _members.Add(new(Encoding.UTF8.GetBytes(name), $"{TypeName.Of(Type)}.{name}", value));
 
-    /// <summary>Translates the rest of the record, after <see cref="ReadKind"/>.</summary>
+    /// <summary>Translates the rest of the record to MessagePack, after <see cref="ReadKind"/>, and stops at the closing brace.</summary>
+    /// <remarks>It is a separate step so that <see cref="AbstractTranslator"/> can read the tag first, and choose the translator by
+    /// it.</remarks>
     public void ReadMembers(ref JsonSource json, ref PackTarget pack)
     {
         // The JSON reader has no depth limit, so this check keeps deeply nested input from overflowing the stack.
@@ -54,6 +57,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
             throw new ContentException($"more than {ContentWriter.DepthMax} records are nested inside each other");
         pack.Content.Depth++;
         pack.Writer.WriteArrayHeader(_members.Count);
+        // json.Member only tells error messages which member is being read.
         string? enclosingMember = json.Member;
         foreach (var member in _members)
         {
@@ -63,6 +67,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
                 throw MemberMismatch($"it found the member {json.Describe()} in place of {member.FullName}");
             json.Member = member.FullName;
             json.Next();
+            // FromJson starts at the value's first token, and stops at its last.
             member.Value.FromJson(ref json, ref pack);
             json.Next();
         }
@@ -73,6 +78,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         pack.Content.Depth--;
     }
 
+    // MessagePack to JSON. The base class has dealt with null, and the MessagePack is trusted, because the codec has just written it.
     protected override void Write(ref MessagePackReader pack, JsonTarget json)
     {
         pack.ReadArrayHeader();
@@ -98,6 +104,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         json.Append('}');
     }
 
+    // JSON to MessagePack, for a value that is declared as this very record.
     protected override void Read(ref JsonSource json, ref PackTarget pack)
     {
         var found = ReadKind(ref json, Type);
@@ -106,6 +113,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         ReadMembers(ref json, ref pack);
     }
 
+    // A likely cause is that the student changed the record after an earlier 'run --data' had saved it to disk.
     private ContentException MemberMismatch(string problem) => new(problem)
     {
         Advice = $"decode the type that was encoded, or give 'run --data' a new folder if you have changed {TypeName.Of(Type)} since it was saved",

@@ -13,7 +13,7 @@ namespace Labs.Wire;
 /// </remarks>
 internal abstract class Translator(Type type)
 {
-    // ImmutableArray is a struct, but its default value has no array, and is encoded as null.
+    // Null is accepted for classes, for Nullable<T>, and for ImmutableArray<T>, whose default value has no array and is encoded as null.
     private readonly bool _canBeNull = !type.IsValueType
         || WireForms.Of(ReflectedType.Of(type)) is WireForm.Nullable or WireForm.ImmutableArray;
 
@@ -29,8 +29,8 @@ internal abstract class Translator(Type type)
     }
 
     /// <summary>Reads a dictionary's key from MessagePack, and writes it as a JSON property name.</summary>
-    /// <remarks>A property name must be a string, so override this for a type that is used as one, but whose usual JSON may not be a
-    /// string.</remarks>
+    /// <remarks>A property name must be a string. Override this for a key type whose usual JSON may be something else, such as a
+    /// number.</remarks>
     public virtual void ToName(ref MessagePackReader pack, JsonTarget json) => Write(ref pack, json);
 
     /// <summary>Writes the JSON value that begins at the current token as MessagePack. Afterwards, the value's last token is

@@ -6,11 +6,16 @@ namespace Labs.Wire;
 
 /// <summary>Builds the <see cref="Translator"/> that converts a type between MessagePack and JSON, with those of all the types it
 /// contains.</summary>
-/// <remarks>The type is first checked by the rules for messages. The check also finds each record's members, and the <i>kinds</i> (concrete
-/// derived records) of each abstract record. The message serializer is built from the same check, so both agree on the layout of the
-/// MessagePack.</remarks>
+/// <remarks>
+/// <para>First, <see cref="TypeCheck"/> applies the rules for messages to the type. The check also finds each record's members, and the
+/// <i>kinds</i> (concrete derived records) of each abstract record. The message serializer is built from the same check, so both agree on
+/// the layout of the MessagePack.</para>
+/// <para>Then each type gets a translator according to its <see cref="WireForm"/>, the way in which it is encoded. Every form that the
+/// check accepts needs a case here. The cases decide the format of the JSON, which later releases must still read (see FORMAT.md).</para>
+/// </remarks>
 internal sealed class TranslatorBuilder
 {
+    // A strict check throws at the first problem. It works on TypeViews: ReflectedType.Of wraps a Type in one, and Source unwraps it.
     private readonly TypeCheck _check = ReflectedType.StrictCheck();
 
     // A record may contain itself, so its translator is registered here before the translators of its members or kinds are built.
@@ -48,8 +53,9 @@ internal sealed class TranslatorBuilder
     private static Translator CreateGeneric(Type translator, Type type) =>
         (Translator)Activator.CreateInstance(translator.MakeGenericType(type))!;
 
-    // Returns the record's "$type" in JSON; empty if it derives from no abstract record. A kind's name is relative to an abstract record.
-    // But the tag must be the same whichever base type the value is declared as, so the topmost abstract record is always used.
+    // Returns the record's "$type" in JSON; empty if it derives from no abstract record. NameOf includes the record's namespace only if the
+    // given abstract record is in another one. The tag must be the same whichever base type the value is declared as, so the topmost
+    // abstract record is always given. Hierarchy lists the topmost base last.
     private static string TypeTagOf(TypeView record) =>
         record.Hierarchy.LastOrDefault(level => level is { IsRecord: true, IsAbstract: true }) is { } topmost
             ? RecordKind.NameOf(record, topmost)
@@ -57,7 +63,8 @@ internal sealed class TranslatorBuilder
 
     private Translator TranslatorFor(Type type)
     {
-        // DeclaredType gives an array's element type as its argument, and flattens long tuples. JSON needs no names of tuple items.
+        // DeclaredType.Arguments are the type arguments, or an array's element type. Items are a tuple's items, as one flat list even
+        // beyond seven. The [] stands for the names of tuple items, which JSON doesn't need.
         var declared = new DeclaredType(type, []);
         Type[] arguments = [.. declared.Arguments.Select(argument => argument.Type)];
         return FormOf(type) switch
@@ -75,7 +82,8 @@ internal sealed class TranslatorBuilder
 
     private Translator Dictionary(Type type, Type key, Type value)
     {
-        // These keys can be JSON property names, so the dictionary becomes an object. Otherwise it becomes an array of key-value pairs.
+        // Strings, integers, enums and Guids can be JSON property names, so a dictionary with such keys becomes an object: {"7":true}. Any
+        // other dictionary becomes an array of [key, value] pairs.
         if (FormOf(key) is WireForm.Text or WireForm.Integer or WireForm.WideInteger or WireForm.Enumeration or WireForm.Identifier)
             return new CollectionTranslators.ByName(type, TranslatorFor(key), TranslatorFor(value));
         var entry = new CollectionTranslators.Tuple(

@@ -2,12 +2,17 @@ namespace Labs.Wire;
 
 /// <summary>Checks that a type in a message can be a dictionary's key or a set's item: the receiver's copy of the collection must find and
 /// sort the keys as the sender's did.</summary>
-/// <remarks>The receiver gets copies of the keys, and no comparer. So the key of a hashed collection must be compared by value: a
+/// <remarks>
+/// <para>The receiver gets copies of the keys, and no comparer. So the key of a hashed collection must be compared by value: a
 /// <c>byte[]</c>, or a record that contains a list, would never equal its copy. And the key of a sorted collection must have a default
-/// order.</remarks>
+/// order.</para>
+/// <para>Each rule is a recursive search for the part of the key's type that is to blame. The analyzer runs these rules too, at compile
+/// time, so they work on a <see cref="TypeView"/>, and may use only .NET Standard 2.0.</para>
+/// </remarks>
 internal sealed class KeyRules
 {
-    // A generic record can contain itself with ever longer type arguments, so the search needs a limit to be sure to end.
+    // A generic record can contain itself with ever longer type arguments. So the search accepts the key after this many types, or at a
+    // type with an absurdly long name (IsHuge).
     private const int TypesMax = 256;
 
     private readonly HashSet<TypeView> _seen = [];
@@ -31,20 +36,22 @@ internal sealed class KeyRules
             + $"{fix}, or send the items in a List";
     }
 
-    // IComparable always works. IComparable<T> works only if the record is a T, and is not compared as a plain object (isBoxed).
+    // Whether the default comparer can sort the record. The non-generic IComparable is always enough. IComparable<T> is enough only if the
+    // record is a T, and is not compared as a plain object (isBoxed).
     private static bool IsComparable(TypeView record, bool isBoxed) => record.Interfaces.Any(contract =>
         contract.Id == "System.IComparable"
         || (!isBoxed && contract.Id == "System.IComparable`1"
             && record.Hierarchy.Concat(record.Interfaces).Contains(contract.Arguments[0])));
 
-    // Lists the types of the members that the compiler-generated Equals compares; for an abstract record, in all of its concrete derived
-    // records. A hand-written Equals is trusted, both for its own record's members and for the inherited ones. Other problems of these
-    // records are ignored here, because TypeCheck reports them.
+    // Lists the types of the members that the compiler-generated Equals compares. For an abstract record, these are the members of all its
+    // kinds (concrete derived records). A hand-written Equals is trusted, so its record's members are left out, including inherited ones.
     private static IEnumerable<TypeView> TypesComparedByEquals(TypeView record)
     {
+        // RecordKind and RecordRules are used only to list kinds and members. Their complaints are ignored, as TypeCheck reports them.
         var kinds = record.IsAbstract ? RecordKind.Of(record, Ignore).Select(kind => kind.Type) : [record];
         return
             from kind in kinds
+            // Hierarchy is the kind itself, and then its base records, nearest first.
             let withGeneratedEquals = kind.Hierarchy.TakeWhile(level => !level.HasOwnEquals)
             from member in new RecordRules(kind, Ignore).Members
             where withGeneratedEquals.Contains(member.DeclaringType)
@@ -78,6 +85,7 @@ internal sealed class KeyRules
     private static TypeView? FindPartWithoutOrder(TypeView type, bool isBoxed)
     {
         var form = WireForms.Of(type);
+        // Collections, blocks of bytes and KeyValuePairs have no order.
         if (WireForms.HasItems(form) || type.Id == WireForms.PairId)
             return type;
         if (form == WireForm.Record)
@@ -85,8 +93,8 @@ internal sealed class KeyRules
         if (form is not (WireForm.Nullable or WireForm.Tuple))
             return null;
 
-        // Unlike ValueTuple, the class System.Tuple compares its items as objects, so IComparable<T> doesn't help there. The Tuple is then
-        // blamed in place of its item, so that the advice is to use a value tuple.
+        // A nullable or a tuple has an order if its items do. But unlike ValueTuple, the class System.Tuple compares its items as objects,
+        // so IComparable<T> doesn't help there. The Tuple is then blamed in place of its item, so that the advice is to use a value tuple.
         bool isClass = type.Category == TypeCategory.Class;
         bool areBoxed = form == WireForm.Nullable ? isBoxed : isClass;
         var unordered = type.Arguments.Select(item => FindPartWithoutOrder(item, areBoxed)).FirstOrDefault(found => found is not null);

@@ -2,9 +2,15 @@ namespace Labs.Wire;
 
 /// <summary>Works out how a record is serialized (which properties are sent, and which constructor recreates it), and reports anything that
 /// would be lost on the way.</summary>
-/// <remarks>A property is sent if it has a public getter, and the receiver can set it through a public setter or through a constructor
-/// parameter of the same name. Lost data is detected from the fields: every instance field must be the backing field of a property that is
-/// sent. A computed property such as <c>int Count =&gt; Items.Count</c> has no field, so it is simply not sent.</remarks>
+/// <remarks>
+/// <para>A property is sent if it has a public getter, and the receiver can set it through a public setter or through a constructor
+/// parameter of the same name, ignoring case. Such a property is called a <i>member</i>.</para>
+/// <para>Lost data is detected from the fields: every instance field must be the backing field of a member. A <see cref="FieldView"/> gives
+/// a backing field the name of its property, so the two are matched by name. A computed property such as <c>int Count =&gt; Items.Count</c>
+/// has no field, so it is simply not sent.</para>
+/// <para>The serializer runs these rules at run time, and throws at the first report. The analyzer runs them at compile time, and collects
+/// all reports, so the code must be able to go on after one.</para>
+/// </remarks>
 internal sealed class RecordRules
 {
     private readonly TypeView _record;
@@ -28,7 +34,7 @@ internal sealed class RecordRules
         }
 
         // If no constructor could be chosen, it isn't known which properties it would set. To avoid false reports of missing setters, all
-        // readable properties count as members while the fields are checked. The computed ones are removed afterwards.
+        // readable properties then count as members while the fields are checked. Computed properties are removed afterwards.
         Members =
             properties.FindAll(p => p.HasPublicGetter && (p.HasPublicSetter || !isCreatable || parameters.Any(param => param.Matches(p))));
         foreach (var level in levels)
@@ -95,19 +101,19 @@ internal sealed class RecordRules
                 + $"{SourceName.WithArticle(parameter.Type)}; make them the same type.";
     }
 
-    // Reports each field of the record or base record whose value would not be sent. A backing field has the name of its property here.
+    // Reports each field that this level (the record or one of its bases) declares, and whose value would not be sent.
     private void CheckFields(TypeView level)
     {
         var properties = level.Properties.ToList();
         foreach (var field in level.Fields)
         {
-            var declared = properties.Find(p => p.Name == field.Name);
+            var ownProperty = properties.Find(p => p.Name == field.Name);
             var member = Members.FirstOrDefault(p => p.Name == field.Name);
             if (member is null)
-                _report($"{level}.{field.Name} {WhyNotSent(level, field, declared)}", field.Source);
-            // A derived record declares the member of this name. An override is fine, and has the same Origin. Any other member hides the
-            // field's property.
-            else if (!member.DeclaringType.Equals(level) && !member.FirstDeclaringType.Equals(declared?.FirstDeclaringType))
+                _report($"{level}.{field.Name} {WhyNotSent(level, field, ownProperty)}", field.Source);
+            // The member may belong to a derived record. That is fine if it overrides the field's property, in which case both have the
+            // same FirstDeclaringType. Otherwise it hides the field's property.
+            else if (!member.DeclaringType.Equals(level) && !member.FirstDeclaringType.Equals(ownProperty?.FirstDeclaringType))
                 _report($"{level}.{field.Name} is hidden by {_record}.{field.Name}, so it would not be sent; rename one.", member.Source);
         }
     }

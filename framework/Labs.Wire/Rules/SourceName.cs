@@ -53,6 +53,7 @@ internal static class SourceName
     {
         if (depth > DepthMax)
             return "...";
+        // An array's only argument is its element type.
         if (type.Category == TypeCategory.Array)
             return $"{Arguments()}[{new string(',', type.Rank - 1)}]";
         if (Keywords.TryGetValue(type.Id, out string? keyword))

@@ -1,9 +1,13 @@
 namespace Labs.Wire;
 
 /// <summary>Words the part of an error that tells a student why a type can't be in a message, and what to write instead.</summary>
-/// <remarks>The methods return fragments of sentences, which the callers put together. For example: "Put.At is a DateTime", followed by ",
-/// which can't be serialized; send a TimeSpan or a long instead". A type is recognized by its <see cref="TypeView.Id"/>, because this code
-/// also runs in the compiler's analyzer, which has no <c>Type</c> objects for a student's code.</remarks>
+/// <remarks>
+/// <para>The methods return fragments of sentences, which the callers put together. For example: "Put.At is a DateTime", followed by ",
+/// which can't be serialized; send a TimeSpan or a long instead". The caller adds the final period. In a string, a <see cref="TypeView"/>
+/// prints as in C# source code.</para>
+/// <para>A type is recognized by its <see cref="TypeView.Id"/> (namespace and metadata name), because this code also runs in the compiler's
+/// analyzer, which has no <c>Type</c> objects for a student's code. <see cref="WireForms"/> decides which types are refused.</para>
+/// </remarks>
 internal static class SuggestedFix
 {
     private const string Generic = "System.Collections.Generic.";
@@ -28,7 +32,8 @@ internal static class SuggestedFix
     /// <summary>Says how to give a property a public setter that the same code can still use.</summary>
     public static string ForSetter(bool hasSetter) => hasSetter ? "make its setter public" : "write '{ get; init; }'";
 
-    /// <summary>Returns the type of a collection's elements; null if it has none.</summary>
+    /// <summary>Returns the type of a collection's elements, which is a <c>KeyValuePair</c> for a dictionary; null if it has
+    /// none.</summary>
     public static TypeView? ElementOf(TypeView type) =>
         type is { Category: TypeCategory.Array } or { Id: "System.Memory`1" or "System.ReadOnlyMemory`1" }
             ? type.Arguments[0]
@@ -40,7 +45,8 @@ internal static class SuggestedFix
         // A builder, such as ImmutableSortedSet<T>.Builder, has "Sorted" only in the name of its enclosing type.
         bool isSorted = collection.Hierarchy.Any(level =>
             level.IsFromBaseLibrary && (level.Outer ?? level).MetadataName.Contains("Sorted"));
-        // An OrderedDictionary is also an IList. It is replaced with a List, because a Dictionary would lose its order after a removal.
+        // An OrderedDictionary, recognized by also being an IList, doesn't count as a dictionary. It is replaced with a List, because a
+        // Dictionary would lose its order after a removal.
         bool isDictionary = collection.FindSupertype(Generic + "IReadOnlyDictionary`2") is not null
             && collection.FindSupertype(Generic + "IList`1") is null;
         // A sequence of IGroupings, such as an ILookup, is replaced with a dictionary of lists.
@@ -51,8 +57,10 @@ internal static class SuggestedFix
         return WireForm.List;
     }
 
-    // A result that begins with ';' is only the fix, and For puts the standard reason before it. A result that begins with ',' has its own
-    // reason. An array gets here only if it is multidimensional.
+    // The first character of the result tells For what it is:
+    // - "; fix": only the fix, before which For puts the standard reason.
+    // - ", reason; fix": the complete text.
+    // The first matching case wins, and FindSupertype also matches the type itself. An array is refused only if it is multidimensional.
     private static string ReasonAndFix(TypeView type) => type.Category == TypeCategory.Array
         ? "; send an array of arrays instead"
         : type.Id switch
@@ -80,6 +88,7 @@ internal static class SuggestedFix
             return "an array or a List of a named type";
         if (type.FindSupertype(GroupingId) is { } group)
             return $"a tuple ({group.Arguments[0]}, List<{element}>)";
+        // A WireForm is named after its collection class, so {form} prints, for example, SortedSet.
         return ReplacementOf(type, element) switch
         {
             WireForm.List => $"a List<{element}> or {SourceName.WithArticle($"{element}[]")}",
@@ -89,7 +98,7 @@ internal static class SuggestedFix
         };
     }
 
-    // The reason and the fix for a student's own type that isn't a record.
+    // The reason and the fix for a student's own type, which was refused because it isn't a record.
     private static string Own(TypeView type) => type.Category switch
     {
         TypeCategory.Interface =>

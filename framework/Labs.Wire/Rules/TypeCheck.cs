@@ -5,9 +5,9 @@ namespace Labs.Wire;
 /// <para>The check walks the type recursively, and visits each record once. <see cref="WireForms"/> lists the allowed types, and
 /// <see cref="SuggestedFix"/> says what to write in place of the others. The serializers are built from what the walk leaves in
 /// <see cref="Records"/> and <see cref="Kinds"/>.</para>
-/// <para>The codec runs the check at run time, and the analyzer runs it at compile time, each with its own <see cref="TypeView"/>. The
-/// compiler must warn about exactly the types that the codec refuses. So every rule belongs in this folder, which both projects
-/// compile.</para>
+/// <para>The codec (the serializer for messages) runs the check at run time, and the analyzer runs it at compile time, each with its own
+/// <see cref="TypeView"/>. The compiler must warn about exactly the types that the codec refuses. So every rule belongs in this folder,
+/// which both projects compile.</para>
 /// </remarks>
 /// <param name="report">Receives each problem, and the chain of members that leads to it, outermost first, as reflection objects or
 /// compiler symbols. The codec throws at the first problem. The analyzer collects them all, so the walk must be able to go on after a
@@ -21,6 +21,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     // this many record types. No real message comes close.
     private const int RecordsMax = 256;
 
+    // The members through which the walk has reached the current type. Each is a Source: a reflection object or a compiler symbol.
     private readonly List<object> _memberPath = [];
     private TypeView? _outermostRecord;
     private bool _hasGivenUp;
@@ -64,7 +65,8 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     /// <summary>Checks a value that need not be a record, by the rules for a message's members.</summary>
     public void CheckPart(TypeView type) => Part(type, () => "The value", "is");
 
-    // member and verb begin the sentence of an error, as in "Put.Key is" or "Put.Keys contains". The name is built only if it is needed.
+    // Checks any type by its WireForm, the way in which it is encoded. None means that it is refused. member and verb begin the sentence of
+    // an error, as in "Put.Key is" or "Put.Keys contains". member is a function so that the name is built only for an error.
     private void Part(TypeView type, Func<string> member, string verb)
     {
         var form = WireForms.Of(type);
@@ -75,6 +77,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
                 break;
             case WireForm.Tuple:
             case var _ when WireForms.HasItems(form):
+                // HasItems means a collection or a block of bytes. For an array, Arguments holds the element type.
                 Items(form, type.Arguments, member);
                 break;
             case WireForm.Record:
@@ -90,8 +93,9 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         }
     }
 
-    // The student has just been told to make this type a record. Check its members too, so that all problems show at once. This is done
-    // only for plain data, whose fields are all public or back properties. Other classes, such as a server, will never become records.
+    // Runs after a type was refused. If the advice was to make it a record, check its members too, so that all problems show at once. This
+    // is done only for a student's plain data, whose fields are all public or back properties. Other classes, such as a server, will never
+    // become records.
     private void CheckAsIfRecord(TypeView type)
     {
         bool isOwn = type is { Category: TypeCategory.Class or TypeCategory.Struct, IsFromBaseLibrary: false, IsAbstract: false,
@@ -100,13 +104,15 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
             Members(type);
     }
 
-    // The student has just been told to replace this type. If it is a .NET collection or an array, the replacement will have the same
-    // elements, so check them against that replacement. A plain element type that isn't a type argument of the collection is skipped.
+    // Runs after a type was refused. For a .NET collection or an array, the advice was to use another collection with the same elements. So
+    // check the elements as items of that replacement, so that all problems show at once.
     private void CheckElementsOfRefused(TypeView type, Func<string> member)
     {
         if (type is { IsFromBaseLibrary: false, Category: not TypeCategory.Array } || SuggestedFix.ElementOf(type) is not { } element)
             return;
         var form = SuggestedFix.ReplacementOf(type, element);
+        // A dictionary's element is a pair or a grouping, whose Arguments are the key and the value. Any other element is checked only if
+        // it is a type argument or a pair. So the elements of a MatchCollection, which the student didn't choose, are skipped.
         if (WireForms.IsDictionary(form))
             Items(form, element.Arguments, member);
         else if (type.Arguments.Contains(element) || element.Id == WireForms.PairId)
@@ -131,7 +137,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
             return;
         }
 
-        // The derived records are sorted so that the codec and the analyzer name the same one.
+        // A concrete record must have no derived records. They are sorted so that the codec and the analyzer name the same one.
         if (record.Derived.OrderBy(type => type.MetadataName, StringComparer.Ordinal).FirstOrDefault() is { } derived)
             Report($"{derived} derives from {record}, so its extra members would be lost; make {record} abstract, or derive both from an abstract record.");
         Members(record);
@@ -141,6 +147,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     {
         if (Kinds.ContainsKey(record))
             return;
+        // This also reports, and leaves out, any derived record that the receiver could not identify.
         var kinds = RecordKind.Of(record, ReportAt);
         Kinds.Add(record, kinds);
         if (kinds.Count == 0)
@@ -155,6 +162,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         if (_hasGivenUp || Records.ContainsKey(record))
             return;
         _outermostRecord ??= record;
+        // IsHuge stops the walk sooner if the type arguments double in length at each level.
         if (Records.Count == RecordsMax || record.IsHuge)
         {
             _hasGivenUp = true;
@@ -162,6 +170,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
             return;
         }
 
+        // RecordRules chooses the properties to send, and reports any problem with the constructor and any data that would be lost.
         var rules = new RecordRules(record, ReportAt);
         Records.Add(record, rules);
         foreach (var member in rules.Members)

@@ -8,6 +8,7 @@ namespace Labs.Wire;
 /// <param name="declared">The derived record as it is declared, such as <c>Ok&lt;T&gt;</c>. It need not be generic.</param>
 internal sealed class TypeInference(TypeView declared)
 {
+    // The Arguments of a generic definition are its type parameters.
     private readonly IReadOnlyList<TypeView> _parameters = declared.Arguments;
     private readonly Dictionary<TypeView, TypeView> _bindings = [];
 
@@ -18,6 +19,7 @@ internal sealed class TypeInference(TypeView declared)
     /// that is possible. A failed match may leave bindings behind.</summary>
     public bool Match(TypeView pattern, TypeView actual)
     {
+        // Unless the pattern is a type parameter, both must be the same type apart from their arguments, which are matched in turn.
         if (!_parameters.Contains(pattern))
             return pattern.HasSameDefinition(actual) && pattern.Arguments.Zip(actual.Arguments, Match).All(matches => matches);
         if (_bindings.TryGetValue(pattern, out var earlier))
@@ -35,8 +37,8 @@ internal sealed class TypeInference(TypeView declared)
         return _parameters.All(MeetsConstraints) ? declared.MakeGeneric([.. _parameters.Select(parameter => _bindings[parameter])]) : null;
     }
 
-    // Constraints are checked by hand, because reflection checks them only by throwing. A trace would show that exception, even if it is
-    // caught, and only in the first trial of a process, after which the type's serializer is cached.
+    // Constraints are checked by hand, because reflection checks them only by throwing. A trial's trace shows even caught exceptions. This
+    // one would appear only in a process's first trial, since serializers are cached, so the same seed could give different traces.
     private bool MeetsConstraints(TypeView parameter)
     {
         var constraints = parameter.Constraints();

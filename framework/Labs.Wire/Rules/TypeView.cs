@@ -3,13 +3,15 @@ namespace Labs.Wire;
 /// <summary>A common view of a type, so that one set of rules can decide which types a message may contain, both at run time and at compile
 /// time.</summary>
 /// <remarks>
-/// <para>The codec implements it with reflection (<c>ReflectedType</c>), and the analyzer with the compiler's symbols (<c>SymbolType</c>).
-/// Both must give the same answers, or the compiler's warnings would disagree with the codec. A type can have many views, so compare them
-/// with <see cref="Equals"/>.</para>
+/// <para>The codec (the serializer for messages) implements it with reflection, in <c>ReflectedType</c>. The analyzer implements it with
+/// the compiler's symbols, in <c>SymbolType</c>. Both must give the same answers, or the compiler's warnings would disagree with the codec.
+/// <c>CodecAgreementTests</c> compares the verdicts of the rules, which begin at <see cref="TypeCheck"/>.</para>
+/// <para>A type can have many views, so compare them with <see cref="Equals"/>.</para>
 /// <para>Labs.Analyzers compiles the files of this folder too, so they may use only .NET Standard 2.0.</para>
 /// </remarks>
 internal abstract class TypeView
 {
+    // The limit for IsHuge. For example, List<(int, int)> counts as four names.
     private const int TypeNamesMax = 1024;
 
     /// <summary>The underlying <c>Type</c> or compiler symbol.</summary>
@@ -17,6 +19,7 @@ internal abstract class TypeView
 
     public abstract TypeCategory Category { get; }
 
+    /// <summary>The full namespace; empty for the global namespace and for an array.</summary>
     public abstract string Namespace { get; }
 
     /// <summary>The name in compiled metadata, such as <c>List`1</c>, without the namespace or enclosing types.</summary>
@@ -37,6 +40,7 @@ internal abstract class TypeView
     /// <summary>Whether a record has a hand-written <c>Equals</c> in place of the compiler-generated one.</summary>
     public abstract bool HasOwnEquals { get; }
 
+    /// <summary>The base class; null for <c>object</c> and for an interface.</summary>
     public abstract TypeView? Base { get; }
 
     /// <summary>The type inside which this one is declared; null if there is none.</summary>
@@ -45,8 +49,9 @@ internal abstract class TypeView
     /// <summary>All interfaces, including inherited ones.</summary>
     public abstract IEnumerable<TypeView> Interfaces { get; }
 
-    /// <summary>The classes in the same assembly that derive directly from this type, whichever type arguments they give it. Generic
-    /// classes are listed as their definitions, such as <c>Ok&lt;T&gt;</c>.</summary>
+    /// <summary>The classes in the same assembly that derive directly from this type.</summary>
+    /// <remarks>Type arguments are ignored: <c>Result&lt;int&gt;</c> also lists a class that derives from <c>Result&lt;string&gt;</c>.
+    /// Generic classes are listed as their definitions, such as <c>Ok&lt;T&gt;</c>.</remarks>
     public abstract IEnumerable<TypeView> Derived { get; }
 
     /// <summary>The public constructors.</summary>
@@ -69,7 +74,7 @@ internal abstract class TypeView
     /// <summary>Whether it is a value tuple. The class <c>System.Tuple</c> doesn't count.</summary>
     public bool IsTuple => Id.StartsWith("System.ValueTuple`", StringComparison.Ordinal);
 
-    /// <summary>Whether the type, with all nested type arguments, is too long for anyone to have written it.</summary>
+    /// <summary>Whether spelling out the type, with all nested type arguments, takes far more names than real code would contain.</summary>
     /// <remarks>A generic record can contain itself with arguments that keep doubling, as in <c>Node&lt;T&gt;(Node&lt;(T, T)&gt; Next)</c>.
     /// A recursive walk must stop at such a type.</remarks>
     public bool IsHuge => CountTypeNames(0) > TypeNamesMax;
@@ -93,7 +98,8 @@ internal abstract class TypeView
     /// <summary>Constructs a generic type from this definition and type arguments, which must meet its constraints.</summary>
     public abstract TypeView MakeGeneric(IReadOnlyList<TypeView> arguments);
 
-    /// <summary>Returns the <c>where</c> clause. Only a type parameter may be asked for it.</summary>
+    /// <summary>Returns the <c>where</c> clause of a type parameter.</summary>
+    /// <remarks>Call it only on a type parameter, which is one of the <see cref="Arguments"/> of a generic definition.</remarks>
     public abstract ConstraintView Constraints();
 
     public abstract override bool Equals(object? obj);
@@ -108,7 +114,8 @@ internal abstract class TypeView
         soFar > TypeNamesMax ? soFar : Arguments.Aggregate(soFar + 1, (count, argument) => argument.CountTypeNames(count));
 }
 
-/// <summary>The categories of types that the rules distinguish. A record is a class or a struct.</summary>
+/// <summary>The categories of types that the rules distinguish.</summary>
+/// <remarks>A record is a class or a struct. Whatever fits no other category, such as a delegate or a pointer, counts as a class.</remarks>
 internal enum TypeCategory
 {
     Class,
@@ -141,7 +148,8 @@ internal abstract class MemberView(object source, string name)
 }
 
 /// <summary>An instance field. If it holds the value of a property, it has that property's name.</summary>
-/// <param name="access">The keyword: public, internal, protected or private.</param>
+/// <param name="access">The keyword: public, internal, protected or private. The two combinations with protected count as
+/// protected.</param>
 internal sealed class FieldView(object source, string name, string access) : MemberView(source, SourceNameOf(name))
 {
     public string Access => access;
@@ -152,19 +160,21 @@ internal sealed class FieldView(object source, string name, string access) : Mem
     /// <summary>Returns the name of the property or parameter for which the compiler made a field, or else the field's own.</summary>
     /// <remarks>The field of a property is <c>&lt;Name&gt;k__BackingField</c>, and that of a parameter <c>&lt;name&gt;P</c>.</remarks>
     public static string SourceNameOf(string name) =>
+        // Takes the text between the angle brackets, unless it is empty.
         name.Length > 0 && name[0] == '<' && name.LastIndexOf('>') is > 1 and var end ? name.Remove(end).Remove(0, 1) : name;
 }
 
 /// <summary>An instance property.</summary>
-internal sealed class PropertyView(object source, string name, TypeView type, TypeView owner, TypeView origin) : MemberView(source, name)
+internal sealed class PropertyView(object source, string name, TypeView type, TypeView declaringType, TypeView firstDeclaringType)
+    : MemberView(source, name)
 {
     public TypeView Type => type;
 
     /// <summary>The type that declares the property.</summary>
-    public TypeView DeclaringType => owner;
+    public TypeView DeclaringType => declaringType;
 
     /// <summary>For an override, the base type that first declared the property; otherwise <see cref="DeclaringType"/>.</summary>
-    public TypeView FirstDeclaringType => origin;
+    public TypeView FirstDeclaringType => firstDeclaringType;
 
     /// <summary>Whether it has a public getter.</summary>
     public bool HasPublicGetter { get; set; }
@@ -183,12 +193,12 @@ internal sealed class ConstructorView(object source, IReadOnlyList<ParameterView
 }
 
 /// <summary>A parameter of a constructor.</summary>
-internal sealed class ParameterView(object source, string name, TypeView type, bool isReference) : MemberView(source, name)
+internal sealed class ParameterView(object source, string name, TypeView type, bool isByRef) : MemberView(source, name)
 {
     public TypeView Type => type;
 
     /// <summary>Whether it is declared with <c>in</c>, <c>ref</c> or <c>out</c>.</summary>
-    public bool IsByRef => isReference;
+    public bool IsByRef => isByRef;
 
     /// <summary>Whether it has the name of a property, apart from upper and lower case.</summary>
     public bool Matches(PropertyView property) => string.Equals(Name, property.Name, StringComparison.OrdinalIgnoreCase);

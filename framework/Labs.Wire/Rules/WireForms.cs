@@ -1,9 +1,10 @@
 namespace Labs.Wire;
 
 // To allow another type in messages:
-// 1. Add it to OfNamed below. The compiler's warning about unsupported types uses the same code, so it needs no change.
+// 1. Add it to OfNamed below, with a new WireForm if none fits. The compiler's warning about unsupported types uses the same code, so it
+//    needs no change.
 // 2. For a collection, add a case to SequenceShape or DictionaryShape, and also to CollectionCopyCheck if it has a comparer. For any other
-// type, add    a Shape, which writes and reads its values, to ShapeBuilder.
+//    type, write a Shape (a serializer), and add it to ShapeBuilder.
 // 3. If the type is a single value, such as a number, add it to Json/TranslatorBuilder.cs, and its expected JSON to LabCodecTests.
 // 4. If SuggestedFix tells students to avoid the type, remove that advice, and its case in ShapeRulesTests.
 // 5. Add the type to CodecAgreementTests. In the tests' folder Wire, add a member of the type to Everything, and sample values to
@@ -47,8 +48,8 @@ internal static class WireForms
     /// <summary>Whether a member with this declared type accepts any collection, without a run-time check of its class and its
     /// comparer.</summary>
     /// <remarks>A comparer is not sent, so <c>CollectionCopyCheck</c> normally refuses a set or a dictionary whose copy would behave
-    /// differently. The dictionaries listed here silently lose their comparer instead, because existing solutions send them with
-    /// one.</remarks>
+    /// differently. The dictionaries listed here silently lose their comparer instead, because existing solutions send them with one. Lists
+    /// and arrays have no comparer.</remarks>
     public static bool SkipsCopyCheck(TypeView collection) => collection.Id switch
     {
         Generic + "Dictionary`2" or Generic + "IReadOnlyDictionary`2" or Generic + "SortedDictionary`2" =>
@@ -57,6 +58,7 @@ internal static class WireForms
         _ => collection.Category == TypeCategory.Array,
     };
 
+    // An Id is the namespace and the metadata name, in which `1 gives the number of type parameters.
     private static WireForm OfNamed(TypeView type) => type.Id switch
     {
         "System.Boolean" => WireForm.Boolean,
@@ -91,8 +93,9 @@ internal static class WireForms
         _ => type.IsRecord ? WireForm.Record : WireForm.None,
     };
 
-    // The eighth type argument must be a tuple of the same family, so that its items can be flattened. Code that spells out ValueTuple<...>
-    // or Tuple<...> can put another type there.
+    // Whether the type is a well-formed tuple of the family (ValueTuple or Tuple). If it has an eighth type argument, that must be a tuple
+    // of the same family, so that its items can be flattened. Code that spells out ValueTuple<...> or Tuple<...> can put another type
+    // there.
     private static bool IsTuple(TypeView type, string family) => type.Id.StartsWith(family, StringComparison.Ordinal)
         && (type.Arguments.Count <= TupleRest || IsTuple(type.Arguments[TupleRest], family));
 }
