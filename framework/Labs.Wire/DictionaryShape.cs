@@ -4,14 +4,16 @@ using MessagePack;
 namespace Labs.Wire;
 
 /// <summary>Serializes and describes any supported dictionary type, as a MessagePack map with the entries in enumeration order.</summary>
-/// <remarks>The dictionary's class and comparer are not sent. Reading creates a standard dictionary with the default comparer.</remarks>
-/// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TDictionary"/>.</param>
-/// <param name="check">Refuses a dictionary whose copy would behave differently; null if the declared type is exempt from that
-/// check.</param>
+/// <remarks>The dictionary's class and comparer are not sent, so the receiver's copy is a standard dictionary with the default comparer.
+/// <see cref="ShapeBuilder"/> calls the constructor by reflection, so the compiler won't catch a change to its parameters.</remarks>
+/// <param name="form">The class that reading creates: <c>Dictionary</c>, <c>SortedDictionary</c> or <c>ImmutableSortedDictionary</c>. It
+/// must be assignable to <typeparamref name="TDictionary"/>, the type that the message declares.</param>
+/// <param name="check">Refuses a dictionary whose copy would behave differently, such as a case-insensitive dictionary. Null if the
+/// declared type is exempt for compatibility, in which case the comparer is silently lost.</param>
+/// <param name="key">Serializes the keys.</param>
 /// <param name="item">Serializes the values.</param>
-internal sealed class DictionaryShape<TDictionary, TKey,
-    TValue>(WireForm form, CollectionCopyCheck? check, Shape<TKey> key, Shape<TValue> item)
-    : Shape<TDictionary?>
+internal sealed class DictionaryShape<TDictionary, TKey, TValue>(
+    WireForm form, CollectionCopyCheck? check, Shape<TKey> key, Shape<TValue> item) : Shape<TDictionary?>
     where TDictionary : class, IEnumerable<KeyValuePair<TKey, TValue>>
     where TKey : notnull
 {
@@ -19,17 +21,19 @@ internal sealed class DictionaryShape<TDictionary, TKey,
     {
         if (value is null)
         {
+            // AddSize counts a nominal size toward the labs' limits, whatever the bytes written, and returns the MessagePack writer.
             writer.AddSize(1).WriteNil();
             return;
         }
 
-        // The check must come first. An IDictionary need not implement IReadOnlyCollection, but every class that passes the check does.
+        // The check must precede the cast. An IDictionary need not be an IReadOnlyCollection, but every class that passes the check is.
         check?.ThrowIfCopyDiffers(value);
         int count = value is Dictionary<TKey, TValue> plain ? plain.Count : ((IReadOnlyCollection<KeyValuePair<TKey, TValue>>)value).Count;
         int written = 0;
         writer.AddSize(4).WriteMapHeader(count);
         foreach (var (entryKey, entryValue) in value)
         {
+            // The enclosing record turns a ContentException into a full sentence, by putting the member's name before this text.
             key.Write(ref writer, entryKey ?? throw new ContentException("has an entry without a key"));
             item.Write(ref writer, entryValue);
             written++;
@@ -53,8 +57,8 @@ internal sealed class DictionaryShape<TDictionary, TKey,
             dictionary[entryKey] = item.Read(ref reader);
         }
 
-        // Duplicate keys normally mean that the bytes are invalid. But an unchecked dictionary may have had its own comparer, which told
-        // apart keys that are equal here. Then the last entry wins.
+        // If the sender checked the comparer, duplicate keys mean that the bytes are invalid. Without the check, the original's comparer
+        // may have told apart keys that are equal here, so the last entry simply wins.
         if (check is not null && dictionary.Count != count)
             throw new ContentException("a dictionary has two equal keys");
         return (TDictionary)(form == WireForm.ImmutableSortedDictionary ? dictionary.ToImmutableSortedDictionary() : dictionary);

@@ -7,7 +7,9 @@ namespace Labs.Wire;
 /// <remarks>
 /// <para>Plain truncation could turn 1000 into 10, or leave a quote or a bracket open. So this class splits the text into tokens, lists the
 /// <i>places</i> where cutting is safe, and picks the places that keep the most text. Each place knows its <i>scope</i>, the innermost
-/// brackets or quotes around it, and hence what must be closed after a cut there. Malformed text must be accepted, too.</para>
+/// brackets or quotes around it, and hence what must be closed after a cut there.</para>
+/// <para>For example, the bars in <c>[|1, |(|2, |3|)|]</c> mark the places. Malformed text must be accepted too, so any closing bracket
+/// ends the current scope, whether or not it matches.</para>
 /// <para><c>Labs.Checking</c> references no project and compiles its own copy of this file, so use only the base library here.</para>
 /// </remarks>
 internal static partial class Ellipsis
@@ -58,7 +60,7 @@ internal static partial class Ellipsis
         var ends = places.Where(place => place.Index > head).DistinctBy(place => place.Scope);
 
         // A cut must begin and end in the same scope, so that the brackets stay balanced. To keep the most text, "ends" holds only the
-        // earliest end in each scope, and the last start that has an end wins.
+        // earliest end in each scope, and the last start that has an end wins. The dots need a comma if another item follows them.
         var cuts =
             from start in starts
             join end in ends on start.Scope equals end.Scope
@@ -100,8 +102,8 @@ internal static partial class Ellipsis
         {
             if (!char.IsLowSurrogate(text[i]))
                 yield return new Place(i, scope);
-            // Avoid cutting inside an escape, which is taken to be \u and four more characters, or else a backslash and one character. That
-            // fits the \u001f that ContentText writes. It fits Notation's form, such as \u{1f}, only if there are exactly two digits.
+            // Skip the rest of an escape, so that no cut splits it. A \u is assumed to have four more characters, as in \u001f or \u{1f}.
+            // So a longer escape in braces, such as \u{d800}, can still be split.
             if (text[i] == '\\')
                 i += text.AsSpan(i + 1).StartsWith('u') ? 5 : 1;
         }
@@ -121,15 +123,16 @@ internal static partial class Ellipsis
 
     /// <summary>A place at which a cut may begin or end.</summary>
     /// <param name="Index">The index of the character after the place.</param>
-    /// <param name="IsAtCloser">Whether that character begins a closing bracket's token. A cut may end there, but not begin.</param>
+    /// <param name="IsAtCloser">Whether the place is just before a closing bracket. A cut may end there, but not begin.</param>
     private sealed record Place(int Index, Scope Scope, bool IsAtCloser = false);
 
-    // The inside of a pair of brackets or quotes. The root scope is the whole text: it has no outer scope, and its closer is empty.
+    // The inside of one pair of brackets or quotes; "closer" is the text that ends it. Scopes are compared by reference, so two lists side
+    // by side are different scopes. The root scope is the whole text: it has no outer scope, and its closer is empty.
     private sealed class Scope(Scope? outer, string closer)
     {
         public Scope? Outer => outer;
 
-        /// <summary>Whether a cut need not be between items: inside quotes, and outside all brackets.</summary>
+        /// <summary>Whether this is a quoted string or the root scope, where a cut need not fall between comma-separated items.</summary>
         public bool IsCutAnywhere => closer is "" or "\"";
 
         /// <summary>The text to append after cutting off the end in this scope: dots, and the closers of all open scopes.</summary>

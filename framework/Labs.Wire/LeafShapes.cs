@@ -9,8 +9,10 @@ namespace Labs.Wire;
 
 /// <summary>The serializers (<see cref="Shape{T}"/>) for the simple values in a message, such as numbers, strings and bytes.</summary>
 /// <remarks>
-/// <para>The argument of <see cref="ContentWriter.AddSize"/> is not the number of bytes written. It is the nominal size that counts toward
-/// the labs' limits, such as 8 for a number of any width, or 4 plus the length for a string.</para>
+/// <para>Each class writes one type as MessagePack, reads it back, and describes it in readable text for traces. <see cref="ShapeBuilder"/>
+/// picks the class for a type, and creates the generic ones by reflection.</para>
+/// <para><see cref="ContentWriter.AddSize"/> returns the MessagePack writer. Its argument is not the number of bytes written, but a nominal
+/// size that counts toward the labs' limits, such as 8 for a number of any width, or 4 plus the length for a string.</para>
 /// <para>A change must keep the sizes, and also the bytes that FORMAT.md specifies. The hash of a message's bytes decides whether the
 /// simulator loses or delays it, so different bytes would change the trial that a seed produces.</para>
 /// </remarks>
@@ -46,6 +48,7 @@ internal static class LeafShapes
         internal override T Read(ref MessagePackReader reader)
         {
             string? digits = reader.ReadString();
+            // A ContentException holds only the reason. The decoder puts a phrase such as "These 9 bytes are not a Put:" before it.
             return T.TryParse(digits, NumberStyles.Number, CultureInfo.InvariantCulture, out var value)
                 ? value
                 : throw new ContentException($"'{digits}' is not {TypeName.WithArticle(typeof(T))}");
@@ -55,6 +58,7 @@ internal static class LeafShapes
             text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
 
+    // T is float or double.
     internal sealed class Real<T> : Shape<T>
         where T : struct, IFloatingPointIeee754<T>
     {
@@ -121,7 +125,8 @@ internal static class LeafShapes
                 text.AppendText(value);
         }
 
-        // Also refuses a lone surrogate. Encoding.UTF8 would silently replace it, and the receiver would get a different string.
+        // Also refuses a lone surrogate. Encoding.UTF8 would silently replace it, and the receiver would get a different string. The
+        // enclosing record puts the member's name before the error's text.
         private static int SizeInUtf8(string text)
         {
             try
@@ -164,6 +169,7 @@ internal static class LeafShapes
         {
             ref var target = ref writer.AddSize(16);
             target.WriteBinHeader(16);
+            // Big-endian puts the bytes in the same order as in the Guid's string form.
             value.TryWriteBytes(target.GetSpan(16), bigEndian: true, out int size);
             target.Advance(size);
         }
@@ -177,6 +183,7 @@ internal static class LeafShapes
         internal override void Describe(Guid value, DescriptionBuilder text) => text.Append(value.ToString());
     }
 
+    // A byte[] or a List<byte> is not handled here, but by SequenceShape, which writes the same format.
     internal sealed class ReadOnlyBytes : Shape<ReadOnlyMemory<byte>>
     {
         internal override void Write(ref ContentWriter writer, ReadOnlyMemory<byte> value) =>

@@ -9,9 +9,9 @@ namespace Labs.Wire;
 /// call or in a node's field.</summary>
 /// <remarks>
 /// <para>Strings are quoted and escaped, unless they look like JSON. Bytes are shown as a string if they are readable UTF-8, and otherwise
-/// in hexadecimal. The static methods show a whole value. An instance holds limits, with which its <c>Abbreviate</c> methods
-/// abbreviate.</para>
-/// <para><c>ShortText</c> in <c>Labs.Testing</c> parses the suffixes of abbreviated values, such as <c>... 300 characters</c>.</para>
+/// in hexadecimal. The static methods show a whole value. The <c>Abbreviate</c> methods apply an instance's limits, and give results such
+/// as <c>"abc"... 300 characters</c>, <c>0x0A1B... 300 bytes</c> or <c>{"Key":1,...} of 300 bytes</c>.</para>
+/// <para><c>ShortText</c> in <c>Labs.Testing</c> parses these suffixes, so change them only together with that class.</para>
 /// </remarks>
 /// <param name="TextMax">How many characters of a long string to show.</param>
 /// <param name="BytesMax">How many characters to show of long bytes that are readable text.</param>
@@ -20,6 +20,8 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
 {
     // A value is abbreviated only if it exceeds its limit by more than this, because the suffix with its full length takes room, too.
     private const int SavingMin = 20;
+
+    // How many bytes to show of a long value that is not readable text.
     private const int BinaryMax = 32;
 
     // The ASCII control characters except for line breaks and tabs. Bytes that contain any of them are treated as binary.
@@ -78,9 +80,10 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
         (text is ['{', '"', .., '}'] or "{}" or ['[', '{' or '[' or '"', .., ']'] || IsArrayStartingWithScalar(text))
         && !text.AsSpan().ContainsAnyInRange('\0', '\x1F');
 
-    // Recognizes a JSON array of several items that starts with a number, a boolean or null, such as the tuple [7,"put"]. Test clients
-    // append plain strings such as "[1]" and "[2,3][4,5]", which must keep their quotes. So a comma is required, and "][" is accepted only
-    // if the text has a quoted string, of which it could be a part.
+    // Recognizes a JSON array that starts with a number, a boolean or null, such as the tuple [7,"put"]. Test clients store plain strings
+    // that look similar, but must keep their quotes. Two rules exclude those:
+    // - The array needs a comma, which excludes [1].
+    // - "][" excludes concatenations such as [2,3][4,5], unless the text has a quote, because "][" could then be inside a JSON string.
     private static bool IsArrayStartingWithScalar(string text)
     {
         if (text is not ['[', .., ']'] || text.IndexOf(',') is not (> 1 and int comma))
@@ -124,6 +127,7 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
     // "lengthMax" applies only to text that isn't JSON. "sizeSuffix" gives the size of the whole value, as in "300 bytes".
     private string Abbreviate(string text, int lengthMax, string sizeSuffix)
     {
+        // Ellipsis.AtEnd cuts at a safe place, and closes the open brackets. It needs only a prefix that exceeds the limit.
         if (LooksLikeJson(text))
             return text.Length <= StructureMax + SavingMin ? text : $"{Ellipsis.AtEnd(text[..(StructureMax + SavingMin)], StructureMax)} of {sizeSuffix}";
         if (text.Length <= lengthMax + SavingMin)

@@ -17,6 +17,7 @@ internal abstract class RecordMember<TRecord>(string name)
     public static RecordMember<TRecord> Make(PropertyInfo property, object shape)
     {
         var genericDefinition = typeof(TRecord).IsValueType ? typeof(OfStruct<>) : typeof(OfClass<>);
+        // A nested class inherits the outer class's type parameter, so it takes two type arguments: TRecord and TValue.
         var type = genericDefinition.MakeGenericType(typeof(TRecord), property.PropertyType);
         return (RecordMember<TRecord>)Activator.CreateInstance(type, property, shape)!;
     }
@@ -28,8 +29,11 @@ internal abstract class RecordMember<TRecord>(string name)
         return (RecordMember<TRecord>)Activator.CreateInstance(type, name, get.Compile(), shape)!;
     }
 
+    /// <summary>Appends the member's value, without its name, to the readable text of the record.</summary>
     public abstract void Describe(ref TRecord record, DescriptionBuilder text);
 
+    /// <summary>Writes the member's value as MessagePack. The record is passed by reference for a struct's getter, and is not
+    /// changed.</summary>
     public abstract void Write(ref ContentWriter writer, ref TRecord record);
 
     private sealed class OfClass<TValue>(PropertyInfo property, Shape<TValue> shape) : RecordMember<TRecord>(property.Name)

@@ -21,10 +21,12 @@ internal delegate T RecordReader<out T>(ref MessagePackReader reader);
 internal static class RecordReader
 {
     /// <summary>Compiles the code for one type of record.</summary>
-    /// <param name="rules">The constructor, and the members in the order in which they were written.</param>
+    /// <param name="rules">The record's constructor, and its members in their order in the bytes. The rules have already verified that each
+    /// parameter has a member, and that every other member has a public setter.</param>
     /// <param name="shapes">The serializer (<see cref="Shape{T}"/>) of each member, in the same order.</param>
     public static RecordReader<T> Make<T>(RecordRules rules, IReadOnlyList<object> shapes)
     {
+        // The rules also run in a compiler analyzer, so they wrap members and constructors. Source is the reflection object inside.
         var members = rules.Members.Select(member => (PropertyInfo)member.Source).ToList();
         var reader = Expression.Parameter(typeof(MessagePackReader).MakeByRefType(), "reader");
         var values = members.Select(member => Expression.Variable(member.PropertyType, member.Name)).ToList();
@@ -36,6 +38,7 @@ internal static class RecordReader
         body.Add(Expression.Assign(record, CallConstructor(typeof(T), rules, values)));
         for (int i = 0; i < values.Count; i++)
         {
+            // Matches compares the names, ignoring case.
             if (!parameters.Any(parameter => parameter.Matches(rules.Members[i])))
                 body.Add(Expression.Assign(Expression.Property(record, members[i]), values[i]));
         }
@@ -54,6 +57,7 @@ internal static class RecordReader
             reader);
     }
 
+    // "values" has a variable for each of the rules' members. If the rules name no constructor, the record is created without arguments.
     private static NewExpression CallConstructor(Type record, RecordRules rules, List<ParameterExpression> values) =>
         rules.Constructor is { } constructor
             ? Expression.New(

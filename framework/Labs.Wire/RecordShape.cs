@@ -15,8 +15,10 @@ internal sealed class RecordShape<T> : Shape<T>
     private Func<RecordReader<T>> _makeReader = null!;
     private RecordReader<T>? _read;
 
-    /// <summary>Completes the shape, and must be called before it is used. The constructor can't do this, because a record may contain its
-    /// own type, and then a member's shape refers to this shape.</summary>
+    /// <summary>Completes this serializer, and must be called before it is used.</summary>
+    /// <remarks>The constructor can't do this, because a record may contain its own type, and then a member refers back to this
+    /// serializer.</remarks>
+    /// <param name="members">The properties that are sent, in their order in the bytes.</param>
     /// <param name="makeReader">Compiles the code that reads the members and creates the record. It is called on the first read.</param>
     public void SetMembers(RecordMember<T>[] members, Func<RecordReader<T>> makeReader) =>
         (_members, _makeReader) = (members, makeReader);
@@ -25,6 +27,7 @@ internal sealed class RecordShape<T> : Shape<T>
     {
         if (value is null)
         {
+            // AddSize counts a nominal size toward the labs' limits, whatever the bytes written, and returns the MessagePack writer.
             writer.AddSize(1).WriteNil();
             return;
         }
@@ -44,7 +47,8 @@ internal sealed class RecordShape<T> : Shape<T>
         }
         catch (ContentException problem)
         {
-            // Outer records don't catch a MessageException, so the error names the innermost member.
+            // A ContentException holds only the end of a sentence, such as "has an entry without a key". Complete the sentence, and throw
+            // it as another type that outer records don't catch, so that the error names the innermost member.
             throw new MessageException($"{_name}.{members[i].Name} {problem.Message}");
         }
 
@@ -58,6 +62,7 @@ internal sealed class RecordShape<T> : Shape<T>
         int count = reader.ReadArrayHeader();
         if (count != _members.Length)
             throw new ContentException($"{TypeName.WithArticle(typeof(T))} has {_members.Length} members, but there are {count}");
+        // The decoder puts a phrase such as "These 9 bytes are not a Put:" before the error, so "they" are the bytes.
         if (reader.Depth++ == ContentWriter.DepthMax)
             throw new ContentException($"they nest more than {ContentWriter.DepthMax} records inside each other");
         var record = (_read ??= _makeReader())(ref reader);
@@ -81,6 +86,7 @@ internal sealed class RecordShape<T> : Shape<T>
 
         text.Append(name);
         text.Append(" {");
+        // IsFull means that the description has exceeded its length limit, so further members would be cut off anyway.
         for (int i = 0; i < _members.Length && !text.IsFull; i++)
         {
             text.Append(i == 0 ? " " : ", ");

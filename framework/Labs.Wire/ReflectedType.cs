@@ -8,7 +8,8 @@ namespace Labs.Wire;
 /// <summary>Implements <see cref="TypeView"/> with reflection, so that the rules for serializable types can be applied at run
 /// time.</summary>
 /// <remarks>The same rules (<see cref="TypeCheck"/>) also run in a compiler analyzer, whose <c>SymbolType</c> implements the view with
-/// Roslyn's symbols. The two implementations must agree, or the compiler's warnings won't match what is refused at run time.</remarks>
+/// Roslyn's symbols. The two implementations must agree, or the compiler's warnings won't match what is refused at run time.
+/// <c>CodecAgreementTests</c> compares the two.</remarks>
 internal sealed class ReflectedType(Type type) : TypeView
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -26,18 +27,21 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override string MetadataName => type.Name;
 
+    // The rules treat an array like a generic type, whose one argument is the element type.
     public override IReadOnlyList<TypeView> Arguments =>
         Array.ConvertAll(type.IsArray ? [type.GetElementType()!] : type.GetGenericArguments(), Of);
 
+    // Valid only for an array.
     public override int Rank => type.GetArrayRank();
 
-    // Reflection has no flag for records, so look for a method that the compiler generates for them.
+    // Reflection has no flag for records, so look for a method that the compiler generates. Only record classes get a clone method.
     public override bool IsRecord => type.IsValueType
         ? type.GetMethod("PrintMembers", Declared, [typeof(StringBuilder)]) is not null
         : type.GetMethod("<Clone>$", Declared) is not null;
 
     public override bool IsAbstract => type.IsAbstract;
 
+    // Whether a record has a hand-written Equals(T) in place of the compiler's.
     public override bool HasOwnEquals => type.GetMethod(nameof(Equals), Declared | BindingFlags.ExactBinding, [type]) is { } equals
         && !equals.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
 
@@ -47,19 +51,22 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override IEnumerable<TypeView> Interfaces => type.GetInterfaces().Select(Of);
 
+    // Only direct subclasses, because the rules recurse. Only in the same assembly, because the format allows no others.
     public override IEnumerable<TypeView> Derived => type.IsSealed
         ? []
         : LoadableTypesOf(type.Assembly).Where(other => other.BaseType is { } parent && Definition(parent) == Definition(type)).Select(Of);
 
-    public override IEnumerable<ConstructorView> Constructors =>
-        type.GetConstructors().Select(constructor => new ConstructorView(constructor, Array.ConvertAll(constructor.GetParameters(), View)));
+    // Only public constructors may recreate a record.
+    public override IEnumerable<ConstructorView> Constructors => type.GetConstructors()
+        .Select(constructor => new ConstructorView(constructor, Array.ConvertAll(constructor.GetParameters(), ViewOfParameter)));
 
     // The order of the properties is their order in the encoded bytes. GetProperties guarantees no order, but metadata tokens follow the
     // order of declaration.
     public override IEnumerable<PropertyView> Properties =>
-        type.GetProperties(Declared).Where(p => p.GetIndexParameters().Length == 0).OrderBy(p => p.MetadataToken).Select(View);
+        type.GetProperties(Declared).Where(p => p.GetIndexParameters().Length == 0).OrderBy(p => p.MetadataToken).Select(ViewOfProperty);
 
-    public override IEnumerable<FieldView> Fields => type.GetFields(Declared).Select(View);
+    // Includes private and compiler-generated fields, from which the rules detect data that would not be sent.
+    public override IEnumerable<FieldView> Fields => type.GetFields(Declared).Select(ViewOfField);
 
     public static TypeView Of(Type type) => new ReflectedType(type);
 
@@ -75,6 +82,7 @@ internal sealed class ReflectedType(Type type) : TypeView
     public override TypeView MakeGeneric(IReadOnlyList<TypeView> arguments) =>
         Of(type.MakeGenericType([.. arguments.Select(argument => (Type)argument.Source)]));
 
+    // The "where" clause. Valid only for a type parameter.
     public override ConstraintView Constraints() => new(Array.ConvertAll(type.GetGenericParameterConstraints(), Of))
     {
         NeedsClass = type.GenericParameterAttributes.HasFlag(GenericParameterAttributes.ReferenceTypeConstraint),
@@ -86,19 +94,22 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override int GetHashCode() => type.GetHashCode();
 
-    private static ParameterView View(ParameterInfo parameter) =>
+    private static ParameterView ViewOfParameter(ParameterInfo parameter) =>
         new(parameter, parameter.Name!, Of(parameter.ParameterType), parameter.ParameterType.IsByRef);
 
-    // The last argument is the type that first declared the property, which is a base type if the property is an override.
-    private PropertyView View(PropertyInfo property) =>
-        new(property, property.Name, Of(property.PropertyType), this, Of(property.GetMethod?.GetBaseDefinition().DeclaringType ?? type))
+    // An override was first declared in a base type, which GetBaseDefinition finds.
+    private PropertyView ViewOfProperty(PropertyInfo property) =>
+        new(
+            property, property.Name, Of(property.PropertyType), declaringType: this,
+            firstDeclaringType: Of(property.GetMethod?.GetBaseDefinition().DeclaringType ?? type))
         {
             HasPublicGetter = property.GetMethod?.IsPublic == true,
             HasPublicSetter = property.SetMethod?.IsPublic == true,
             HasSetter = property.SetMethod is not null,
         };
 
-    private static FieldView View(FieldInfo field) =>
+    // The rules only test whether the access is "public", and otherwise quote it in an error. So mixed levels can pass as "protected".
+    private static FieldView ViewOfField(FieldInfo field) =>
         new(field, field.Name, field.IsPublic ? "public" : field.IsPrivate ? "private" : field.IsAssembly ? "internal" : "protected")
         {
             IsReadOnly = field.IsInitOnly,

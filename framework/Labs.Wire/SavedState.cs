@@ -35,13 +35,14 @@ public sealed record SavedState(byte[] Bytes, string Type, long Size)
             return MessageCodec.Decode<T>(saved.Bytes);
 
         // The state may have been saved as a record that derives from T. For example, Save(new Leader()) saves a Leader, but a restarted
-        // server can only ask for the abstract base record. So look for the saved type among T's concrete records ("kinds") and the
-        // abstract records between them and T. The bytes must be decoded as exactly that type.
+        // server can only ask for the abstract base record. The bytes must be decoded as exactly the saved type, so find that type, and
+        // call Load again with it. Kinds lists the concrete records that derive from an abstract T. Hierarchy adds their base types,
+        // because the state may also have been saved as an abstract record in between.
         var kinds = (shape as AbstractShape<T>)?.Kinds ?? [];
         var savedType = kinds.SelectMany(kind => ReflectedType.Of(kind).Hierarchy).Select(view => (Type)view.Source)
             .FirstOrDefault(type => type.FullName == saved.Type && type.IsSubclassOf(typeof(T)))
             ?? throw new MessageException($"The saved state is a {saved.Type}, not a {typeof(T).FullName}; load the same type that you saved.");
         var load = typeof(SavedState).GetMethod(nameof(Load))!.MakeGenericMethod(savedType);
-        return (T?)load.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [saved], null);
+        return (T?)load.Invoke(obj: null, BindingFlags.DoNotWrapExceptions, binder: null, [saved], culture: null);
     }
 }

@@ -14,8 +14,11 @@ namespace Labs.Wire;
 /// <para>For speed, arrays and lists are accessed through spans and unchecked casts. These casts rely on two facts: <c>form</c> matches the
 /// declared type, and <c>ImmutableArray</c> is the only supported sequence that is a struct.</para>
 /// </remarks>
-/// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TSequence"/>.</param>
-/// <param name="check">Refuses a collection whose copy would behave differently; null if the declared type is exempt.</param>
+/// <param name="form">The class that reading creates, such as <c>List</c> for an <c>IReadOnlyList</c>. It must be assignable to
+/// <typeparamref name="TSequence"/>, the type that the message declares.</param>
+/// <param name="check">Refuses a collection whose received copy would behave differently, such as a case-insensitive set. Null if the
+/// declared type is exempt, as an array or a <c>List</c> is.</param>
+/// <param name="item">Serializes one item.</param>
 internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyCheck? check, Shape<T> item) : Shape<TSequence>
     where TSequence : IEnumerable<T>
 {
@@ -23,6 +26,7 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyC
     {
         if (IsNull(value))
         {
+            // AddSize counts a nominal size toward the labs' limits, whatever the bytes written, and returns the MessagePack writer.
             writer.AddSize(1).WriteNil();
             return;
         }
@@ -105,9 +109,10 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyC
     {
         if (isSending)
             check?.ThrowIfCopyDiffers(value);
-        // A collection can be enumerated any number of times. But a plain IEnumerable may be a lazy query with side effects.
+        // A real collection can be enumerated any number of times.
         if (typeof(TSequence) != typeof(IEnumerable<T>) || value is ICollection<T>)
             return value.ToArray();
+        // Anything else may be a lazy query with side effects, so a description reuses the items that were sent.
         return isSending ? Queries<T>.Run(value) : Queries<T>.LastResult(value);
     }
 
@@ -129,8 +134,8 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyC
         return array;
     }
 
-    // Turns the filled storage into the declared type. Nearly every message has a list or an array, so these avoid a second copy, boxing
-    // and a checked cast.
+    // Turns the filled storage into the declared type. Lists and arrays are in nearly every message, so their storage is reused as it is,
+    // without a second copy, boxing or a checked cast.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private TSequence FromStorage(object storage)
     {

@@ -21,10 +21,12 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
     public Dictionary<Type, object> Built { get; } = [];
 
     /// <summary>Returns the <see cref="Shape{T}"/> of a type, and builds it if necessary.</summary>
-    public object Find(Type type) => Find(new DeclaredType(type, []));
+    public object Find(Type type) => Find(new DeclaredType(type, names: []));
 
-    // A DeclaredType also carries the item names of tuples, for descriptions. These names differ from member to member, so the shapes of
-    // tuples, and of collections that may contain them, can't be cached by type.
+    // WireForms.Of classifies a type by how it is encoded; for example, a List and an IReadOnlyList both have the form List.
+    //
+    // A DeclaredType is a type plus the names that the source gave to its tuples' items, as in (int Term, int Index), which traces show.
+    // These names differ from member to member, so the shapes of tuples, and of collections that may contain them, aren't cached by type.
     private object Find(DeclaredType declared) => WireForms.Of(ReflectedType.Of(declared.Type)) switch
     {
         WireForm.Nullable => Instantiate(typeof(LeafShapes.Nullable<>), declared.Type.GenericTypeArguments, Find(declared.Arguments[0])),
@@ -58,16 +60,19 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
             return shape;
         string build = record.IsAbstract ? nameof(BuildAbstract) : nameof(BuildRecord);
         var method = typeof(ShapeBuilder).GetMethod(build, BindingFlags.Instance | BindingFlags.NonPublic)!;
-        return method.MakeGenericMethod(record).Invoke(this, BindingFlags.DoNotWrapExceptions, null, null, null)!;
+        return method.MakeGenericMethod(record)
+            .Invoke(this, BindingFlags.DoNotWrapExceptions, binder: null, parameters: null, culture: null)!;
     }
 
     private RecordShape<T> BuildRecord<T>()
     {
+        // The check works on wrappers, because it also runs in a compiler analyzer. ReflectedType.Of wraps, and Source unwraps.
         var rules = check.Records[ReflectedType.Of(typeof(T))];
         PropertyInfo[] properties = [.. rules.Members.Select(member => (PropertyInfo)member.Source)];
         var shape = new RecordShape<T>();
         Built.Add(typeof(T), shape);
         object[] memberShapes = [.. properties.Select(property => Find(DeclaredType.Of(property)))];
+        // A RecordMember writes and describes one property. The code that reads the record is compiled only on the first read.
         shape.SetMembers([.. properties.Zip(memberShapes, RecordMember<T>.Make)], () => RecordReader.Make<T>(rules, memberShapes));
         return shape;
     }
@@ -83,7 +88,9 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
 
     private object BuildCollection(Type shape, WireForm form, DeclaredType declared)
     {
+        // The item type, or a dictionary's key and value types. Each becomes a type argument, and its shape a constructor argument.
         var parts = declared.Arguments;
+        // Comparers aren't sent, so the copy check refuses a collection that would behave differently on arrival.
         var copyCheck = WireForms.SkipsCopyCheck(ReflectedType.Of(declared.Type)) ? null : new CollectionCopyCheck(declared.Type, form);
         return Instantiate(shape, [declared.Type, .. parts.Select(part => part.Type)], [form, copyCheck, .. parts.Select(Find)]);
     }

@@ -4,16 +4,19 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>Translates a value whose declared type is an abstract record, by finding its <i>kind</i> (the concrete derived record) and
-/// delegating to the translator of that kind.</summary>
-/// <remarks>The two formats tag the kind differently. MessagePack wraps the record in a pair, <c>["Get", ["x"]]</c>, which this class reads
-/// and writes. JSON has the tag inside the object, <c>{"$type":"Get","Key":"x"}</c>, where <see cref="RecordTranslator"/> writes
-/// it.</remarks>
+/// <summary>Translates a value whose declared type is an abstract record between MessagePack and JSON, by finding its <i>kind</i> (the
+/// concrete derived record) and delegating to the translator of that kind.</summary>
+/// <remarks>
+/// <para><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. The base class has already handled
+/// null.</para>
+/// <para>The two formats tag the kind differently. MessagePack wraps the record in a pair, <c>["Get", ["x"]]</c>, which this class reads
+/// and writes. JSON has the tag inside the object, <c>{"$type":"Get","Key":"x"}</c>, where <see cref="RecordTranslator"/> writes it.</para>
+/// </remarks>
 internal sealed class AbstractTranslator(Type type) : Translator(type)
 {
-    // PackedName is the kind's name in MessagePack, and Record.Kind is its name in JSON. They can differ, because a name includes its
-    // namespace only if the abstract record is in another namespace. MessagePack compares with this abstract record, but JSON compares with
-    // the topmost abstract record in the hierarchy.
+    // PackedName is the kind's name in MessagePack, and Record.Kind is its name in JSON, both in UTF-8. They can differ:
+    // - MessagePack includes the kind's namespace if it isn't the namespace of this abstract record.
+    // - JSON includes the kind's namespace if it isn't the namespace of the topmost abstract base record.
     private readonly List<(byte[] PackedName, RecordTranslator Record)> _kinds = [];
 
     /// <summary>Adds a kind after construction, because a kind's members may need this translator.</summary>
@@ -29,7 +32,7 @@ internal sealed class AbstractTranslator(Type type) : Translator(type)
     {
         pack.ReadArrayHeader();
         var name = pack.ReadStringSequence().GetValueOrDefault().FirstSpan;
-        // The codec has just written this MessagePack itself, so the name is always in the list.
+        // Our own serializer has just written this MessagePack into one array, so the name is in one span, and is always in the list.
         int index = 0;
         while (!name.SequenceEqual(_kinds[index].PackedName))
             index++;
@@ -38,6 +41,7 @@ internal sealed class AbstractTranslator(Type type) : Translator(type)
 
     protected override void Read(ref JsonSource json, ref PackTarget pack)
     {
+        // ReadKind consumes the opening brace and the tag, and returns an empty name if there is no tag. ReadMembers translates the rest.
         var name = RecordTranslator.ReadKind(ref json, Type);
         foreach (var (packedName, record) in _kinds)
         {

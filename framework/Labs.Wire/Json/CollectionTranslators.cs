@@ -5,7 +5,12 @@ namespace Labs.Wire;
 
 /// <summary>Translates tuples, sequences and dictionaries between MessagePack and JSON, delegating each item to its own
 /// translator.</summary>
-/// <remarks><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack.</remarks>
+/// <remarks>
+/// <para><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. Neither sees null: they are called through
+/// the base class's <c>ToJson</c> and <c>FromJson</c>, which handle it.</para>
+/// <para>The MessagePack comes from our own serializer, and is trusted. The JSON comes from a student, and can be anything. Reading a value
+/// begins with its first token current, and must end with its last token current.</para>
+/// </remarks>
 internal static class CollectionTranslators
 {
     /// <summary>Translates an array, list, queue or set, unless its items are bytes. It is an array in both formats.</summary>
@@ -17,6 +22,7 @@ internal static class CollectionTranslators
             json.Append('[');
             for (int i = 0; i < count; i++)
             {
+                // Writes a comma, except before the first item.
                 json.BeginItem(i);
                 item.ToJson(ref pack, json);
             }
@@ -26,7 +32,9 @@ internal static class CollectionTranslators
 
         protected override void Read(ref JsonSource json, ref PackTarget pack)
         {
+            // Expect only checks the current token, and doesn't advance. Type is for its error message.
             json.Expect(JsonTokenType.StartArray, Type);
+            // MessagePack puts the count first, but JSON reveals it only at the end. So write a placeholder, which SetCount overwrites.
             int countOffset = pack.BeginArray();
             int count = 0;
             for (json.Next(); json.Token != JsonTokenType.EndArray; json.Next())
@@ -97,6 +105,7 @@ internal static class CollectionTranslators
             for (int i = 0; i < count; i++)
             {
                 json.BeginItem(i);
+                // Unlike ToJson, ToName always writes a string, so a number gets quotes.
                 key.ToName(ref pack, json);
                 json.Append(':');
                 value.ToJson(ref pack, json);
@@ -112,6 +121,7 @@ internal static class CollectionTranslators
             int count = 0;
             for (json.Next(); json.Token != JsonTokenType.EndObject; json.Next())
             {
+                // The current token is a property name, which the key's translator accepts in place of a value.
                 key.FromJson(ref json, ref pack);
                 json.Next();
                 value.FromJson(ref json, ref pack);
