@@ -6,9 +6,13 @@ namespace Labs.Wire;
 
 /// <summary>Serializes and describes values that are declared as an abstract record, such as a <c>Command</c> that may be a <c>Put</c> or a
 /// <c>Get</c>.</summary>
-/// <remarks>The concrete records that derive from <typeparamref name="T"/> are called its <i>kinds</i>. The receiver must know which kind
-/// to create, so a value is written as a tagged union: an array of the kind's name and the record itself. Reading accepts only the names
-/// that were passed to <see cref="Add"/>, so the bytes can't ask for an arbitrary type.</remarks>
+/// <remarks>
+/// <para>A <i>shape</i> is the serializer for one type. It writes and reads MessagePack, and describes values as text for traces.</para>
+/// <para>The concrete records that derive from <typeparamref name="T"/> are called its <i>kinds</i>. The receiver must know which kind to
+/// create, so a value is written as a tagged union: <c>["Put", [members]]</c>. Reading accepts only the names that were passed to
+/// <see cref="Add"/>, so the bytes can't ask for an arbitrary type.</para>
+/// <para>Saved states use this format too, and later releases must still read them. <c>FORMAT.md</c> specifies it.</para>
+/// </remarks>
 internal sealed class AbstractShape<T> : Shape<T>
 {
     private readonly Dictionary<Type, Shape<T>> _byType = [];
@@ -16,12 +20,14 @@ internal sealed class AbstractShape<T> : Shape<T>
 
     public IEnumerable<Type> Kinds => _byType.Keys;
 
-    /// <summary>Registers a derived record. The constructor can't do this, because the derived record may contain a
-    /// <typeparamref name="T"/>, and then this shape must exist first.</summary>
-    /// <param name="shape">The derived record's <see cref="RecordShape{T}"/>.</param>
+    /// <summary>Registers a kind.</summary>
+    /// <remarks>The constructor can't do this, because a kind may contain a <typeparamref name="T"/>. This shape must then exist before the
+    /// kind's shape can be built.</remarks>
+    /// <param name="shape">The kind's <see cref="RecordShape{T}"/>.</param>
     public void Add(RecordKind kind, object shape)
     {
         var type = (Type)kind.Type.Source;
+        // Kind<> is nested in a generic class, so reflection needs T as well as the kind's type.
         var kindShape = (Shape<T>)Activator.CreateInstance(typeof(Kind<>).MakeGenericType(typeof(T), type), kind, shape)!;
         _byType.Add(type, kindShape);
         _byName.Add(kind.Name, kindShape);
@@ -31,6 +37,8 @@ internal sealed class AbstractShape<T> : Shape<T>
     {
         if (value is null)
         {
+            // AddSize counts nominal bytes toward the size that the labs limit, regardless of the encoding. It returns the MessagePack
+            // writer.
             writer.AddSize(1).WriteNil();
             return;
         }
@@ -40,12 +48,13 @@ internal sealed class AbstractShape<T> : Shape<T>
                 $"{TypeName.Of(value.GetType())} is not one of the kinds of {TypeName.Of(typeof(T))} that the receiver knows; declare both in one project.");
         long sizeBefore = writer.Size;
         kind.Write(ref writer, value);
-        // The kind's name doesn't count toward the size that the labs limit. Count a record without content as one byte, or else a list of
-        // such records could carry any amount of data for free, in its choice of kinds.
+        // The kind's name doesn't count toward the size. So count a record without content as one byte. Otherwise a list of such records
+        // could carry any amount of data for free, in its choice of kinds.
         if (writer.Size == sizeBefore)
             writer.AddSize(1);
     }
 
+    // A ContentException's text is a fragment, which a caller completes into a sentence about the bytes that can't be read.
     internal override T Read(ref MessagePackReader reader)
     {
         if (reader.TryReadNil())
@@ -69,6 +78,7 @@ internal sealed class AbstractShape<T> : Shape<T>
             text.Append(TypeName.Of(value.GetType()));
     }
 
+    // Escapes and shortens a name that came from the bytes, and so may be arbitrary text.
     private static string Quote(string name)
     {
         var text = new StringBuilder();
@@ -76,7 +86,8 @@ internal sealed class AbstractShape<T> : Shape<T>
         return text.ToString();
     }
 
-    // Handles one derived record. Write puts the name before the record, but Read expects that the outer class has consumed the name.
+    // Handles one kind. Write emits the array's header and the name before the record, but Read expects that AbstractShape has consumed
+    // both. kind.Name is the name in the bytes. kind.ShownName is only for descriptions, as in Command.Put { Key = "x" }.
     private sealed class Kind<TKind>(RecordKind kind, RecordShape<TKind> shape) : Shape<T>
         where TKind : T
     {

@@ -6,16 +6,20 @@ using System.Reflection;
 namespace Labs.Wire;
 
 /// <summary>Refuses to send a set or a dictionary if the receiver's copy would behave differently from the original.</summary>
-/// <remarks>Only a collection's items are sent, not its class or its comparer. So a case-insensitive <c>HashSet</c> would arrive
+/// <remarks>
+/// <para>Only a collection's items are sent, not its class or its comparer. So a case-insensitive <c>HashSet</c> would arrive
 /// case-sensitive, and a <c>SortedSet</c> in a member of type <c>ISet</c> would arrive as a <c>HashSet</c>. The declared type doesn't
-/// reveal this, so the collection itself is checked when it is encoded. <see cref="WireForms.SkipsCopyCheck"/> exempts some declared
-/// types.</remarks>
+/// reveal this, so the collection itself is checked when it is encoded.</para>
+/// <para>Some declared types never get this check, such as a <c>Dictionary</c> with string keys, which existing solutions send with a
+/// comparer. <see cref="WireForms.SkipsCopyCheck"/> lists them.</para>
+/// </remarks>
 /// <param name="declared">The collection's declared type, which may be an interface.</param>
-/// <param name="copy">The class that the receiver creates for the declared type.</param>
+/// <param name="copy">The class that the receiver creates for the declared type, as the enum value that is named after it.</param>
 internal sealed class CollectionCopyCheck(Type declared, WireForm copy)
 {
-    // The accepted sets and dictionaries, which enumerate in the same order in every process, as a repeatable trial requires. Each maps to
-    // the class that a copy needs in order to behave the same.
+    // Maps each accepted set or dictionary to the class that a copy needs in order to behave the same. A class in this list must:
+    // - enumerate in the same order in every process, so that trials are repeatable;
+    // - have a public property Comparer, KeyComparer or ValueComparer, or else BuildCheckForKnownClass throws.
     private static readonly Dictionary<Type, WireForm> Classes = new()
     {
         [typeof(HashSet<>)] = WireForm.HashSet,
@@ -46,7 +50,8 @@ internal sealed class CollectionCopyCheck(Type declared, WireForm copy)
     private readonly ConcurrentDictionary<Type, Action<object>> _checksByClass = new();
 
     /// <summary>Checks a collection that is about to be sent.</summary>
-    /// <exception cref="ContentException">The copy would behave differently.</exception>
+    /// <exception cref="ContentException">The copy would behave differently. The message begins with "holds", because a caller puts the
+    /// member's name before it.</exception>
     public void ThrowIfCopyDiffers(object collection) =>
         _checksByClass.GetOrAdd(collection.GetType(), static (type, self) => self.BuildCheck(type), this)(collection);
 
@@ -57,13 +62,13 @@ internal sealed class CollectionCopyCheck(Type declared, WireForm copy)
         bool sorts = ReflectedType.Definition(property.PropertyType) == typeof(IComparer<>);
         var comparers = (sorts ? typeof(Comparer<>) : typeof(EqualityComparer<>)).MakeGenericType(key);
         object? defaultComparer = comparers.GetProperty(nameof(Comparer<>.Default))!.GetValue(null);
-        // StringComparer.Ordinal is accepted if the default comparer does the same. For equality, it always does. For sorting, it does only
-        // with invariant globalization, which a lab's processes use. The probe tells: "B" precedes "a" only in ordinal order.
-        bool isDefaultOrdinal = !sorts || (defaultComparer is IComparer<string> ofStrings && ofStrings.Compare("B", "a") < 0);
+        // StringComparer.Ordinal is also accepted if the default comparer is equivalent to it. For the equality of strings, it always is.
+        // For sorting, it is only with invariant globalization, which a lab's processes use. "B" precedes "a" only in ordinal order.
+        bool acceptsOrdinal = !sorts || (defaultComparer is IComparer<string> ofStrings && ofStrings.Compare("B", "a") < 0);
         return collection =>
         {
             object? comparer = property.GetValue(collection);
-            if (comparer == defaultComparer || (isDefaultOrdinal && comparer == StringComparer.Ordinal))
+            if (comparer == defaultComparer || (acceptsOrdinal && comparer == StringComparer.Ordinal))
                 return;
             throw new ContentException(
                 $"holds {TypeName.WithArticle(type)} with its own comparer, which its copy would lose; create it without a comparer, or send its items in a List.");
@@ -72,6 +77,7 @@ internal sealed class CollectionCopyCheck(Type declared, WireForm copy)
 
     private Action<object> BuildCheck(Type actual)
     {
+        // Walk up the base classes, so that a subclass is judged like the class that it extends. Definition strips the type arguments.
         for (var type = actual; type is not null; type = type.BaseType)
         {
             if (Classes.TryGetValue(ReflectedType.Definition(type), out var form))
@@ -92,8 +98,8 @@ internal sealed class CollectionCopyCheck(Type declared, WireForm copy)
 
     private Action<object> BuildCheckForKnownClass(Type type, WireForm form)
     {
-        // Arriving as another class matters only if the declared interface allows adding items. An immutable original is exempt, because
-        // nothing can be added to it.
+        // Refuse a mutable collection that would arrive as another class, behind an interface with Add: the copy would add items
+        // differently. If nothing can be added, the class doesn't matter, because the copy lists the items in the order they were sent.
         bool isImmutable = form is WireForm.ImmutableSortedSet or WireForm.ImmutableSortedDictionary;
         if (form != copy && !isImmutable && InterfacesWithAdd.Contains(ReflectedType.Definition(declared)))
             throw new ContentException(

@@ -28,12 +28,15 @@ internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
         get
         {
             var arguments = ArgumentsOf(type);
-            return [.. arguments.Select((one, i) => new DeclaredType(one, names.Skip(OwnCount(type) + arguments.Take(i).Sum(Count))))];
+            // An argument's names come after the type's own names and those of the earlier arguments.
+            return [.. arguments.Select((argument, i) =>
+                new DeclaredType(argument, names.Skip(OwnCount(type) + arguments.Take(i).Sum(Count))))];
         }
     }
 
     /// <summary>The types of the items, if the type is a tuple or a <c>KeyValuePair</c>.</summary>
-    /// <remarks>.NET keeps a tuple's items after the seventh in a nested tuple, its last type argument. This list is flattened.</remarks>
+    /// <remarks>.NET keeps a tuple's first seven (<c>TupleRest</c>) items directly, and any others in a nested tuple, its last type
+    /// argument. This list is flattened.</remarks>
     public DeclaredType[] Items => Arguments is { Length: > WireForms.TupleRest } all ? [.. all[..^1], .. all[^1].Items] : Arguments;
 
     public static DeclaredType Of(PropertyInfo member)
@@ -44,8 +47,9 @@ internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
         return new(member.PropertyType, names is not null && names.Count == Count(member.PropertyType) ? names : []);
     }
 
-    /// <summary>Pairs a type with the last entries of a declaration's list of names. The type must come last in that declaration, as the
-    /// type of a dictionary's values does.</summary>
+    /// <summary>Pairs a type with the last entries of a declaration's list of names.</summary>
+    /// <remarks>The type must come last in that declaration. For example, the list <c>A, B, Term, Index</c> of
+    /// <c>Dictionary&lt;(int A, int B), (int Term, int Index)&gt;</c> works for the type of the values, but not of the keys.</remarks>
     public static DeclaredType AtEndOf(IList<string?> names, Type type) =>
         new(type, names.Count < Count(type) ? [] : names.TakeLast(Count(type)));
 

@@ -4,21 +4,28 @@ namespace Labs.Wire;
 
 /// <summary>Builds the readable text of a message or a saved state for traces and reports, and keeps that text short.</summary>
 /// <remarks>
+/// <para>Each type's serializer (its <i>shape</i>) has a <c>Describe</c> method, which appends a value by calling back into this class. So
+/// the methods for lists and dictionaries are reentered for nested collections.</para>
 /// <para>A value may be as large as a whole log. So strings and collections are abbreviated as they are appended, and <see cref="Finish"/>
 /// truncates the result if it is still too long.</para>
-/// <para>The code for reports in <c>Labs.Testing/Traces</c> parses this text, including markers such as <c>... 59 more</c>. Change the
-/// format only together with that code.</para>
+/// <para><c>RecordText</c> and <c>ShortText</c> in <c>Labs.Testing</c> parse this text, including markers such as <c>... 59 more</c>.
+/// Change the format only together with them.</para>
 /// </remarks>
 /// <param name="text">The builder to append to. Text that it already holds doesn't count toward the limit.</param>
 internal sealed class DescriptionBuilder(StringBuilder text)
 {
     private const int LengthMax = 400;
+
+    // The most items or entries that a collection shows.
     private const int ItemsMax = 8;
+
+    // How many items a long list shows from its end. It must stay below ItemsMax.
     private const int LastItems = 3;
 
     // The characters reserved for the end of a dictionary, such as ", ... 50 more }", and for the dots that Finish may add after it.
     private const int DictionaryEndLength = 28;
 
+    // Quotes and shortens single values. The limits are the characters shown of a long string, of bytes that are text, and of JSON.
     private static readonly Notation LeafNotation = new(TextMax: 64, BytesMax: 32, StructureMax: 140);
 
     // The position in the builder at which the description must end.
@@ -30,6 +37,7 @@ internal sealed class DescriptionBuilder(StringBuilder text)
 
     public void Append(string part) => text.Append(part);
 
+    /// <summary>Appends a string value, quoted and abbreviated, whereas <see cref="Append"/> adds its argument as it is.</summary>
     public void AppendText(string value) => text.Append(LeafNotation.Abbreviate(value));
 
     public void AppendCharacter(char value) => text.Append(Notation.Of(value));
@@ -42,14 +50,14 @@ internal sealed class DescriptionBuilder(StringBuilder text)
     {
         // A long list of primitives shows only its first items. Any other long list is usually a log, which changes at its end, so it shows
         // its first item and its last few.
-        var (first, last) = typeof(T).IsPrimitive || items.Length <= ItemsMax ? (ItemsMax, 0) : (1, LastItems);
-        int skipped = items.Length - first - last;
+        var (headCount, tailCount) = typeof(T).IsPrimitive || items.Length <= ItemsMax ? (ItemsMax, 0) : (1, LastItems);
+        int skipped = items.Length - headCount - tailCount;
         text.Append('[');
         for (int i = 0; i < items.Length && !IsFull; i++)
         {
             if (i > 0)
                 text.Append(", ");
-            if (i == first && skipped > 0)
+            if (i == headCount && skipped > 0)
             {
                 text.Append("... ").Append(skipped).Append(" more");
                 i += skipped - 1;
@@ -74,7 +82,7 @@ internal sealed class DescriptionBuilder(StringBuilder text)
         foreach (var entry in entries)
         {
             count++;
-            // Once an entry has been omitted, all later entries are only counted.
+            // Only count this entry if an earlier one was omitted (count > shown + 1), or if a limit has been reached.
             if (count > shown + 1 || count > ItemsMax || IsFull)
                 continue;
             int start = text.Length;
@@ -82,10 +90,10 @@ internal sealed class DescriptionBuilder(StringBuilder text)
             key.Describe(entry.Key, this);
             text.Append(": ");
             value.Describe(entry.Value, this);
-            // An entry that doesn't fit is removed again. The first entry is truncated instead, if possible, because it shows what the
-            // others look like.
+            // If the first entry doesn't fit, try to truncate it, because it shows what the others look like. Keep its leading space.
             if (text.Length > end && count == 1)
                 Truncate(start + 1, end);
+            // Remove an entry that still doesn't fit.
             if (text.Length <= end)
                 shown++;
             else

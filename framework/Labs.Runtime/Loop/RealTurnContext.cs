@@ -1,9 +1,12 @@
 namespace Labs.Runtime;
 
 /// <summary>Makes a node's <c>await</c>s resume on the event loop, and detects code that blocks the loop's thread.</summary>
-/// <remarks>A <i>turn</i> is a node's code from one <c>await</c> to the next, and nothing may interrupt it. But when code completes a task,
-/// .NET runs the awaiting code inline if the context which that code captured is the current one. So, as in the simulator, each turn gets a
-/// new context object. Code that began to wait in an earlier turn is then posted, and runs as a turn of its own.</remarks>
+/// <remarks>
+/// <para>A <i>turn</i> is a node's code from one <c>await</c> to the next, and nothing may interrupt it. But a turn may complete a task
+/// that other code awaits. .NET would run that code inline, in the middle of the turn, if it had captured the current context.</para>
+/// <para>So the event loop installs a new instance for each turn. Code that began to wait in an earlier turn has captured another instance,
+/// so .NET passes it to <see cref="Post"/>, which queues it on the loop as a separate turn.</para>
+/// </remarks>
 internal sealed class RealTurnContext : SynchronizationContext
 {
     // WAIT_TIMEOUT, the result of WaitHelper when the time is up.
@@ -34,7 +37,8 @@ internal sealed class RealTurnContext : SynchronizationContext
     /// student's code blocks the only thread that could end the wait.</remarks>
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
-        // Give up well before the watchdog aborts the turn, so that the student gets the more specific message below.
+        // A watchdog aborts any turn that lasts TurnTimeMax. Give up well before that, so that the student gets the more specific message
+        // below.
         int limitMilliseconds = (int)_owner.Host.Options.TurnTimeMax.TotalMilliseconds / 2;
         if (millisecondsTimeout >= 0 && millisecondsTimeout <= limitMilliseconds)
             return WaitHelper(waitHandles, waitAll, millisecondsTimeout);

@@ -4,7 +4,8 @@ namespace Labs.Runtime;
 
 /// <summary>Tracks a remote call on the caller's side while it waits for its reply.</summary>
 /// <remarks>The call ends with its reply, its timeout or a lost connection, whichever comes first. In the last two cases the student's code
-/// gets a null reply, and not an exception.</remarks>
+/// gets a null reply, and not an exception. Only the event loop's thread, which runs the process's nodes, can use this class.</remarks>
+/// <param name="type">The serializer for the request and its reply.</param>
 internal abstract class Call(RealNode caller, string target, MessageType type)
 {
     // As in the simulator, a caller learns after a random delay of up to this time that a node is unreachable. If the call failed
@@ -25,7 +26,8 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
     public Action? Ended { get; set; }
 
     /// <summary>Completes the caller's task, unless the call has already ended.</summary>
-    /// <remarks>It must run as the calling node's code, so post it through <see cref="Caller"/>.</remarks>
+    /// <remarks>This method must run as the calling node's code. So queue it with the <c>Post</c> or <c>PostAfter</c> method of
+    /// <see cref="Caller"/>, instead of calling it directly.</remarks>
     /// <param name="reply">The encoded reply; <see langword="null"/> if none came.</param>
     public void End(byte[]? reply)
     {
@@ -38,10 +40,12 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
     }
 
     /// <summary>Ends the call without a reply after a short random delay, for when it is known that no reply can come.</summary>
+    /// <remarks>It must never end the call synchronously, because <see cref="Route"/> calls it while enumerating its pending calls, from
+    /// which <see cref="Ended"/> removes this one.</remarks>
     public void EndWithoutReply()
     {
         if (!IsDone)
-            caller.PostAfter(Random.Shared.NextDouble() * LossDelayMax, _ => End(null));
+            caller.PostAfter(Random.Shared.NextDouble() * LossDelayMax, _ => End(reply: null));
     }
 
     protected abstract void SetResult(object? reply);

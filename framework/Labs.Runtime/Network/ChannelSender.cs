@@ -11,7 +11,7 @@ namespace Labs.Runtime;
 /// <para>Only the event loop's thread can use this class.</para>
 /// </remarks>
 /// <param name="host">The process at this end.</param>
-/// <param name="broken">Runs when the channel can no longer be written.</param>
+/// <param name="broken">Runs when the channel can no longer be written, possibly on another thread.</param>
 internal sealed class ChannelSender(NodeHost host, PipeWriter output, Action broken)
 {
     // A round may send any number of messages, and only a flush reveals a slow receiver. So flush early after this many bytes, to keep the
@@ -29,6 +29,7 @@ internal sealed class ChannelSender(NodeHost host, PipeWriter output, Action bro
         if (_isFlushPending)
             return _backlog.TryAdd(frame);
         frame.Write(output);
+        // For the first buffered message, ask the network to call Flush at the end of the round.
         if (_unflushedBytes == 0)
             host.Network.FlushLater(this);
         _unflushedBytes += frame.Size;
@@ -37,7 +38,7 @@ internal sealed class ChannelSender(NodeHost host, PipeWriter output, Action bro
         return true;
     }
 
-    /// <summary>Writes the buffered messages to the connection.</summary>
+    /// <summary>Starts writing the buffered messages to the connection, and returns without waiting.</summary>
     public async void Flush()
     {
         if (_unflushedBytes == 0)
@@ -51,7 +52,7 @@ internal sealed class ChannelSender(NodeHost host, PipeWriter output, Action bro
             _isFlushPending = true;
             await flush.ConfigureAwait(false);
             // The await may have resumed on another thread, so go back to the event loop before touching any field.
-            host.Loop.Post(new Work(null, _ => Resume(), null));
+            host.Loop.Post(new Work(Owner: null, _ => SendBacklog(), null));
         }
         catch (Exception error) when (Connection.IsBroken(error))
         {
@@ -59,7 +60,8 @@ internal sealed class ChannelSender(NodeHost host, PipeWriter output, Action bro
         }
     }
 
-    private void Resume()
+    // Sends the backlog after a slow flush has completed. If the receiver falls behind again, Send puts the rest back into the backlog.
+    private void SendBacklog()
     {
         _isFlushPending = false;
         foreach (var frame in _backlog.TakeAll())

@@ -15,9 +15,12 @@ namespace Labs.Runtime;
 /// <param name="Payload">The encoded request or reply.</param>
 internal sealed record Frame(long Call, string Source, string Target, string Type, byte[] Payload)
 {
+    // The limits, in bytes, keep a damaged length from making the receiver buffer gigabytes. TextsSizeMax is the allowance for everything
+    // but the payload, which is mainly the three strings.
     private const int PayloadMax = 64 << 20;
     private const int TextsSizeMax = 1 << 20;
     private const int SizeMax = PayloadMax + TextsSizeMax;
+
     private const int HeaderSize = sizeof(int) + sizeof(long);
     private const int TextLengthsSize = 3 * sizeof(int);
 
@@ -25,7 +28,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
     public int Size => HeaderSize + TextLengthsSize + (3 * (Source.Length + Target.Length + Type.Length)) + Payload.Length;
 
     /// <summary>Checks the size of an encoded message before it is sent.</summary>
-    /// <exception cref="MessageException">The message is too large.</exception>
+    /// <exception cref="MessageException">The message is too large. The exception's text is meant for the student.</exception>
     public static void CheckSize(string type, byte[] payload)
     {
         if (payload.Length > PayloadMax)
@@ -36,6 +39,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
     public void Write(IBufferWriter<byte> output)
     {
         var span = output.GetSpan(Size);
+        // The frame's length comes first, but is filled in last, when the strings' encoded sizes are known.
         int end = HeaderSize;
         BinaryPrimitives.WriteInt64LittleEndian(span[sizeof(int)..], Call);
         foreach (string text in (ReadOnlySpan<string>)[Source, Target, Type])

@@ -9,19 +9,25 @@ namespace Labs.Runtime;
 /// <para>Each process listens on one port. A request to another process goes through the <see cref="Route"/> for that port, which opens a
 /// <see cref="Connection"/> on demand. The reply returns on the same connection, so two processes that call each other have two
 /// connections. A request to a node of this process is delivered directly.</para>
-/// <para>Only the event loop's thread can use this class, except for <see cref="Add"/>, <see cref="Remove"/> and <see cref="Dispose"/>. New
-/// connections are accepted on other threads, and then handed to the loop.</para>
+/// <para>Delivery is not guaranteed, and nothing is resent. If a request or its reply is dropped, the student's call returns null, at the
+/// latest when it times out.</para>
+/// <para>All nodes of the process (the <i>host</i>) run on one thread, the event loop. Only that thread can use this class, except for
+/// <see cref="Add"/>, <see cref="Remove"/> and <see cref="Dispose"/>. New connections are accepted on other threads, and then handed to the
+/// loop. <c>Loop.Post</c> queues the host's own work there, and a node's <c>Post</c> queues work that runs as that node's code.</para>
 /// </remarks>
 internal sealed class Network : IDisposable
 {
+    // How long a program that connects but never proves that it belongs to this run can hold a socket.
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
+
+    // Keeps the accept loop from spinning while an error persists.
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeHost _host;
     private readonly Socket _listener;
     private readonly Dictionary<int, Route> _routesByPort = [];
     private readonly HashSet<string> _cutAddresses = new(StringComparer.Ordinal);
-    private readonly List<ChannelSender> _lanesToFlush = [];
+    private readonly List<ChannelSender> _sendersToFlush = [];
     private bool _isAccepting;
 
     // The lock of _connections guards both of these.
@@ -55,8 +61,10 @@ internal sealed class Network : IDisposable
 
     public bool IsCut(string address) => _cutAddresses.Contains(address);
 
-    /// <summary>Simulates a partition by dropping messages from and to a node until <see cref="Restore"/> is called.</summary>
-    /// <remarks>Pending calls to that node over a connection end without a reply.</remarks>
+    /// <summary>Simulates a partition by dropping the messages between this process and a node until <see cref="Restore"/> is
+    /// called.</summary>
+    /// <remarks>Pending calls to that node over a connection end without a reply. The other process doesn't learn of the cut, so its calls
+    /// time out unless it makes a cut, too.</remarks>
     public void Cut(string address)
     {
         if (_cutAddresses.Add(address) && _routesByPort.TryGetValue(_host.Options.Ports[address], out var route))
@@ -65,19 +73,22 @@ internal sealed class Network : IDisposable
 
     public void Restore(string address) => _cutAddresses.Remove(address);
 
-    /// <summary>Sends the request of a call. The reply, if one comes, is passed to <see cref="Call.End"/>.</summary>
+    /// <summary>Sends the request of a call, and passes the reply, if one comes, to <see cref="Call.End"/>.</summary>
+    /// <param name="type">The full name of the request's type, by which the receiving node selects its handler.</param>
     public void Send(Call call, string type, byte[] payload)
     {
+        // Options.Ports maps each node's address, such as "raft/2", to the port of its process. Options.Port is this process's port.
         int port = _host.Options.Ports[call.Target];
         if (IsCut(call.Target))
         {
+            // The caller gets null after a short random delay, instead of waiting for its timeout.
             call.EndWithoutReply();
             return;
         }
 
         if (port == _host.Options.Port)
         {
-            Deliver(call.Target, new Request(type, payload, reply => call.Caller.Post(_ => call.End(reply), null)));
+            Deliver(call.Target, new Request(type, payload, Reply: reply => call.Caller.Post(_ => call.End(reply), null)));
             return;
         }
 
@@ -86,18 +97,19 @@ internal sealed class Network : IDisposable
         route.Send(call, type, payload);
     }
 
-    /// <summary>Registers a lane with buffered messages for the next <see cref="Flush"/>.</summary>
-    public void FlushLater(ChannelSender lane) => _lanesToFlush.Add(lane);
+    /// <summary>Registers a channel with buffered messages for the next <see cref="Flush"/>.</summary>
+    public void FlushLater(ChannelSender sender) => _sendersToFlush.Add(sender);
 
     /// <summary>Sends the buffered messages of all connections.</summary>
+    /// <remarks>The event loop calls this after each batch of work, so that one system call can send many messages.</remarks>
     public void Flush()
     {
-        foreach (var lane in _lanesToFlush)
-            lane.Flush();
-        _lanesToFlush.Clear();
+        foreach (var sender in _sendersToFlush)
+            sender.Flush();
+        _sendersToFlush.Clear();
     }
 
-    /// <summary>Registers an open connection, so that it is closed when the nodes stop.</summary>
+    /// <summary>Registers an open connection, so that <see cref="Dispose"/> closes it.</summary>
     public void Add(Connection connection)
     {
         lock (_connections)
@@ -133,7 +145,8 @@ internal sealed class Network : IDisposable
             connection.Close();
     }
 
-    // A request is dropped like a lost message if its node is not in this process, or hasn't finished its constructor yet.
+    // Queues the request for the target's handler. FindLocal returns null if the target is not in this process, or hasn't finished its
+    // constructor yet. The request is then dropped like a lost message.
     private void Deliver(string target, Request request)
     {
         if (_host.FindLocal(target) is { } node)
@@ -167,10 +180,12 @@ internal sealed class Network : IDisposable
             socket.NoDelay = true;
             var stream = new NetworkStream(socket, ownsSocket: true);
             using var timeout = new CancellationTokenSource(HandshakeTimeout);
+            // Throws unless the other end knows the run's secret key.
             await Handshake.AcceptAsync(stream, _host.Options.Key, timeout.Token).ConfigureAwait(false);
+            // The constructor calls Add.
             var connection = new Connection(_host, stream);
             // Nothing needs to happen here when the connection closes, because the pending calls are tracked at the other end.
-            _host.Loop.Post(new Work(null, _ => connection.Start(frame => Receive(connection, frame), () => { }), null));
+            _host.Loop.Post(new Work(Owner: null, _ => connection.Start(frame => Receive(connection, frame), closed: () => { }), null));
         }
         catch (Exception error) when (Connection.IsBroken(error))
         {
@@ -183,13 +198,13 @@ internal sealed class Network : IDisposable
     {
         if (IsCut(frame.Source))
             return;
-        Deliver(frame.Target, new Request(frame.Type, frame.Payload, reply =>
+        Deliver(frame.Target, new Request(frame.Type, frame.Payload, Reply: reply =>
         {
             if (!IsCut(frame.Source))
                 connection.Send(ReplyTo(frame, reply));
         }));
     }
 
-    // The number of the call is enough for the caller, so a reply names no nodes and no type.
-    private static Frame ReplyTo(Frame request, byte[] reply) => new(request.Call, "", "", "", reply);
+    // The caller matches a reply to its request by the number in Frame.Call, so a reply names no nodes and no type.
+    private static Frame ReplyTo(Frame request, byte[] reply) => new(request.Call, Source: "", Target: "", Type: "", reply);
 }

@@ -7,16 +7,20 @@ namespace Labs.Runtime;
 /// <remarks>
 /// <para>The route connects on demand, and buffers requests until the connection is open. If the connection fails or breaks, all pending
 /// calls end without a reply, and the next request connects again. No request is ever resent; retrying is up to the student's code.</para>
-/// <para>Only the event loop's thread can use this class. Connecting continues on other threads, and posts its outcome back to the
-/// loop.</para>
+/// <para>A call that ends without a reply returns null to the student's code. <see cref="Call.EndWithoutReply"/> only schedules that, after
+/// a short random delay, so it is safe to use while enumerating the pending calls.</para>
+/// <para>Only the event loop's thread, which runs all nodes of this process, can use this class. Connecting continues on other threads, and
+/// posts its outcome back to the loop.</para>
 /// </remarks>
 internal sealed class Route(NodeHost host, int port)
 {
+    // The limit for connecting and the handshake together.
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
+    // Keyed by the call's number, which the request and its reply carry as Frame.Call. A call removes itself when it ends.
     private readonly Dictionary<long, Call> _pendingCalls = [];
 
-    // Requests that were sent while no connection was open.
+    // Requests that wait for the connection to open. Their total size is limited.
     private readonly Backlog _waiting = new();
 
     private Connection? _connection;
@@ -33,8 +37,8 @@ internal sealed class Route(NodeHost host, int port)
             return;
         }
 
-        // The call may have timed out while its request waited for the caller's saves to reach the disk. The request is still sent, but the
-        // call must not be registered, because nothing would remove it again.
+        // A node holds back its requests until its earlier saves are on the disk, so the call may already have timed out. The request is
+        // still sent, but the call must not be registered, because nothing would remove it again.
         if (!call.IsDone)
         {
             _pendingCalls.Add(frame.Call, call);
@@ -67,14 +71,15 @@ internal sealed class Route(NodeHost host, int port)
             if (Equals(socket.LocalEndPoint, socket.RemoteEndPoint))
                 throw new IOException("The socket is connected to itself.");
             var stream = new NetworkStream(socket, ownsSocket: true);
+            // Both ends prove that they know the run's secret key.
             await Handshake.DialAsync(stream, host.Options.Key, timeout.Token).ConfigureAwait(false);
             var connection = new Connection(host, stream);
-            host.Loop.Post(new Work(null, _ => OnOpened(connection), null));
+            host.Loop.Post(new Work(Owner: null, _ => OnOpened(connection), null));
         }
         catch (Exception error) when (Connection.IsBroken(error))
         {
             socket.Dispose();
-            host.Loop.Post(new Work(null, _ => OnClosed(), null));
+            host.Loop.Post(new Work(Owner: null, _ => OnClosed(), null));
         }
     }
 
@@ -82,7 +87,8 @@ internal sealed class Route(NodeHost host, int port)
     {
         _isConnecting = false;
         _connection = connection;
-        _connection.Start(Receive, OnClosed);
+        _connection.Start(Receive, closed: OnClosed);
+        // If the connection has to drop a request here, that call ends by its timeout.
         foreach (var frame in _waiting.TakeAll())
             _connection.Send(frame);
     }
@@ -92,13 +98,14 @@ internal sealed class Route(NodeHost host, int port)
         // Ignore a late reply to a call that has already ended.
         if (!_pendingCalls.TryGetValue(frame.Call, out var call))
             return;
+        // Drop the reply if a simulated partition now separates this process from the target. Otherwise end the call as the caller's code.
         if (host.Network.IsCut(call.Target))
             call.EndWithoutReply();
         else
             call.Caller.Post(_ => call.End(frame.Payload), null);
     }
 
-    /// <summary>Ends all calls, because no reply can come after the connection has closed.</summary>
+    /// <summary>Discards the unsent requests and ends all calls, after the connection has closed or could not be opened.</summary>
     private void OnClosed()
     {
         _connection = null;

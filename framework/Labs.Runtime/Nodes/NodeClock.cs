@@ -16,7 +16,7 @@ internal sealed class NodeClock(RealNode node) : TimeProvider
     public HashSet<ITimer> IdleTimers { get; } = [];
 
     // Stopwatch's unit depends on the system, so convert its timestamp to TimeSpan ticks, as TimestampFrequency promises.
-    public override long GetTimestamp() => Stopwatch.GetElapsedTime(0).Ticks;
+    public override long GetTimestamp() => Stopwatch.GetElapsedTime(startingTimestamp: 0).Ticks;
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {

@@ -1,7 +1,8 @@
 namespace Labs.Runtime;
 
-/// <summary>A timer of <see cref="NodeClock"/>, whose callback runs on the event loop as the node's own code, and not on the thread
-/// pool.</summary>
+/// <summary>A timer that a student's code creates through its node's clock in a real process.</summary>
+/// <remarks>A node's code must never run concurrently with itself. So the callback runs on the event loop, the one thread of all nodes in
+/// the process, and not on the thread pool. <c>node.PostAfter</c> schedules each firing there.</remarks>
 internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback callback, object? state) : ITimer
 {
     // The next firing; null while the timer is stopped.
@@ -15,8 +16,9 @@ internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback ca
         if (!TryStop())
             return false;
         _period = period;
-        // A timer with an infinite due time is not scheduled. If it belongs to a PeriodicTimer, which passes an object of a nested class as
-        // the state, it must still be kept alive; see NodeClock.IdleTimers.
+        // A timer with an infinite due time is not scheduled, so the loop holds no reference to it. If a PeriodicTimer's timer were garbage
+        // collected, a finalizer could end a pending wait on another thread, so IdleTimers keeps it alive. Such a timer is recognized by
+        // its state, whose class is nested in PeriodicTimer.
         if (dueTime != Timeout.InfiniteTimeSpan)
             _alarm = node.PostAfter(dueTime, Fire);
         else if (state?.GetType().DeclaringType == typeof(PeriodicTimer))
@@ -39,7 +41,7 @@ internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback ca
     // Cancels the next firing. Returns false, and does nothing, if the timer is disposed or the caller is not on the event loop.
     private bool TryStop()
     {
-        // A finalizer may dispose of a timer on another thread. The timer then keeps running, as in the simulation.
+        // A finalizer may dispose of a timer on another thread. The timer then keeps running, as in the simulator.
         if (!node.IsOnLoop || _isDisposed)
             return false;
         _alarm?.Cancel();
