@@ -22,8 +22,9 @@ internal sealed class ChangedTrials(string release, Suite suite)
         || MayBreakLoosenedRule(stored, release, suite.Rules);
 
     /// <summary>Whether the file's release may have stopped the scenario early, at a point where this release would go on.</summary>
-    /// <remarks>Before 1.16.0, a student's own grade could stop a scenario after three failed trials, even if the scenario tolerated that
-    /// many. To match such a file, the rerun must have only those three trials.</remarks>
+    /// <remarks>Today, a scenario stops early for its failures only once it has lost its points. Before 1.16.0, a student's own grade could
+    /// stop after three failed trials, even if the scenario tolerated that many. To match such a file, the rerun must have only those three
+    /// trials.</remarks>
     public bool MayHaveEndedByOldRule(TestResult stored) =>
         Release.IsBefore(release, "1.16.0") && stored is { Verdict: TestVerdict.Failed, Trials: 3, Failed: 3 };
 
@@ -42,8 +43,8 @@ internal sealed class ChangedTrials(string release, Suite suite)
     // DrawnSince is the oldest release in which the scenario's seeds give today's trials. It is null if the scenario has never changed.
     private bool HasScenarioChanged(TestResult stored) => Release.IsBefore(release, suite.Find(stored.Name)?.DrawnSince);
 
-    // A large trial of a search (a randomized scenario) repairs faulty network links ahead of time if the nodes do much work without
-    // answering a client. Older releases repaired them later. Only today's run shows whether the scenario has such a trial.
+    // A stress test repairs its faulty network links ahead of time if the nodes do much work without answering a client. Older releases
+    // repaired the links later. A result file doesn't record such a repair, so only today's run can show it.
     private bool HasRepairedLinksLater(TestResult now) =>
         now.HasRepairedLinksEarly && Release.IsBefore(release, Release.SameLinkRepairsSince);
 }

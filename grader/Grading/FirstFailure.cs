@@ -11,10 +11,11 @@ namespace Labs.Grader.Grading;
 /// </remarks>
 internal sealed class FirstFailure
 {
+    // A grade of up to this many trials shows no early failure, unless it is of the student's own work.
     private const int TrialsOfShortGrade = 150;
 
-    // Trials run in batches called rounds. The first round has the trials that failed in earlier commands. The last round has the scenarios
-    // whose failures are never shown early.
+    // A round is a group of trials that start before those of the next round. The first round has the trials that failed in earlier
+    // commands. The last round has the scenarios whose failures are never shown early.
     private const int FirstRound = 0;
     private const int LastRound = int.MaxValue;
 
@@ -23,6 +24,7 @@ internal sealed class FirstFailure
     // The counts of results so far, by scenario name. Only the scenarios whose failures may be shown early have an entry.
     private readonly Dictionary<string, TrialTally> _tallies = [];
 
+    // Trial 0 has the same seed in every scenario, so a seed alone does not identify a trial.
     private readonly HashSet<(string Scenario, ulong Seed)> _failedLastTime = [];
     private readonly Dictionary<string, int> _positionsInSuite;
 
@@ -41,9 +43,10 @@ internal sealed class FirstFailure
         bool givesPoints = request.Scenarios.Any(scenario => scenario.Points > 0);
         foreach (var scenario in request.Scenarios)
         {
+            // A hidden scenario is one that the instructor keeps secret from students.
             if (scenario.IsHidden || (givesPoints && scenario.Points == 0)) continue;
             _tallies[scenario.Name] = TrialTally.Empty;
-            // Trial 0 has the same seed in every scenario, so a seed alone does not identify a trial.
+            // Seeds are remembered under the SeedName, which stays the same when a scenario is renamed.
             foreach (ulong seed in remembered.Of(request.Suite.Suite.Lab.Name, scenario.SeedName))
                 _failedLastTime.Add((scenario.Name, seed));
         }
@@ -71,6 +74,7 @@ internal sealed class FirstFailure
         _tallies[scenario.Name] = tally;
 
         // Skip code that the student hasn't written yet. It fails at once, and would hide the bug in the part that they are working on.
+        // HasLost is true once the scenario can't pass, even if all its remaining trials do.
         if (result.Verdict != Verdict.Failed || result.IsUnwritten() || !_request.HasLost(scenario, tally)) return;
         _isFound = true;
         _toShow = new FailedTrial(scenario, result);

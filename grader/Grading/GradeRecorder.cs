@@ -41,7 +41,7 @@ internal sealed class GradeRecorder(
     public void TrialSkipped(int index)
     {
         ReportTrial(index, result: null);
-        // The progress bar also expects the trial's repeat, which won't happen either.
+        // If the trial was due for a repeat, the progress bar also expects that step, although the repeat won't run either.
         if (RepeatCheck.IsDue(table.Trials[index])) ReportRepeat(index);
     }
 

@@ -16,7 +16,7 @@ internal static class GradeResult
 {
     /// <summary>Creates the result from the trials that have finished.</summary>
     /// <param name="table">The trials and their results. No trial may be running.</param>
-    /// <param name="workerSandbox">The protections that all processes had that ran trials.</param>
+    /// <param name="workerSandbox">The protections that were in effect in every process that ran trials.</param>
     public static LabResult Create(GradeRequest request, TrialTable table, TimeSpan wallTime, SandboxFeatures workerSandbox)
     {
         // A suite is a lab's set of scenarios. The built suite also knows the files from which they were loaded.
@@ -31,6 +31,7 @@ internal static class GradeResult
             Tests = [.. request.Scenarios.Select(scenario => Score(scenario, table, submission))],
             // A student's copy of a lab lacks the instructor's hidden scenarios. The result states how many points it therefore omits.
             HiddenPoints = builtSuite.Suite.HiddenPointsBeside(request.Selected),
+            // This says how much of the lab was graded. It is null for the whole lab.
             Coverage = builtSuite.CoverageOf(request.Selected),
             WallTime = wallTime,
             // The compiler has handled untrusted code, too. So the result claims only the protections that it also had.
@@ -38,7 +39,7 @@ internal static class GradeResult
             Framework = Release.Current,
             CourseRelease = builtSuite.CourseRelease,
             SuiteHash = builtSuite.SourceHash,
-            // A lab may build on earlier labs. This names those for which the suite's own model ran instead of the student's solution.
+            // A lab may build on earlier labs. This names those for which a test double ran instead of the student's solution.
             Models = submission.Job.Models,
             Notes = submission.Notes,
             Shard = request.Shard?.ToString(),

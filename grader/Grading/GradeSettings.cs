@@ -9,6 +9,7 @@ namespace Labs.Grader.Grading;
 /// <see cref="GradeRequest"/> adds the submission.</remarks>
 internal abstract record GradeSettings
 {
+    /// <summary>The lab's loaded tests, with the files that they came from.</summary>
     public required BuiltSuite Suite { get; init; }
 
     /// <summary>The scenarios to run, in the suite's order.</summary>
@@ -37,6 +38,7 @@ internal abstract record GradeSettings
     public virtual int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 
     /// <summary>Returns the seed of a trial, by its number from 0.</summary>
+    /// <remarks>Seeds derive from a scenario's <c>SeedName</c>, which survives a rename, so that old grades stay verifiable.</remarks>
     public ulong SeedOf(Scenario scenario, int trial) =>
         Secret?.SeedOf(scenario.SeedName, trial) ?? Seeds.Derive(BaseSeed, scenario.SeedName, trial);
 }

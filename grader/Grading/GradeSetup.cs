@@ -15,6 +15,7 @@ internal sealed class GradeSetup(GradeRequest request)
     /// <summary>The scenarios to grade, by name. A trial knows only the name of its scenario.</summary>
     public Dictionary<string, Scenario> ScenariosByName { get; } = request.Scenarios.ToDictionary(scenario => scenario.Name);
 
+    // Unlimited stands for "not set" here. CreatePool replaces it with a calculated limit.
     private bool HasUserSetTotalTime => request.Limits.TotalTime != TimeBudget.Unlimited;
 
     /// <summary>Lists all trials, with the results that an interrupted grade has saved in the request's journal.</summary>
@@ -33,8 +34,8 @@ internal sealed class GradeSetup(GradeRequest request)
             CanGetPoints = (name, tally) => request.CanGetPoints(ScenariosByName[name], tally),
         };
 
-        // To save a student's time, a scenario that has lost its points may also skip its remaining trials. MayEndEarly says whether this
-        // grade allows that, and EndsAfter whether the failures so far have cost the points and are enough for a report.
+        // A scenario that has lost its points may skip its remaining trials, if this grade allows it (MayEndEarly). It does so once its
+        // failures have cost the points and are enough for a report (EndsAfter).
         foreach (var scenario in request.Scenarios.Where(request.MayEndEarly))
             table.EndAfterFailures(scenario.Name, new FailureCutoff(failures => request.EndsAfter(scenario, failures)));
         return table;
@@ -42,20 +43,21 @@ internal sealed class GradeSetup(GradeRequest request)
 
     public WorkerPool CreatePool(TrialTable table)
     {
-        // The check for determinism runs a sample of the trials a second time.
+        // The check for determinism runs a sample of the trials (those that are "due") a second time.
         int runs = table.Trials.Count + table.Trials.Count(RepeatCheck.IsDue);
         var lab = request.Suite.Suite.Lab;
         var limits = HasUserSetTotalTime
             ? request.Limits
             : request.Limits with { TotalTime = TimeBudget.TotalFor(lab, runs, request.Limits.Time) };
+        // With many trials, it pays off to use workers that start slowly, but then run each trial faster.
         return new WorkerPool(size: request.Jobs, limits, hasManyTrials: WorkerWarmUp.PaysOff(lab, runs));
     }
 
     /// <summary>Creates the report that shows one failure while the other trials still run. This may reorder the queue.</summary>
     public EarlyFailureReport CreateEarlyReport(FirstFailure firstFailure, TrialQueue queue, TracedReplays replays)
     {
-        // To find a failure soon, the scenarios' trials are usually interleaved, in rounds. But a total time that the user has set may be
-        // tight, and a slow trial of a late scenario could then use up the time of earlier scenarios. So the trials keep their order.
+        // To find a failure soon, the scenarios' trials are interleaved, in rounds. The exception is a total time that the user has set. It
+        // may be tight, and a slow trial of a late scenario could then use up the time of earlier scenarios.
         bool runsInRounds = !HasUserSetTotalTime;
         return new EarlyFailureReport(firstFailure, queue, ScenariosByName, replays, runsInRounds);
     }
@@ -64,7 +66,8 @@ internal sealed class GradeSetup(GradeRequest request)
         Enumerable.Range(0, request.TrialsOf(scenario))
             .Select(number => new TrialRequest(scenario.Name, number, request.SeedOf(scenario, number))
             {
-                // A probe is an optional method by which a student's server shows its state. This sets when the trial calls probes.
+                // A probe is an optional method by which a student's server shows its state. Probes cost time, so most trials call
+                // them only in a rerun after a failure.
                 Probing = ProbeRule.OfTrial(number),
             });
 }

@@ -8,11 +8,12 @@ namespace Labs.Grader.Grading;
 /// <para><c>Load</c> is the usual way to get one. It compiles untrusted sources in a separate process, and refuses code that breaks a rule,
 /// such as by using a banned API. <c>Check</c> returns the violations instead. <see cref="Compile"/> works in the grader's own process,
 /// without a sandbox, so it is only for trusted sources.</para>
+/// <para>A lab may build on earlier labs, which are said to be <i>below</i> it. For each of those, a trial runs the student's own solution,
+/// the instructor's <i>reference</i> solution, or a <i>model</i>, which is a test double that comes with the lab's tests.</para>
 /// <para>Messages have source paths in one of two forms. Results and report files use the path in a student's repository, such as
 /// <c>labs/raft/src/Raft.cs</c>, which is the same on every machine. The terminal gets a path from the working directory.</para>
 /// </remarks>
-/// <param name="Name">The name of its folder.</param>
-/// <param name="FileCount">The number of its files.</param>
+/// <param name="Name">The name of the submission's folder or archive.</param>
 /// <param name="Job">The compiled code and the lab's suite, which a worker process loads to run trials.</param>
 /// <param name="Commands">Writes the command lines that reports suggest, such as the one that replays a failed trial.</param>
 internal sealed record LoadedSubmission(string Name, int FileCount, string SourceHash, WorkerJob Job, SuggestedCommands Commands)
@@ -23,13 +24,13 @@ internal sealed record LoadedSubmission(string Name, int FileCount, string Sourc
     /// <summary>Rewrites the paths of its files in a text, so that they can be opened from the terminal.</summary>
     public Func<string, string> ToTerminalPaths { get; init; } = SourcePaths.InRepository;
 
-    /// <summary>The lines of its files, for reports.</summary>
+    /// <summary>The lines of its files, so that a report can quote the line that failed.</summary>
     public SourceLines Sources { get; init; } = new([]);
 
     /// <summary>The warnings of the compiler and the analyzers, which change no result.</summary>
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
-    /// <summary>Explanations of how the submission was read, if it was ambiguous.</summary>
+    /// <summary>Remarks on how the submission was read, for example that missing files came from the starter code.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>The hashes that a release before 1.2.0, whose hash depended on line ends, may have stored for the same files.</summary>
@@ -42,7 +43,7 @@ internal sealed record LoadedSubmission(string Name, int FileCount, string Sourc
 
     /// <summary>Reads and compiles a submission, and refuses it if it breaks a rule. Errors have paths for the terminal.</summary>
     /// <param name="choice">Where the submission is, and what replaces the student's code for earlier labs.</param>
-    /// <param name="isSimulated">Whether to compile it for the simulation or for real processes.</param>
+    /// <param name="isSimulated">True for the simulator, which needs instrumented code to stop loops; false for real processes.</param>
     /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
     public static LoadedSubmission Load(BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
@@ -92,10 +93,9 @@ internal sealed record LoadedSubmission(string Name, int FileCount, string Sourc
     }
 
     /// <summary>Compiles trusted sources, such as an instructor's solution or a deliberately broken variant, in this process.</summary>
-    /// <param name="below">The compiled reference solutions of the earlier labs that this lab builds on; see
-    /// <see cref="CompileBelow"/>.</param>
+    /// <param name="below">The result of <see cref="CompileBelow"/>.</param>
     /// <param name="checksBans">Whether to refuse banned APIs and other forbidden code, as for a student.</param>
-    /// <param name="models">The earlier labs that are replaced by models, which are stand-ins that come with the suite.</param>
+    /// <param name="models">The names of the earlier labs that models replace.</param>
     /// <exception cref="InputException">The sources don't compile, or they break a rule.</exception>
     public static LoadedSubmission Compile(
         BuiltSuite suite,
@@ -105,14 +105,17 @@ internal sealed record LoadedSubmission(string Name, int FileCount, string Sourc
         bool checksBans = false,
         IReadOnlyList<string>? models = null)
     {
+        // The contracts are the assemblies with the lab's interfaces, which the tests share with the submission.
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, files, suite.Files.Contracts);
-        var findings = checksBans ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
+        var findings = checksBans ? Verifier.Check(compiled, CancellationToken.None) : new Findings(Violations: [], Warnings: []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
+        // An image is a compiled assembly. Reports never show the fields of one that is marked as a reference. The lab's own must be first.
         var references = below.Select(earlierLab => earlierLab.Image with { IsReference = true });
         var job = new WorkerJob(suite.Files, [compiled.Image, .. references]) { Models = models ?? [] };
-        var replay = new SuggestedCommands(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
-        if (models is [_, ..]) replay = replay.WithModels(suite.Suite.Lab, models);
-        return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, replay) { Warnings = findings.Warnings };
+        // Plans are hidden tests that are saved lists of steps. The command that replays one names its file instead of a seed.
+        var commands = new SuggestedCommands(suite.Suite.Lab.Name, name, WithReference: []) { Plans = suite.Plans };
+        if (models is [_, ..]) commands = commands.WithModels(suite.Suite.Lab, models);
+        return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, commands) { Warnings = findings.Warnings };
     }
 
     /// <summary>Compiles the reference solutions of the labs that a lab builds on, except those that models replace.</summary>
@@ -129,7 +132,9 @@ internal sealed record LoadedSubmission(string Name, int FileCount, string Sourc
         string lab = suite.Suite.Lab.Name;
         var builder = new CompileJobBuilder(choice, lab, suite.Files.Contracts) { IsSimulated = isSimulated };
         var models = choice.ModelsOf(suite.Suite.Lab);
+        // The sandboxed compiler can't open the submission's files, so Build reads them into the job.
         var (job, root) = builder.Build();
+        // Check both compiles the sources and looks for forbidden code. It throws for compile errors, but only lists the violations.
         var compiled = compiler.Check(job, cancel);
         var submission = new LoadedSubmission(
             choice.Name,

@@ -30,11 +30,12 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     {
         string lab = suite.Suite.Lab.Name, folder = FolderOf(catalog, lab);
         // This chooses the user's own code: no other submission's folder, and no reference solutions.
-        var choice = new SubmissionChoice(catalog, null, []);
+        var choice = new SubmissionChoice(catalog, Given: null, WithReference: []);
         try
         {
             var entries = MyTests.FilesIn(folder, ".cs")
                 .Select(file => SourceEntry.OnDisk(Path.Combine(folder, file)) with { Path = $"{lab}/{MyTests.Folder}/{file}" });
+            // SubmissionSources reads the files, and throws if they exceed the size limits of a submission.
             var sources = new MyTestsSources(suite.Files, new SubmissionSources(MyTests.Folder, entries).Files);
             var compiled = sources.Files.Count == 0 ? null : Compile(compiler, sources, choice, suite.Suite.Lab, cancel);
             if (compiled is { Violations.Count: > 0 }) throw BrokenRules.Refusal(compiled.Violations, MyTests.Folder);
@@ -52,7 +53,8 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
         catch (Exception error)
             when (error is InputException or LabException or SubjectException or IOException or UnauthorizedAccessException)
         {
-            throw new InputException(new SourcePaths(choice, null).InTerminal(error.Message));
+            // Rewrite the paths in the message, so that they can be opened from the working directory.
+            throw new InputException(new SourcePaths(choice, root: null).InTerminal(error.Message));
         }
     }
 
@@ -61,6 +63,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public Suite Require()
     {
         if (Suite.Scenarios.Count > 0) return Suite;
+        // With the heading's line number, a click in an editor's terminal opens the manual at that section.
         string guide = SectionLinks.AddLineNumbers("labs/REFERENCE.md#your-own-tests", Course);
         string help = HasUnitTests ? UnitTestNote : $"{guide} says how to write one";
         throw new InputException($"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; {help}");
@@ -76,7 +79,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     };
 
     // Few tests use the student's classes. So first try to compile without those classes, which keeps the build valid while the student
-    // edits the solution. If the tests have a real error, the second attempt reports it.
+    // edits the solution. Check throws if that fails. If the tests have a real error, the second attempt reports it.
     private static CheckedSubmission Compile(
         CompilerClient compiler, MyTestsSources sources, SubmissionChoice choice, Lab lab, CancellationToken cancel)
     {

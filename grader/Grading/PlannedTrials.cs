@@ -7,8 +7,9 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>A scenario that ran to its end shows the planned number of trials. For example, if two scenarios passed 20 trials each, and a
 /// third failed and has 7, then 20 were planned.</para>
-/// <para>The difficulty is that the file doesn't mark the scenarios that ended early. That happens after three <i>costly</i> trials, such
-/// as hangs (see <see cref="ScenarioProgress"/>), and in a student's own grade also when the scenario has lost its points.</para>
+/// <para>The difficulty is that the file doesn't mark the scenarios that ended early. In any grade, a scenario ends after three
+/// <i>costly</i> trials, which are those that hit a limit of time or memory or looped endlessly. In a student's own grade, a scenario may
+/// also end because it is <i>lost</i>: it can't get its points anymore.</para>
 /// </remarks>
 internal sealed class PlannedTrials(SavedResult saved)
 {
@@ -16,20 +17,20 @@ internal sealed class PlannedTrials(SavedResult saved)
     public static bool HasEndedAsLost(TestResult test, int planned) =>
         test.Verdict == TestVerdict.Failed && test.Trials < planned && !ScenarioProgress.HasEndedAsCostly(test);
 
-    /// <summary>Like <see cref="HasEndedAsLost"/>, but the <c>trials</c> member in the file must also be below the planned
+    /// <summary>Like <see cref="HasEndedAsLost"/>, for an untrusted file, whose <c>trials</c> member must also be below the planned
     /// number.</summary>
     public bool StatesEndAsLost(TestResult test, int planned) => HasEndedAsLost(test, planned) && StatedTrials(test) < planned;
 
     /// <summary>Returns the value of <c>--trials</c>; null if each scenario had its default number from <c>lab.json</c>.</summary>
     /// <param name="scenarios">The file's scenarios, in its order.</param>
-    /// <exception cref="InputException">The file's numbers are neither equal nor those of the lab.</exception>
+    /// <exception cref="InputException">Neither the defaults nor any single value explain the file's numbers of trials.</exception>
     public int? Infer(IReadOnlyList<Scenario> scenarios)
     {
         // Two kinds of scenario say nothing about the option: those that replay a saved plan, which always have one trial, and those that
-        // are known to have ended early.
+        // are known to have ended early, because the file lists enough costly failures.
         var candidates = saved.Result.Tests.Zip(scenarios)
             .Where(pair => pair.Second.Plan is null && !ScenarioProgress.HasEndedAsCostly(pair.First))
-            .Select(pair => new TrialCounts(pair.First, StatedTrials(pair.First), InLab: pair.Second.Trials))
+            .Select(pair => new TrialCounts(pair.First, InFile: StatedTrials(pair.First), InLab: pair.Second.Trials))
             .ToList();
 
         foreach (var complete in GuessesOfComplete(candidates))
@@ -38,6 +39,7 @@ internal sealed class PlannedTrials(SavedResult saved)
             if (complete.TrueForAll(test => test.InFile == test.InLab)) return null;
             int trials = complete[0].InFile;
             bool areAllEqual = complete.TrueForAll(test => test.InFile == trials);
+            // A scenario outside the guess may have had fewer trials than planned, but never more.
             if (areAllEqual && trials > 0 && candidates.TrueForAll(test => test.InFile <= trials)) return trials;
         }
 

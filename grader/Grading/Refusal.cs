@@ -21,6 +21,7 @@ internal static class Refusal
             SubmissionHash = "",
             BaseSeed = baseSeed,
             Tests = [.. scenarios.Select(scenario => WithoutTrials(scenario, suite.Suite.Lab))],
+            // These two state what the maximum omits: the instructor's hidden scenarios, and the scenarios that were not selected.
             HiddenPoints = suite.Suite.HiddenPointsBeside(scenarios),
             Coverage = suite.CoverageOf(scenarios),
             WallTime = TimeSpan.Zero,
@@ -32,5 +33,6 @@ internal static class Refusal
 
     // Scoring calls a scenario without trials inconclusive, so the verdict is overridden.
     private static TestResult WithoutTrials(Scenario scenario, Lab lab) =>
-        Scoring.Combine(scenario, trials: [], new SuggestedCommands(lab.Name, null, [])) with { Verdict = TestVerdict.Failed };
+        Scoring.Combine(scenario, trials: [], new SuggestedCommands(lab.Name, Submission: null, WithReference: []))
+            with { Verdict = TestVerdict.Failed };
 }

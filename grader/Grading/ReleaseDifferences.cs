@@ -8,10 +8,10 @@ namespace Labs.Grader.Grading;
 /// <remarks>Releases reword messages, add members to the file and edit labs, and none of that makes the file wrong. To excuse such a
 /// difference, <see cref="Excuse"/> copies the file's value into today's result before the two are compared. It copies:
 /// <list type="bullet">
-/// <item>always the release, the suite's hash, the notes, and the wording of failures and of advice (warnings that cost no points);</item>
+/// <item>always: the release, the suite's hash, the notes, and the wording of failures and of advice (warnings that cost no points);</item>
 /// <item>the submission's hash, if it is the one that an earlier release calculated for the same sources;</item>
-/// <item>if the lab has changed, each scenario's name, part, advice and maximum points;</item>
-/// <item>if a scenario's trials have changed, but its verdict is the same, all of its result except the score.</item>
+/// <item>if the lab's tests have changed, each scenario's name, part of the lab, advice and maximum points;</item>
+/// <item>if a scenario's seeds may give other runs today, but its verdict is the same, all of its result except the score.</item>
 /// </list>
 /// A change must preserve this: a score is never copied, but follows from today's verdict. Otherwise a forged score would pass.</remarks>
 internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
@@ -22,10 +22,10 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
     /// <summary>Whether the lab has changed since the file's release. Then only the file knows its points and numbers of trials.</summary>
     public bool HasLabChanged => IsOfEarlierRelease && !HasSameSuite;
 
-    /// <summary>Tells which scenarios may have had other trials in the file's release.</summary>
+    /// <summary>Tells which scenarios' seeds may give other runs today, because the scenario, a rule or a limit has changed.</summary>
     public ChangedTrials Trials { get; } = new(file.Framework, suite.Suite);
 
-    // Early releases hashed the same sources differently. FormerHashes has the values that they may have stored.
+    // The suite is the lab's tests. Early releases hashed its sources differently. FormerHashes has the values they may have stored.
     private bool HasSameSuite => file.SuiteHash == suite.SourceHash || suite.FormerHashes.Contains(file.SuiteHash);
 
     /// <summary>Returns today's result with the file's value wherever the releases may differ.</summary>
@@ -66,21 +66,22 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
     internal static TestResult WithWordsOf(TestResult stored, TestResult now)
     {
         var failures = now.Failures.Select(failure => WithWordsOfSameRun(stored, failure));
-        // Up to release 1.2.0, a failure had only a Reason sentence, and not its parts, such as Text and Cause.
-        bool hasOnlySentences = stored.Failures is [{ Text: null }, ..];
+        // Reason is a failure's whole message. Later releases also store its pieces, such as Text and Cause, but those up to 1.2.0 didn't.
+        bool hasOnlyReasons = stored.Failures is [{ Text: null }, ..];
         return now with
         {
-            Failures = hasOnlySentences ? [.. failures.Select(AsSentence)] : [.. failures],
+            Failures = hasOnlyReasons ? [.. failures.Select(WithOnlyReason)] : [.. failures],
             // Only release 1.4.0 wrote this count, of the passed trials that did not reach the end of their scenario.
             EndedEarly = stored.EndedEarly,
-            // Some advice is worded by the framework, so its text can change even if the suite hasn't. Its presence must still match.
+            // Advice describes a wrong state inside a server, and AdvisedRule a broken rule that costs no points. The framework words some
+            // of them, so their text can change even if the suite hasn't. Their presence must still match.
             Advice = stored.Advice is not null && now.Advice is not null ? stored.Advice : now.Advice,
             AdvisedRule = WithTextOf(stored.AdvisedRule, now.AdvisedRule),
         };
     }
 
-    // A later release may describe the same run in other words, or with a more exact source line. An equal trace hash shows that it is the
-    // same run. Any other failure stays as it is, so that the comparison reports it.
+    // A later release may describe the same run in other words, or with a more exact source line. An equal hash of the events shows that it
+    // is the same run. Any other failure stays as it is, so that the comparison reports it.
     private static TrialFailure WithWordsOfSameRun(TestResult stored, TrialFailure now)
     {
         var old = stored.Failures.FirstOrDefault(failure => failure.Trial == now.Trial && failure.TraceHash == now.TraceHash);
@@ -90,6 +91,6 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
     private static CheckFinding? WithTextOf(CheckFinding? stored, CheckFinding? now) =>
         stored is null || now is null ? now : now with { Text = stored.Text };
 
-    private static TrialFailure AsSentence(TrialFailure failure) =>
+    private static TrialFailure WithOnlyReason(TrialFailure failure) =>
         failure with { Text = null, See = null, Rule = null, Cause = null, Place = null };
 }

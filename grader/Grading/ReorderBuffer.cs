@@ -27,8 +27,8 @@ internal sealed class ReorderBuffer(IEnumerable<int> order, Action<int, TrialRes
         while (_expectedOrder.Count > 0 && (_waiting.ContainsKey(_expectedOrder.Peek()) || _waiting.Count > WaitingMax))
         {
             int next = _expectedOrder.Dequeue();
-            bool hasEnded = _waiting.Remove(next, out var ended);
-            if (hasEnded) Pass(next, ended);
+            bool hasEnded = _waiting.Remove(next, out var nextResult);
+            if (hasEnded) Pass(next, nextResult);
             else _overtaken.Add(next);
         }
     }

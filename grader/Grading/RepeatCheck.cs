@@ -16,7 +16,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     private const int TrialsPerRepeat = 20;
     private const int TracedTries = 3;
 
-    // The scenarios for which Explain has run. Once for each scenario is enough, because it starts up to six processes.
+    // The scenarios for which Explain has run. Once for each scenario is enough, because each RunAlone in it starts a process.
     private readonly HashSet<string> _explainedScenarios = new(StringComparer.Ordinal);
 
     /// <summary>A filter that can leave a trial of the sample out, by its index in the table.</summary>
@@ -29,14 +29,13 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     public static int CountOf(int trials) => (trials + TrialsPerRepeat - 1) / TrialsPerRepeat;
 
     /// <summary>Repeats the sample, and replaces the result of each trial that differs with a failure.</summary>
-    /// <remarks>If a repeat is killed at a limit of time or memory, that becomes the trial's failure.</remarks>
     /// <param name="graded">The trials, with the results of their first runs.</param>
     /// <param name="onFinished">Called with a trial's index and the result of its repeat, from any thread, one call at a time.</param>
     /// <param name="findSaved">Returns the result that an interrupted grade has saved for a repeat, or null.</param>
     public void Run(TrialTable graded, Action<int, TrialResult> onFinished, Func<TrialRequest, TrialResult?> findSaved)
     {
-        // Trials that ended at a limit of time or memory are left out, because a second run may end at another point. The repeat with the
-        // index i belongs to the graded trial with the index due[i].
+        // IsRepeatable leaves out trials that ended at a limit of time or memory, because a second run may end at another point.
+        // The repeat with the index i belongs to the graded trial with the index due[i].
         int[] due =
         [
             .. Enumerable.Range(0, graded.Trials.Count)
@@ -45,9 +44,10 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         ];
         var repeats = new TrialTable(graded.Job, [.. due.Select(index => graded.Trials[index])], findSaved)
         {
-            // The repeats that can still cost points run first.
+            // This affects only the order: the repeats that can still cost points run first.
             CanGetPoints = (scenario, _) => graded.HasPointsAtStake(scenario),
         };
+        // graded.Workers has the process of each first run, which the repeat must avoid.
         var queue = new TrialQueue(repeats, excludedWorkerOf: i => graded.Workers[due[i]])
         {
             OnFinished = (i, result) => onFinished(due[i], result),
@@ -58,9 +58,10 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         pool.Run(queue, cancel);
         for (int i = 0; i < due.Length; i++)
         {
-            // A large trial stops itself when it nears its limit of time or memory. Where it stops depends on the machine, so such a repeat
-            // can't be compared.
+            // A stress test stops itself when it nears its limit of time or memory (HasEndedEarly). Where it stops depends on the machine,
+            // so such a repeat can't be compared.
             if (repeats.Results[i] is not { } second || HostMeter.HasEndedEarly(second)) continue;
+            // An aborted repeat, whose process was killed or died, is reported as that failure, and not as nondeterminism.
             if (graded.Results[due[i]] is { } first && !IsSame(first, second))
                 graded.Results[due[i]] = AbortedTrials.IsAborted(second)
                     ? second

@@ -14,13 +14,15 @@ internal static class ResultComparison
     [
         // These depend on when, where and how the grade ran. "walls" lists the protections of the sandbox.
         "wallSeconds", "walls", "submission", "replay", "commit", "handedInAt", "courseRelease",
-        // These only describe a failure. Its virtual time, which earlier releases didn't store, is covered by the trace hash.
+        // These only describe a failure. "atSeconds" is its virtual time, which earlier releases didn't store. The failure's trace hash is
+        // compared, and covers that time.
         "reason", "unwritten", "evidence", "atSeconds",
         // A shard is one machine's share of the scenarios. Its file is verified by an unsharded grade of just those scenarios.
         "shard", "shardOf", "hiddenPoints", "coverage",
     ];
 
-    // The members that say what was graded. They are known before any trial has run.
+    // The members that say what was graded. They are known before any trial has run. "suiteHash" identifies the lab's tests, "framework" is
+    // the release of Labs, and "models" names the earlier labs that test doubles replaced.
     private static readonly string[] Provenance = ["lab", "submissionHash", "suiteHash", "framework", "models"];
 
     /// <summary>Lists only the differences in what was graded: the lab, the submission, the suite, the release and the models.</summary>
@@ -70,6 +72,7 @@ internal static class ResultComparison
             : [$"{path}: {Summarize(stored)} in the file, {Summarize(now)} now"];
     }
 
+    // Returns the member names of both objects, each only once, because Except also removes duplicates.
     private static IEnumerable<string> ComparedNames(JsonElement stored, JsonElement now) =>
         stored.EnumerateObject().Concat(now.EnumerateObject()).Select(member => member.Name).Except(Ignored);
 

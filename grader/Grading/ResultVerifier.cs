@@ -9,16 +9,24 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>Trials are deterministic, so the same submission and seeds must give the same result. This class takes the settings for the rerun
 /// from the file, and prints how the two results compare. It runs no trials itself, and the file is untrusted input.</para>
-/// <para>The caller takes these steps in order, and stops at the first obstacle: <see cref="CheckHidden"/>;
-/// <see cref="NeedsOtherRelease"/>; <see cref="WithTrialsOfFile"/>; <see cref="ProvenanceDifferences"/>; then it runs the trials, and calls
-/// <see cref="PrintComparison"/>.</para>
-/// <para>A file of an earlier release may differ in some ways, and still be right. <see cref="ReleaseDifferences"/> lists those.
-/// Throughout, <c>stored</c> means the file's result, and <c>now</c> that of the rerun.</para>
+/// <para>The caller takes these steps in order, and stops at the first obstacle:</para>
+/// <list type="number">
+/// <item><see cref="CheckHidden"/> and <see cref="NeedsOtherRelease"/> decide whether the file can be verified here at all.</item>
+/// <item><see cref="WithTrialsOfFile"/> sets up the rerun.</item>
+/// <item><see cref="ProvenanceDifferences"/> checks that the rerun grades the same code with the same tests.</item>
+/// <item>The caller runs the trials, and gives the result to <see cref="PrintComparison"/>.</item>
+/// </list>
+/// <para>A file of an earlier release may differ in some ways, and still be right. <see cref="ReleaseDifferences"/> excuses those.
+/// Throughout, <c>stored</c> means the file's result, and <c>now</c> that of the rerun. A result's <c>Tests</c> are its scenarios, and its
+/// <c>Framework</c> is the release of Labs that wrote it.</para>
 /// </remarks>
 internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWriter output)
 {
     private const int ShownDifferencesMax = 20;
+
+    // The most trials of one scenario that StoredTrialsOf accepts from the untrusted file.
     private const int TrialsMax = 1_000_000;
+
     private const string ReleasesHint = "grader/reference/compatibility.md lists the releases";
 
     private readonly LabResult _file = saved.Result;
@@ -31,7 +39,7 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     /// <exception cref="InputException">The lab doesn't have one of them.</exception>
     public IReadOnlyList<Scenario> Scenarios => field ??= FindScenarios();
 
-    /// <summary>Whether this release can't repeat the file's trials.</summary>
+    /// <summary>Whether the file's release is later than this one, or so old that all its seeds give other runs today.</summary>
     public bool NeedsOtherRelease => !Release.HasSameTrials(_file.Framework);
 
     /// <summary>Checks that the file and the lab either both have the hidden scenarios, or both lack them.</summary>
@@ -55,22 +63,24 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     }
 
     /// <summary>Returns a request that runs the same trials as the grade that wrote the file.</summary>
-    /// <remarks>Usually the planned number of trials is inferred (see <see cref="PlannedTrials"/>), and a scenario that ended early in the
-    /// file may end again after as many failures. But if the lab has changed since the file's release, its default numbers of that time are
-    /// unknown, so each scenario simply runs as many trials as the file has.</remarks>
     /// <exception cref="InputException">The file's numbers of trials are inconsistent.</exception>
     public GradeRequest WithTrialsOfFile(GradeRequest request)
     {
         IEnumerable<(Scenario Scenario, TestResult Stored)> pairs = Scenarios.Zip(_file.Tests);
+        // If the lab's tests have changed since the file's release, their default numbers of trials at that time are unknown. So each
+        // scenario simply runs as many trials as the file has.
         if (_releases.HasLabChanged)
             return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, StoredTrialsOf) };
 
+        // The file doesn't record the --trials option, so it is inferred from the scenarios that ran to their end.
         var inference = new PlannedTrials(saved);
         var planned = request with { Trials = inference.Infer(Scenarios) };
+        // A student's own grade cuts a scenario short once it has lost its points. The rerun may end it after equally many failures.
         var endedEarly = pairs.Where(pair => inference.StatesEndAsLost(pair.Stored, planned.TrialsOf(pair.Scenario)));
         return planned with
         {
             EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed),
+            // Old releases could also cut short a scenario that had not yet lost its points. Such a scenario runs only the file's trials.
             TrialsByScenario = pairs.ToDictionary(
                 pair => pair.Scenario.Name,
                 pair => _releases.Trials.MayHaveEndedByOldRule(pair.Stored) ? pair.Stored.Trials : planned.TrialsOf(pair.Scenario)),
@@ -80,12 +90,14 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     /// <summary>Lists the differences in what is graded, such as the submission's hash. Any of them makes a rerun pointless.</summary>
     /// <param name="now">Today's result. It needs no finished trials.</param>
     public IReadOnlyList<Difference> ProvenanceDifferences(GradeRequest request, LabResult now) =>
+        // Excuse copies the file's value into today's result wherever two releases may rightly differ.
         ResultComparison.ProvenanceDifferences(saved, _releases.Excuse(request.Submission, now));
 
     /// <summary>Prints that the file is not verified because of some differences.</summary>
     public void PrintNotVerified(IReadOnlyList<Difference> differences) => PrintNotVerified(differences, shown: differences);
 
-    /// <summary>Prints whether the second grading had the same result, and returns the exit status.</summary>
+    /// <summary>Prints whether the rerun had the same result, and returns the exit status.</summary>
+    /// <returns>Here, <c>Passed</c> means verified and <c>PointsLost</c> not verified, whatever the submission's score is.</returns>
     public int PrintComparison(GradeRequest request, LabResult now)
     {
         PrintWhatIsNotChecked(now);
@@ -116,6 +128,7 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
+        // MayDiffer means that the scenario, a rule or a limit has changed since the file's release, so a seed may give another run.
         int withOtherTrials = PairedWith(now).Count(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
         if (withOtherTrials > 0)
         {
@@ -155,8 +168,8 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
             : found;
     }
 
-    // Even without any differences, the totals can differ if the lab has changed. The comparison then took each scenario's maximum points
-    // from the file, where anyone could have moved them to the scenarios that passed.
+    // The totals can differ although the comparison found no difference. If the lab has changed, the comparison takes each scenario's
+    // maximum points from the file, where a forger could have moved points to the scenarios that passed.
     private void PrintVerified(LabResult now) => output.WriteLine(now.Score == _file.Score && now.MaxScore == _file.MaxScore
         ? "Verified: the second grading has the same result as the file."
         : "Verified: the verdicts are the same, but the points could not be checked. "
@@ -180,8 +193,8 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
             output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {ReleasesHint}.");
     }
 
-    // Whether the user may have forgotten --seed-secret. A file doesn't say whether its base seed is really the id of a secret. But it
-    // isn't if it is the lab's default seed, or if the seed of a listed failure can be derived from it.
+    // Whether the user may have forgotten --seed-secret. A file doesn't say whether its base seed is a real seed or the id of a secret. The
+    // base seed is known to be real if it is the lab's default, or if the seed of a listed failure can be derived from it.
     private bool MayNeedSecret(GradeRequest request)
     {
         if (request.Secret is not null || BaseSeed == Seeds.OfLab(suite.Suite.Lab.Name)) return false;

@@ -24,7 +24,8 @@ internal static class Scoring
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
         TrialResult[] repeatable = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
-        // A wrong state that a server's probe has shown in a passed trial is only advice.
+        // A probe is an optional method through which a student's server shows its state. If a probe shows a wrong state in a passed trial,
+        // that is only advice.
         var wrongState = trials.Select(trial => Advice.FindWrongState(trial.Result)).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
@@ -47,12 +48,15 @@ internal static class Scoring
                     .Take(TestResult.FailuresMax)
                     .Select(trial => Describe(scenario.Name, trial.Trial, trial.Result, replay)),
             ],
+            // Advice and AdvisedState hold the same finding: as one line for the file, and with its text and link separate for reports.
             Advice = wrongState is null ? null : PlainText.Line($"{wrongState}"),
             AdvisedState = wrongState is null ? null : FindingOf(wrongState),
+            // This is the first violation of a lab's rule that is marked as costing no points.
             AdvisedRule = trials.Select(AdvisedRuleIn).OfType<CheckFinding>().FirstOrDefault(),
             VirtualTime = TimeSpan.FromTicks(repeatable.Sum(result => result.Run.VirtualTime.Ticks)),
             Rpcs = repeatable.Sum(result => result.Run.Calls),
             Events = repeatable.Sum(result => result.Run.Events),
+            // Older releases repaired a stress test's faulty links later, so --verify must know whether any trial had such a repair.
             HasRepairedLinksEarly = trials.Any(trial => trial.Result.Run.Search?.HasRepairedLinksEarly == true),
         };
     }
@@ -78,6 +82,8 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, SuggestedCommands replay)
     {
         var failure = result.Run.Failure;
+        // The reason has pieces: what was seen (Text), a link into the lab's README (See), the id of the broken rule, and a wrong state
+        // that a probe showed earlier (Cause). ToString joins the cause, the text and their links into one line.
         var reason = ReasonPhrasing.Reword(result);
         return new TrialFailure
         {
@@ -93,8 +99,10 @@ internal static class Scoring
                 ? new FailurePlace { File = Sanitize(place.File), Line = place.Line, Method = Sanitize(place.Method) }
                 : null,
             Topic = $"{reason.Topic}",
+            // This is a virtual time, which is unknown if the trial's process was killed or died.
             At = AbortedTrials.IsAborted(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
+            // True if the trial failed in code that the student hasn't written yet.
             IsUnwritten = reason.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,
             Replay = replay.ReplayTrial(scenario, result.Seed),
