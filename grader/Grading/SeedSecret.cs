@@ -50,15 +50,15 @@ internal sealed class SeedSecret
         byte[] file = InputFile.Read(path);
         byte[] secret = Trim(NormalizeText(file) ?? file);
         if (secret.Length > BytesMax) throw new InputException($"{path} is not a secret: it has more than {BytesMax} bytes");
-        // It suffices that either form is long enough: the normalized text, or the raw bytes that For tries for old results.
+        // Either form may supply the minimum length, because FindMatching still needs the raw bytes to verify old results.
         if (Math.Max(secret.Length, Trim(file).Length) < BytesMin)
             throw new InputException($"{path} is too short for a secret: it needs at least {BytesMin} random bytes, such as the output of 'openssl rand -hex 32'");
         return new SeedSecret(secret, file, lab);
     }
 
     /// <summary>Returns the form of this secret with which a stored result was graded; null if the result has another secret.</summary>
-    /// <remarks>Releases before 1.2.0 didn't normalize the file, so a byte order mark and the kind of line ends were part of the
-    /// key.</remarks>
+    /// <remarks>There are two forms: the normalized text, and the raw bytes. Releases before 1.2.0 used the raw bytes, so a byte order mark
+    /// and the kind of line ends were part of the key.</remarks>
     /// <param name="setId">The <see cref="SetId"/> that the result has stored as its base seed.</param>
     public SeedSecret? FindMatching(ulong setId) =>
         new[] { this, new SeedSecret(Trim(_rawFile), _rawFile, _lab) }.FirstOrDefault(secret => secret.SetId == setId);
@@ -84,7 +84,7 @@ internal sealed class SeedSecret
             : Encoding.UTF8.GetBytes(text.Replace("\r\n", "\n", StringComparison.Ordinal));
     }
 
-    // Returns the first 64 bits of the keyed hash of a message.
+    // Returns the first 64 bits of the HMAC of a message.
     private ulong Draw(string message) =>
         BinaryPrimitives.ReadUInt64BigEndian(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(message)));
 }

@@ -17,7 +17,7 @@ internal sealed class SourceLines(IReadOnlyList<SourceFile> files)
     /// <summary>Whether a line is in one of the student's files. Only the file is checked, not the line's number.</summary>
     public bool Has(SourceLine line) => LinesOf(line.File).Length > 0;
 
-    /// <summary>Returns the text of a line; null if it is not in the student's files.</summary>
+    /// <summary>Returns the text of a line, shortened and safe to print; null if it is not in the student's files.</summary>
     public string? TextOf(CodePlace place) =>
         LinesOf(place.File).ElementAtOrDefault(place.Line - 1) is { } line ? PlainText.Line(line.Trim(), WidthMax) : null;
 
@@ -25,16 +25,17 @@ internal sealed class SourceLines(IReadOnlyList<SourceFile> files)
     /// <remarks>A failure without a stack trace is returned unchanged, as is one in code that the student hasn't written yet.</remarks>
     public TrialFailure Describe(TrialFailure failure)
     {
+        // Details holds the stack trace. WithCallersIn picks the student's frames from it, the innermost first.
         CodePlace[] frames = [.. CodePlace.WithCallersIn(failure.Details)];
         if (failure.IsUnwritten || failure.Place is not { } place || frames.Length == 0) return failure;
-        // The frames are innermost first, and each place links to its caller. So build the chain from the outermost frame inwards.
+        // Each place links to its caller, so build the chain from the outermost frame inwards.
         FailurePlace? caller = null;
         foreach (var frame in frames.Skip(1).Reverse())
             caller = new FailurePlace { File = frame.File, Line = frame.Line, Method = frame.Method, Caller = caller };
         return failure with { Place = place with { Text = TextOf(frames[0]), Caller = caller } };
     }
 
-    // A path may come with or without the prefix "labs/", so it is normalized. An unknown file has no lines.
+    // A path may come with or without the prefix "labs/", so InRepository normalizes it. An unknown file has no lines.
     private string[] LinesOf(string path) => _lines.GetOrAdd(SourcePaths.InRepository(path), Read);
 
     private string[] Read(string path)

@@ -10,21 +10,24 @@ namespace Labs.Grader.Grading;
 /// <para>A lab can build on <i>lower labs</i>, as a key/value service builds on Raft. A run may replace the student's solution of a lower
 /// lab with the reference solution, or with a <i>model</i>, a stand-in that is part of the test suite. A command must repeat these choices
 /// and name the same submission, so every command goes through <see cref="WithOptions"/>.</para>
-/// <para>A course may use a model by default. If a run used no model, its commands must then switch that default off explicitly.</para>
+/// <para>A command without <c>--with-model</c> gets the course's default models, and naming any model replaces all of these defaults. So if
+/// a run used no model, its commands may have to switch the defaults off explicitly.</para>
 /// </remarks>
 /// <param name="Submission">The submission's folder as given by the user; null for the default.</param>
 /// <param name="WithReference">The lower labs for which the reference solution replaced the submission.</param>
 internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOnlyList<string> WithReference)
 {
-    /// <summary>The tests that are saved lists of steps (<i>plans</i>), whether hidden or the student's own. Such a test is replayed by
-    /// naming its file, and not a scenario and a seed.</summary>
+    /// <summary>The tests that are saved lists of steps (<i>plans</i>), which are replayed by naming their file instead of a scenario and a
+    /// seed.</summary>
+    /// <remarks>In spite of the type's name, these include the instructor's hidden plans as well as the student's own.</remarks>
     public IReadOnlyList<MyPlan> Plans { get; init; } = [];
 
-    /// <summary>The lab's parts that are due, as in <c>A,B</c>, if only these are graded; otherwise null.</summary>
+    /// <summary>The lab's parts that are due, as in <c>A,B</c>, to which <see cref="Watch"/> limits its command; null for all
+    /// parts.</summary>
     public string? DueParts { get; init; }
 
-    /// <summary>The release of Labs that ran the trials. A replay command names it, because the command may be run on another machine or
-    /// much later, when the seed may give a different trial. It is null for commands that will be run here and now.</summary>
+    /// <summary>The release of Labs that a replay command names; null for commands that will be run here and now.</summary>
+    /// <remarks>The same seed may give a different trial in another release, and <c>replay</c> can then warn about that.</remarks>
     public string? NamedRelease { get; init; } = Release.Current;
 
     /// <summary>The lower labs that the suite's models replaced.</summary>
@@ -41,7 +44,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
 
     /// <summary>Creates the commands for a run with the given submission, models and references.</summary>
     public static SuggestedCommands Create(Lab lab, SubmissionChoice choice) =>
-        new SuggestedCommands(lab.Name, choice.Given?.Shown, choice.WithReference).WithModels(lab, choice.ModelsOf(lab));
+        new SuggestedCommands(lab.Name, Submission: choice.Given?.Shown, choice.WithReference).WithModels(lab, choice.ModelsOf(lab));
 
     /// <summary>Creates the commands for report files, whose text must depend neither on the operating system nor on the submission's
     /// folder.</summary>
@@ -52,6 +55,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     public SuggestedCommands WithModels(Lab lab, IReadOnlyList<string> models) => this with
     {
         Models = models,
+        // lab.Models lists all models that the suite has. lab.WithModel lists those that the course uses by default.
         UnusedModels = [.. lab.Models.Except(models).Except(WithReference)],
         MustSwitchOffModels = models is [] && lab.WithModel.Except(WithReference).Any(),
     };
@@ -60,6 +64,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     /// directory.</summary>
     public SuggestedCommands InTerminal(LabCatalog catalog)
     {
+        // The launcher is the script "lab" in the repository's root, so a command in any other folder must give its path.
         bool needsPathToLauncher = catalog.WorkingFolder != catalog.Root && File.Exists(Path.Combine(catalog.Root, "lab"));
         if (!needsPathToLauncher) return this with { NamedRelease = null };
         string script = SourcePaths.FromHere(catalog, "lab");
@@ -72,17 +77,19 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
         };
     }
 
-    /// <summary>Returns the advice to grade a scenario again on the models that this run didn't use, which shows whether the bug is in the
-    /// student's solution of a lower lab; null if there are no such models.</summary>
+    /// <summary>Returns the advice to grade a scenario again on the models that this run didn't use; null if there are none.</summary>
+    /// <remarks>That run shows whether the bug is in the student's solution of a lower lab.</remarks>
     public ModelAdvice? ModelAdvice(Scenario scenario)
     {
         if (UnusedModels is []) return null;
         var onModels = this with { Models = [.. Models, .. UnusedModels], MustSwitchOffModels = false };
         string command = onModels.Grade(ShellWord.Quote(scenario.Name));
+        // A test that the student has written (IsMine) is graded only with --mine.
         return new(UnusedModels, scenario.IsMine ? $"{command} --mine" : command);
     }
 
     /// <summary>Returns the command that replays a trial.</summary>
+    /// <param name="scenario">The scenario's plain name. Only a plan's name can need quotes, and a plan is replayed by its path.</param>
     /// <param name="schedule">A file that lists the only faults and delays to inject; null to inject all that the seed gives.</param>
     public string ReplayTrial(string scenario, ulong seed, string? schedule = null) =>
         WithOptions(ReplayArguments(scenario, seed)) + (schedule is null ? "" : $" --schedule {ShellWord.Quote(schedule)}");
@@ -94,6 +101,9 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     /// <param name="verb"><c>replay</c> or <c>shrink</c>.</param>
     public string ForLastTrial(string verb) => WithOptions($"{verb} {Lab}");
 
+    /// <summary>Returns the command that grades one scenario.</summary>
+    /// <param name="scenario">The scenario's name. The caller must quote it if it may contain characters that are special to the
+    /// shell.</param>
     public string Grade(string scenario) => WithOptions(ReplayCommand.Arguments("grade", Lab, scenario, seed: null));
 
     public string Grade() => WithOptions($"grade {Lab}");
@@ -104,7 +114,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     /// <summary>Returns the command that lists all of the submission's errors and warnings.</summary>
     public string Check() => WithOptions($"check {Lab}");
 
-    // ReplayCommand is the class of Labs.Reporting, not the grader's command.
+    // ReplayCommand.Arguments (in Labs.Reporting) formats "VERB LAB --scenario NAME", followed by --seed and --release if they are given.
     private string ReplayArguments(string scenario, ulong seed) => Plans.FirstOrDefault(plan => plan.Name == scenario) is { } found
         ? $"replay {Lab} --plan {ShellWord.Quote(found.Path)}"
         : ReplayCommand.Arguments("replay", Lab, scenario, seed, NamedRelease);

@@ -42,9 +42,10 @@ internal sealed class TrialJournal : IDisposable
 
         try
         {
-            if (!_file.CanSeek || !(isOwnFile || IsJournal(identity) || HasOnlyZeros()))
+            if (!_file.CanSeek || !(isOwnFile || StartsLikeJournal(identity) || HasOnlyZeros()))
                 throw new InputException($"{path} is not a journal and was not changed; name another file");
             if (!resume) _file.SetLength(0);
+            // If Load keeps nothing, the file is empty and needs its first line.
             if (!Load(path, identity)) Append(identity);
         }
         catch (IOException error)
@@ -59,8 +60,9 @@ internal sealed class TrialJournal : IDisposable
         }
     }
 
-    /// <summary>Whether the trials belong to a <i>preview</i>, a quick grading with a shorter time limit. A trial that a limit has ended is
-    /// then not stored, because the full grading, which shares this journal, must run it with the full limit.</summary>
+    /// <summary>Whether the trials belong to a <i>preview</i>, a quick grading with a shorter time limit that shares the full grading's
+    /// journal.</summary>
+    /// <remarks>A trial that a limit has ended is then not stored, so that the full grading runs it with the full limit.</remarks>
     public bool IsForPreview { get; set; }
 
     /// <summary>If an earlier release began the file, a sentence that tells the user whether its trials were kept; otherwise
@@ -77,6 +79,7 @@ internal sealed class TrialJournal : IDisposable
     /// <exception cref="GraderException">The file can't be written.</exception>
     public void Store(TrialRequest trial, bool isRepeat, TrialResult result)
     {
+        // IsAborted: the trial's process was killed or died. HasEndedEarly: the trial stopped by itself near the limit of time or memory.
         if (IsForPreview && (AbortedTrials.IsAborted(result) || HostMeter.HasEndedEarly(result))) return;
         // A submission's output may be long, and is not part of the grade.
         var entry = new JournalEntry(trial.Scenario, trial.Number, isRepeat, result with { Console = "" });
@@ -89,7 +92,7 @@ internal sealed class TrialJournal : IDisposable
     public void Dispose() => _file.Dispose();
 
     // All journals begin with the same word, the name of the format. If the grader was killed, the file may have only a prefix of it.
-    private bool IsJournal(string identity)
+    private bool StartsLikeJournal(string identity)
     {
         byte[] formatName = Encoding.UTF8.GetBytes(identity.Split(' ')[0]);
         byte[] start = new byte[Math.Min(formatName.Length, _file.Length)];
@@ -106,8 +109,8 @@ internal sealed class TrialJournal : IDisposable
         return content?.All(value => value == 0) == true;
     }
 
-    // Loads the stored trials, and cuts off an incomplete last line, which a killed grader may have left. Returns false if nothing could be
-    // kept; the file is then empty, and still needs its first line.
+    // Loads the stored trials, and cuts off an incomplete last line, which a killed grader may have left. If there is no complete line, or
+    // the trials are outdated, it empties the file and returns false.
     private bool Load(UserPath path, string identity)
     {
         byte[] content = new byte[_file.Length];
@@ -122,10 +125,13 @@ internal sealed class TrialJournal : IDisposable
         foreach (string line in lines.Skip(1).SkipLast(1))
         {
             var entry = Read(path, line);
-            // Earlier releases stored some unchecked trials (those without a verdict) as passes, and stored neither why a trial was
-            // unchecked nor in which way a trial was large. So if the journal is from another release, doubtful trials run again.
+            // If the journal is from an earlier release, these trials run again:
+            // - those that stopped without a verdict (HasEndedEarly), and those with Advice: some unchecked trials were stored as passes;
+            // - inconclusive trials: the reason why they have no verdict was not stored;
+            // - large trials (stress tests): the way in which they were large was not stored.
             bool isDoubtful = entry.Result.HasEndedEarly()
                 || entry.Result is { Verdict: Verdict.Inconclusive } or { Run.Search.IsLarge: true } or { Run.Advice: not null };
+            // CanKeep has accepted the first line, so it can differ from the identity only in the release.
             if (lines[0] != identity && isDoubtful) continue;
             _loaded[(entry.Scenario, entry.Trial, entry.IsAgain)] = entry.Result;
         }
@@ -145,6 +151,7 @@ internal sealed class TrialJournal : IDisposable
             throw new InputException($"{_path} is a journal of the later release {release}; resume with that release, or remove --resume to start again");
         if (!stored.HasSameSubject(current))
             throw new InputException($"{_path} is the journal of another grading, by release {release}; remove --resume to start again");
+        // HasSameTrials: a seed gives the same trial in that release as in this one.
         bool isKept = Release.HasSameTrials(release) && stored.DiffersOnlyInRelease(current);
         Notice = isKept
             ? $"Release {release} began this journal. Its trials are the same in this release, so they are kept."

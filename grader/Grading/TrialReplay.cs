@@ -18,7 +18,8 @@ internal static class TrialReplay
         TrialResult[] firstRuns = [.. pool.RunInOrder(job, [asGraded, asTraced], cancel)];
         cancel.ThrowIfCancellationRequested();
 
-        // A run that was killed may be retried. A retry may use twice the memory, so the retries don't run in parallel.
+        // A run that was killed at a limit may get a retry. The graded run's retry may use twice the memory, so the retries don't run in
+        // parallel. The traced run's retry keeps its limits, and records less instead.
         var graded = pool.Retries.RetryIfKilled(firstRuns[0], job, asGraded, cancel);
         var traced = AbortedTrials.IsAborted(graded) ? graded : pool.Retries.RecordLessIfOverLimit(firstRuns[1], job, asTraced, cancel);
         return (graded, traced);

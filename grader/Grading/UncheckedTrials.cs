@@ -2,10 +2,11 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Decides whether a command that stops at the first failure, such as <c>watch</c>, may go on after an <i>unchecked</i> trial: one
-/// that has neither passed nor failed, for example because a limit stopped it.</summary>
-/// <remarks>A grade tolerates a few unchecked trials in some scenarios, so stopping at the first would be a false alarm. This class counts
-/// each scenario's results, and lets the command go on as long as the scenario could still pass in a grade.</remarks>
+/// <summary>Decides whether a command that stops at the first failure, such as <c>watch</c>, may go on after an <i>unchecked</i>
+/// trial.</summary>
+/// <remarks>An unchecked trial has neither passed nor failed (<see cref="Verdict.Inconclusive"/>), for example because a limit stopped it.
+/// A grade tolerates a few in some scenarios, so stopping at the first would be a false alarm. This class counts each scenario's results,
+/// and lets the command go on as long as the scenario could still pass in a grade.</remarks>
 internal sealed class UncheckedTrials
 {
     private readonly Dictionary<Scenario, TrialTally> _tallies = [];
@@ -25,7 +26,8 @@ internal sealed class UncheckedTrials
     {
         if (result.Verdict != Verdict.Inconclusive) return result.Verdict == Verdict.Passed;
         var tally = _tallies[scenario];
-        // Judge the best case: the scenario gets as many trials as in a grade, and all remaining ones pass.
+        // Judge the best case: the scenario gets as many trials as in a grade, and all remaining ones pass. OfDebugging tolerates as many
+        // unchecked trials as a grade does, but no failures.
         long leftInGrade = Math.Max(0, scenario.Trials - tally.Count);
         return VerdictRule.OfDebugging(scenario).Judge(tally, leftInGrade) == Verdict.Passed;
     }

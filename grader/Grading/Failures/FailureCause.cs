@@ -5,8 +5,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Derives comparable keys from the failures that a result stores, so that they can be grouped by bug or by broken rule.</summary>
-/// <remarks>The comparisons are defined by <see cref="BugKey"/> and <see cref="FailureSignature"/>. This class converts a stored
-/// <see cref="TrialFailure"/> back into the types that those take.</remarks>
+/// <remarks>A result stores a <see cref="TrialFailure"/> as plain text. This class converts it back into structured types, from which
+/// <see cref="BugKey"/> and <see cref="FailureSignature"/> make the keys by their own rules.</remarks>
 internal static class FailureCause
 {
     // The kinds of failure that are a verdict on a whole run. All others, such as an exception, come from a place in the student's code.
@@ -28,13 +28,16 @@ internal static class FailureCause
     /// so it can compare the failures of different submissions.</summary>
     public static FailureSignature MarkOf(TrialFailure failure) => FailureSignature.Of(failure.Kind, ViolationOf(failure));
 
-    /// <summary>Rebuilds the structured reason of a failure. A result of an earlier release has only the finished sentence, which is then
-    /// parsed.</summary>
+    /// <summary>Rebuilds the structured reason of a failure: its text, its link to the lab's README (<c>See</c>), and the broken
+    /// rule.</summary>
+    /// <remarks>A result of release 1.2.0 or earlier has no <c>Text</c>, but only the finished sentence, which is then parsed.</remarks>
     public static Violation ViolationOf(TrialFailure failure) => failure.Text is null
         ? Violation.Read(failure.Reason)
         : new Violation(failure.Text, failure.See, failure.Rule)
         {
+            // The cause is an earlier wrong state in a server, which probably led to the failure.
             Cause = failure.Cause is { } cause ? new Violation(cause.Text, cause.See, cause.Rule) : null,
+            // A result file doesn't store the topic, so only a fresh result has one.
             Topic = Enum.TryParse(failure.Topic, out ViolationTopic topic) ? topic : ViolationTopic.Other,
         };
 

@@ -6,9 +6,9 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Stores <i>evidence</i> for the first few bugs in a result: a timeline of the events that led to the failure, and the source
 /// line to look at first.</summary>
-/// <remarks>Making a timeline takes a traced replay of the trial. Once it is in the result, all report files can be written from the result
-/// alone. <see cref="BugOrder.FailuresToTrace"/> chooses the failures, but hidden scenarios and those that passed never get
-/// evidence.</remarks>
+/// <remarks>Making a timeline takes a traced replay of the trial. Once the timeline is in the result, all report files can be written from
+/// the result alone. <see cref="BugOrder.FailuresToTrace"/> chooses at most one failure of each scenario. Scenarios that passed, and those
+/// that are hidden from students, never get evidence.</remarks>
 internal static class FailureEvidence
 {
     /// <summary>The column at which the text in a report file is wrapped, because web pages don't wrap a block of code.</summary>
@@ -38,18 +38,19 @@ internal static class FailureEvidence
         return result with { Tests = tests };
     }
 
-    // Returns null if there is neither a timeline nor a description of what the scenario was doing (During). RedactedTimeline omits
-    // anything that would reveal a reference solution.
+    // Returns null if there is neither a timeline nor a description of what the scenario was doing (During).
     private static StoredEvidence? EvidenceOf(ShownFailure shown)
     {
-        var (lines, place) = shown.RedactedTimeline();
+        // RedactedTimeline omits anything that would reveal a reference solution. It also returns the source line to look at first.
+        var (lines, suspectLine) = shown.RedactedTimeline();
         if (lines.Count == 0 && shown.Report.During is null) return null;
         return new StoredEvidence
         {
             Timeline = string.Join('\n', lines.SelectMany(line => line.Wrap(Width))),
-            File = place is null ? null : SourcePaths.InRepository(place.File),
-            Line = place?.Line,
+            File = suspectLine is null ? null : SourcePaths.InRepository(suspectLine.File),
+            Line = suspectLine?.Line,
             During = shown.Report.During,
+            // The place in the scenario's code that the report points to.
             Test = shown.Report.TestPlace,
         };
     }

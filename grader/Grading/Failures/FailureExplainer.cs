@@ -5,8 +5,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Turns a failure that a result stores, which is little more than a seed and a reason, into a full explanation for report
 /// files.</summary>
-/// <remarks>That takes a traced replay of the trial and an analysis of its events. The timeline and the picture of a failure both need the
-/// explanation, so it is cached. The class is not thread-safe.</remarks>
+/// <remarks>That takes a traced replay of the trial and an analysis of its events. A failure's timeline and its <i>picture</i> (an HTML
+/// diagram of the run) both need the explanation, so it is cached. The class is not thread-safe.</remarks>
 /// <param name="replay">Runs a trial again with tracing.</param>
 internal sealed class FailureExplainer(GradeRequest request, Func<TrialRequest, TrialResult> replay)
 {
@@ -33,9 +33,11 @@ internal sealed class FailureExplainer(GradeRequest request, Func<TrialRequest, 
         var scenario = request.Scenarios.First(scenario => scenario.Name == test.Name);
         // A picture shows the replay command, which contains the seed. So if the seeds are secret, offer no command.
         string[] commands = request.Secret is null ? [failure.Replay] : [];
-        var place = request.Submission.InFiles() with { CommandsFor = (_, _) => commands };
+        // InFiles gives the settings for a reader on another machine: paths are relative to the repository, and nothing is saved.
+        var destination = request.Submission.InFiles() with { CommandsFor = (_, _) => commands };
         var graded = ReportOn(request.Suite.Suite, test, failure);
-        var shown = ShownFailure.Of(scenario, graded, () => replay(TrialRequest.ForReport(test.Name, failure.Seed)), place);
+        // Of skips the replay if its events could explain nothing, as after a hang. ForReport asks for a fully traced run.
+        var shown = ShownFailure.Of(scenario, graded, () => replay(TrialRequest.ForReport(test.Name, failure.Seed)), destination);
         _shown[(test.Name, failure.Seed)] = shown;
         return shown;
     }

@@ -4,9 +4,11 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Draws a <i>picture</i>, an HTML diagram of the failed run, for each of a result's first bugs, and later finds these files
 /// again.</summary>
-/// <remarks>A bug has one picture, however many scenarios it fails. The file's name, which has the position of the scenario that was drawn,
-/// is its only link to the result. So a result's scenarios must keep their order between <see cref="Make"/> and
-/// <see cref="Find"/>.</remarks>
+/// <remarks>
+/// <para>A <i>bug</i> is a group of scenarios that fail for the same cause, and only one of them is drawn.</para>
+/// <para>Only the file's name links a picture to the result, through the position of the scenario that was drawn. So a result's scenarios
+/// must keep their order between <see cref="Make"/> and <see cref="Find"/>.</para>
+/// </remarks>
 internal static class FailurePictures
 {
     /// <summary>Returns the name of a picture's file.</summary>
@@ -17,6 +19,7 @@ internal static class FailurePictures
     /// <remarks>The picture may show another scenario that fails because of the same bug.</remarks>
     public static IReadOnlyDictionary<string, string> Find(LabResult result, string folder)
     {
+        // First find out which bug each file shows. FailureToTrace repeats the choice of the failure that Make has drawn.
         Dictionary<(bool IsHidden, object Cause), string> fileOfBug = [];
         foreach (var (index, drawn) in result.Tests.Index())
         {
@@ -25,6 +28,7 @@ internal static class FailurePictures
                 fileOfBug.TryAdd(BugOrder.BugKeyOf(drawn, failure), file);
         }
 
+        // Then look up each scenario's bug. FailureOf is the failed trial that represents the scenario in reports.
         Dictionary<string, string> fileOfScenario = [];
         foreach (var test in result.Tests.Where(test => test.Failures.Count > 0))
         {
@@ -39,10 +43,11 @@ internal static class FailurePictures
     public static IReadOnlyDictionary<string, byte[]> Make(LabResult result, FailureExplainer failures)
     {
         var pages = new Dictionary<string, byte[]>();
-        foreach (var (scenario, failure) in BugOrder.FailuresToTrace(result))
+        foreach (var (index, failure) in BugOrder.FailuresToTrace(result))
         {
-            var shown = failures.Explain(result.Tests[scenario], failure);
-            if (shown.HasEvents && shown.RenderPage() is { } page) pages[NameOf(scenario)] = page;
+            var shown = failures.Explain(result.Tests[index], failure);
+            // There are no events if the replay didn't reproduce the failure.
+            if (shown.HasEvents && shown.RenderPage() is { } page) pages[NameOf(index)] = page;
         }
 
         return pages;

@@ -15,24 +15,28 @@ internal sealed class FailureTextFormatter(GradeSettings settings, LabResult res
 {
     private readonly Suite _suite = settings.Suite.Suite;
 
+    /// <summary>Returns the pieces of text that describe a failure, without replaying its trial.</summary>
     public FailureWording Of(TestResult test, TrialFailure failure)
     {
         var report = FailureExplainer.ReportOn(_suite, test, failure) with
         {
+            // Handout is the lab's README, and Source is the scenario's code. Places are the student's stack frames.
             Handout = ReportDestination.ReadmePathOf(_suite.Lab.Name),
             Places = FailureCause.PlacesOf(failure),
             Source = test.IsHidden ? null : TestSource.Of(_suite.Lab.Name, _suite.Find(test.Name)),
+            // The phase that the scenario was in, and its line in the test. Only the few failures that were replayed have Evidence.
             During = failure.Evidence?.During,
             TestPlace = failure.Evidence?.Test,
         };
-        // A report tells unwritten code by its topic, which a result file doesn't store. The stored reason is already fully worded, so
-        // choose a topic for missing code to which the report adds no words of its own.
+        // A report recognizes unwritten code by the violation's topic, which a result file doesn't store. The stored reason is already
+        // fully worded, so choose MissingClass: the layout would add its own words to MissingMethod.
         if (failure.IsUnwritten) report = report with { Violation = report.Violation with { Topic = ViolationTopic.MissingClass } };
         var layout = new ReportLayout(report);
         return new FailureWording(report.Headline)
         {
             During = [.. layout.During().SelectMany(line => line.Wrap(FailureEvidence.Width))],
             Rule = Texts(layout.Rule()),
+            // The pointers to the scenario's code and to the documentation.
             ToRead = Texts([.. layout.Test(), .. layout.Page()]),
             Model = ModelAdviceFor(report),
         };

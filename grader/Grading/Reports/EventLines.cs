@@ -4,8 +4,12 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Turns the trace of a run into the list of events that <c>replay</c> prints.</summary>
-/// <remarks>A whole trace is too long to read. So the events are filtered, and the remote calls that merely repeat the previous call, such
-/// as idle heartbeats, are <i>folded</i>: each unbroken sequence of their events becomes one line.</remarks>
+/// <remarks>
+/// <para>A whole trace is too long to read. So the events are filtered, and the remote calls that merely repeat the previous call, such as
+/// idle heartbeats, are <i>folded</i>: each unbroken sequence of their events becomes one line.</para>
+/// <para>A node can run the solutions of several labs, as when kv-raft builds on raft. The calls between these solutions are listed only if
+/// the user has chosen servers.</para>
+/// </remarks>
 /// <param name="servers">The servers whose events to list, such as <c>0,2</c> or <c>view/0</c>; null for all. Faults are always
 /// listed.</param>
 /// <param name="last">The number of lines to keep, counted from the end after folding; null for all.</param>
@@ -25,6 +29,7 @@ internal sealed class EventLines(string? servers, int? last)
         // Only the address of a real node has a slash, so this leaves out the pseudo nodes.
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = ChosenNodes([.. nodes]);
+        // Keep the events of the chosen nodes, and the faults of all nodes. Of the deviations, keep only those that IsOperation accepts.
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
             .Where(happened => chosen?.Contains(happened.Node) != false || happened.HasRole(EventRoles.Fault))
             .Where(happened => happened.Event != EventKind.Deviates || IsOperation(happened))
@@ -38,10 +43,10 @@ internal sealed class EventLines(string? servers, int? last)
 
     // An operation counts as a deviation only so that a run can shrink without it. For a reader, it is an ordinary step.
     private static TraceEvent AsStep(TraceEvent operation) =>
-        new(operation.At, operation.Node, "step", operation.Text) { Id = operation.Id };
+        new(operation.At, operation.Node, Kind: "step", operation.Text) { Id = operation.Id };
 
-    // Returns the ids of the events of repeated calls, except for the calls that the diagnosis cites as evidence. A call can look like the
-    // previous one, and still change the student's fields.
+    // Returns the ids of the events of repeated calls. The calls that the diagnosis cites as evidence are left out, because a call can have
+    // the same request and reply as the previous one, and still change the student's fields.
     private static HashSet<int> FoldableIds(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis)
     {
         var callsWithEvidence =
@@ -50,19 +55,20 @@ internal sealed class EventLines(string? servers, int? last)
             .Except(callsWithEvidence.SelectMany(call => call.Events, (_, happened) => happened.Id))];
     }
 
-    // Removes the noise from a listing of all nodes: calls between the solutions of two labs on one node, and the results of a client's
-    // methods, which the end of its operation shows again. An Enter event is a call of a method of a node's code, an Exit event is a
-    // method's result, and the Type of both is the method's name.
+    // Removes two kinds of noise from a listing of all nodes:
+    // - the calls between the solutions of two labs on one node;
+    // - the results of a client's methods, because the end of the client's operation (a Return event) shows them again.
+    // An Enter event is a call of a method of a node's code, and an Exit event is a method's result. The Type of both is the method's name.
     private static IEnumerable<TraceEvent> WithoutInnerCalls(IReadOnlyList<TraceEvent> trace)
     {
-        // Return is the end of a client's operation.
         var clients = trace.Where(happened => happened.Event == EventKind.Return).Select(happened => happened.Node).ToHashSet();
-        var entries = trace.Where(happened => happened.Event == EventKind.Enter).ToLookup(entry => entry.Variant, entry => entry.Type);
+        // An Enter's Variant says who called: None is the suite, and FromOtherLab is another lab's solution on the same node.
+        var methodsByCaller =
+            trace.Where(happened => happened.Event == EventKind.Enter).ToLookup(entry => entry.Variant, entry => entry.Type);
         // An Exit doesn't say who called a method of the submission. So keep the results of the methods that no other lab ever calls.
-        var calledOnlyBySuite = entries[EventVariant.None].Except(entries[EventVariant.FromOtherLab]).ToHashSet();
+        var calledOnlyBySuite = methodsByCaller[EventVariant.None].Except(methodsByCaller[EventVariant.FromOtherLab]).ToHashSet();
         return trace.Where(happened => happened.Event switch
         {
-            // FromOtherLab: the caller is another lab's solution on the same node, as when kv-raft calls raft.
             EventKind.Enter => happened.Variant != EventVariant.FromOtherLab,
             EventKind.Exit when clients.Contains(happened.Node) => false,
             // FromSuite: the method is the suite's, and the node's code has called it.
@@ -116,6 +122,7 @@ internal sealed class EventLines(string? servers, int? last)
         if (sequence is [var only]) return TraceText.Line(only);
         string types = string.Join(", ", sequence.Select(happened => happened.Type).Distinct());
         string nodes = string.Join(", ", sequence.Select(happened => happened.Node).Distinct().Order(StringComparer.Ordinal));
-        return TraceText.Line(new TraceEvent(sequence[0].At, "", "repeats", $"{sequence.Count:N0} events as before: {types}; {nodes}"));
+        return TraceText.Line(
+            new TraceEvent(sequence[0].At, Node: "", Kind: "repeats", $"{sequence.Count:N0} events as before: {types}; {nodes}"));
     }
 }

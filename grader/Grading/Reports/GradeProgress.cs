@@ -19,7 +19,10 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(5);
 
     private readonly Stopwatch _stopwatch = new();
+
+    // Estimates the fraction done from simulated events, because trials differ too much in cost to be counted.
     private readonly WorkEstimate _work = new(request);
+
     private TimeSpan _nextLineAt = FirstLineDelay;
 
     // Null if the output is not a terminal, or if the grade is quiet.
@@ -32,7 +35,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     {
         if (detail != GradeDetail.Quiet) PrintHeader();
         _stopwatch.Start();
-        console.RunWithProgress(detail == GradeDetail.Quiet, "Starting workers", Percent, bar =>
+        console.RunWithProgress(detail == GradeDetail.Quiet, "Starting workers", steps: Percent, bar =>
         {
             _bar = bar;
             run();
@@ -45,7 +48,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     {
         _work.Add(scenario, result);
         _bar?.Increment((Percent * _work.FractionDone) - _bar.Value);
-        // An optional part of the lab that the student hasn't written doesn't count as a failure.
+        // Optional work that the student hasn't written yet is no failure, whether it lacks some code (IsLeftOut) or its class (IsMissing).
         if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
         if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
@@ -64,6 +67,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     {
         string lab = request.Suite.Suite.Lab.Name;
         bool isVerbose = detail == GradeDetail.Verbose;
+        // The lab's default base seed is named only in verbose output.
         string seed = isVerbose || request.BaseSeed != Seeds.OfLab(lab) ? $", base seed {Seeds.Format(request.BaseSeed)}" : "";
         string jobs = isVerbose ? $", {Count(request.Jobs, "trial")} at a time" : "";
         int withoutPoints = request.Scenarios.Count(scenario => scenario.Points == 0);

@@ -12,9 +12,12 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>A grade can take minutes, so it may call <see cref="PrintEarly"/>, on a worker's thread, as soon as it has found a failure. After
 /// all trials have stopped, it calls either <see cref="Print"/> or <see cref="PrintInterrupted"/>.</para>
-/// <para>The early failure's full report is printed only once. A terminal gets it early, so that the student can stop the grade and start
-/// debugging, and at the end gets only its title and reason. A log gets the title and reason early, and the full report at the end. Without
-/// an early failure, both get the full report at the end.</para>
+/// <para>The <i>first failure</i> is the one to fix first, normally the early one. Its full report appears only once:</para>
+/// <list type="bullet">
+/// <item>A terminal gets it early, so that the student can stop the grade and debug. The end shows only the title and reason.</item>
+/// <item>A log gets the title and reason early, and the full report at the end.</item>
+/// <item>Without an early failure, both get the full report at the end.</item>
+/// </list>
 /// <para>If later output pushes the reason off a terminal's screen, the title and reason are repeated before the summary. To detect that,
 /// the printed rows are counted, so everything after the failure must go through <see cref="PrintRows"/>.</para>
 /// </remarks>
@@ -27,18 +30,18 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     // The rows to reserve at the bottom of the screen for the summary and the shell's prompt.
     private const int RowsAtEnd = 6;
 
-    // Whether the grade runs tests that the student has written. Like the lab's optional parts, they give no points, but they must not be
-    // omitted if their code is not written yet.
+    // Whether the scenarios are tests that the student has written, which give no points.
     private readonly bool _areOwnTests = request.Scenarios is [{ IsMine: true }, ..];
 
+    // The number of trials that each scenario gets unless it ends early.
     private readonly Dictionary<string, int> _plannedTrials =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
-    // Says how reports write paths and commands. Without a Root, nothing is saved, so that a secret seed can't get into any file.
-    private readonly ReportDestination _place =
+    // Says how reports write paths and commands. Without a RepositoryRoot nothing is saved, so a secret seed can't get into any file.
+    private readonly ReportDestination _destination =
         request.Submission.InTerminal(catalog) with { RepositoryRoot = request.Secret is null ? catalog.Root : null };
 
-    // The failure that PrintEarly has shown, or null. If its scenario doesn't pass, the final report starts with the same failure.
+    // The failure that PrintEarly has shown, or null. A ShownFailure is a failure's report plus what a traced replay has revealed.
     private ShownFailure? _earlyFailure;
 
     // The title and reason of the failure to fix first, with a count of the rows that were printed since.
@@ -55,12 +58,14 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     /// <param name="replay">Runs a trial again, traced.</param>
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
-        // The scenario is still running, so the report is made from this one trial, and has no count of failed trials.
+        // The scenario is still running, so the report is made from this one trial, as if it were trial 0, and has no count of failed
+        // trials.
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Commands);
         _earlyFailure = Explain(ReportOf(test) with { Count = "" }, replay);
-        // This saves the picture and the trial, and adds to the report, so it must come before Lines.
+        // This saves the picture, saves the trial for a debugger and the next grade, and adds the picture's path and the shrink command to
+        // the report. So it must come before Lines.
         _earlyFailure.MarkAsFirstToFix();
-        var lines = _earlyFailure.Lines("First failure: ", IsVerbose);
+        var lines = _earlyFailure.Lines(prefix: "First failure: ", IsVerbose);
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
         console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : Reminder.TitleAndReason(lines)), "", goesOn]);
     }
@@ -87,6 +92,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     public void Print(LabResult result, Func<TrialRequest, TrialResult> replay)
     {
         result = WithoutUnwrittenParts(result);
+        // With --due, the command line doesn't name the lab's parts that were graded, so the summary does.
         var summary = new GradeSummary(result, _areOwnTests) { NamesParts = request.IsOnlyDue };
         if (detail != GradeDetail.Quiet)
         {
@@ -104,6 +110,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         else foreach (string line in summary.ShortLines()) PrintText(line);
     }
 
+    // Replaces the optional scenarios whose code is not written yet with a note. The student's own tests have no points either, and so look
+    // optional, but they must stay.
     private LabResult WithoutUnwrittenParts(LabResult result) => _areOwnTests ? result : result.WithoutUnwrittenOptional;
 
     private void PrintPoints(LabResult result)
@@ -130,10 +138,11 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     // Prints the findings that cost no points.
     private void PrintAdvice(LabResult result)
     {
+        // The formatter looks up scenarios in the suite, which lacks the student's own tests.
         var suite = request.Suite.Suite with { Scenarios = request.Scenarios };
-        var replay = request.Submission.Commands.InTerminal(catalog);
-        foreach (var block in new AdviceFormatter(suite, request.SeedOf) { PathFor = _place.PathFor }.BlocksFor(result.Tests))
-            PrintLines(block.WithReplayCommand((scenario, seed) => replay.ReplayTrial(scenario.Name, seed)));
+        var commands = request.Submission.Commands.InTerminal(catalog);
+        foreach (var block in new AdviceFormatter(suite, request.SeedOf) { PathFor = _destination.PathFor }.BlocksFor(result.Tests))
+            PrintLines(block.WithReplayCommand((scenario, seed) => commands.ReplayTrial(scenario.Name, seed)));
     }
 
     // To save time, a grade may stop running a scenario that has already lost its points. This says so, and how to run all trials.
@@ -160,12 +169,13 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     }
 
     // Groups the scenarios that have run and didn't pass by their bug, and picks the failure to fix first. Returns null if there are none.
+    // Each scenario is represented by the report of one failed trial, to which Adapt adds the terminal's paths and commands.
     private FailureOverview? OverviewOf(LabResult result)
     {
         var tests = result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0);
-        FailureReport[] lost = [.. tests.Select(test => _place.Adapt(ScenarioOf(test.Name), ReportOf(test)))];
+        FailureReport[] lost = [.. tests.Select(test => _destination.Adapt(ScenarioOf(test.Name), ReportOf(test)))];
         if (lost.Length == 0) return null;
-        // The overview begins with the early failure if its scenario is lost, and otherwise with the first bug.
+        // Begin with the early failure if its scenario didn't pass. Otherwise begin with BugOrder's first bug, as the report files do.
         int earlyIndex = Array.FindIndex(lost, report => report.Scenario == _earlyFailure?.Report.Scenario);
         if (_earlyFailure is null || earlyIndex < 0)
         {
@@ -188,6 +198,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var first = LinesOfFirstFailure(TestOf(overview.First, result), replay);
         _reminder = new Reminder(Shortened(first));
         PrintLines(first);
+        // The first group holds the first failure itself, and the scenarios that fail because of the same bug.
         if (IsVerbose) PrintCountOfAlike(overview.GroupByBug()[0].Length - 1);
         PrintText("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
@@ -204,7 +215,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             return shown.Lines(FailureOverview.StartHere, IsVerbose);
         }
 
-        var lines = _earlyFailure.Lines(FailureOverview.StartHere, IsVerbose, DescribeRate(test));
+        var lines = _earlyFailure.Lines(prefix: FailureOverview.StartHere, IsVerbose, count: DescribeRate(test));
         return IsTerminal ? Shortened(lines, $"{DescribeRate(test)}. ") : lines;
     }
 
@@ -224,7 +235,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             // Only the first few bugs are replayed for a timeline. The "+ 1" counts the first bug, which has already been printed.
             bool getsTimeline = index + 1 < FailureGroup.ExplainedMax;
             var shown = Explain(ReportOf(TestOf(alike.First(), result)), getsTimeline ? replay : null);
-            PrintLines(shown.Lines("Then: ", IsVerbose));
+            PrintLines(shown.Lines(prefix: "Then: ", IsVerbose));
             PrintCountOfAlike(alike.Count() - 1);
             PrintText("");
         }
@@ -235,19 +246,23 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         if (others > 0) PrintText($"  the same in {Quantity.Count(others, "other scenario")}");
     }
 
+    // Replays the failed trial with tracing, to add a timeline of events to its report. The replay is skipped if 'replay' is null, or if
+    // the events could explain nothing, as after a hang.
     private ShownFailure Explain(FailureReport graded, Func<TrialRequest, TrialResult>? replay)
     {
         var trial = TrialRequest.ForReport(graded.Scenario, graded.Seed);
-        return ShownFailure.Of(ScenarioOf(graded.Scenario), graded, replay is null ? null : () => replay(trial), _place);
+        return ShownFailure.Of(ScenarioOf(graded.Scenario), graded, replay is null ? null : () => replay(trial), _destination);
     }
 
     private static TestResult TestOf(FailureReport report, LabResult result) => result.Tests.First(test => test.Name == report.Scenario);
 
     private Scenario ScenarioOf(string name) => request.Scenarios.First(scenario => scenario.Name == name);
 
+    // Creates the report, without a timeline, of the failed trial that represents a scenario.
     private FailureReport ReportOf(TestResult test) =>
         FailureExplainer.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = DescribeRate(test) };
 
+    // A line is a logical line of text, and a row is one piece of it after wrapping to the terminal's width.
     private void PrintText(string line) => PrintRows(console.Wrap(line).Split(Environment.NewLine));
 
     private void PrintLines(IEnumerable<ReportLine> lines) => PrintRows(console.Rows(lines));
@@ -262,6 +277,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         }
     }
 
+    // A trial is "not checked" if it neither passed nor failed. A scenario's tolerance lets it pass in spite of a few bad trials.
     private string DescribeRate(TestResult test)
     {
         string rate = test.Failed == 0

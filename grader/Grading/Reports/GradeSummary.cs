@@ -6,7 +6,11 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Formats the last lines of a grade: the points, the number of failed trials, and how much a grade without failures
 /// proves.</summary>
-/// <remarks>Scripts read the points from the last line, so both formats must keep them there.</remarks>
+/// <remarks>
+/// <para>Scripts read the points from the last line, so both <see cref="Line"/> and <see cref="ShortLines"/> must keep them there.</para>
+/// <para>A trial is <i>not checked</i> if it has neither passed nor failed, for example because a limit stopped it. Each entry in
+/// <c>result.Tests</c> is one scenario, and a scenario without points is optional.</para>
+/// </remarks>
 /// <param name="areOwnTests">Whether the scenarios are the student's own, which give no points.</param>
 internal sealed class GradeSummary(LabResult result, bool areOwnTests)
 {
@@ -34,7 +38,7 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
         (_failed == 0 ? $"no failure in {Count(_trials, "trial")}" : $"{_failed:N0} of {Count(_trials, "trial")} failed")
         + (_notChecked > 0 ? $", {_notChecked:N0} not checked" : "");
 
-    private bool IsClean => _failed == 0 && _trials > 0 && !result.Tests.Any(IsUndecided);
+    private bool IsClean => _failed == 0 && _trials > 0 && !result.Tests.Any(IsInconclusive);
 
     private bool HasFewTrials => IsClean && result.Tests.All(test => test.Trials <= FewTrials);
 
@@ -45,7 +49,7 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
         : null;
 
     private bool FailsOnlyInOptionalParts =>
-        !areOwnTests && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsUndecided(test)));
+        !areOwnTests && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsInconclusive(test)));
 
     /// <summary>Returns the whole summary as one long line, including the virtual and the real time.</summary>
     public string Line()
@@ -65,6 +69,7 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
         if (HasFewTrials) yield return "These are too few trials to find rare failures.";
         if (FailsOnlyInOptionalParts) yield return "Only optional parts have failures, which cost no points.";
         string last = $"{Points}; {Failures}.";
+        // If the last line would wrap on a small terminal, move the counts to a line of their own.
         if (last.Length > Screen.Width)
         {
             yield return $"{char.ToUpperInvariant(Failures[0])}{Failures[1..]}.";
@@ -74,6 +79,6 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
         yield return last;
     }
 
-    // Whether the scenario has run, but too many of its trials were not checked, which means that they neither passed nor failed.
-    private static bool IsUndecided(TestResult test) => test is { Verdict: TestVerdict.Inconclusive, Trials: > 0 };
+    // Whether the scenario has run, but too many of its trials were not checked.
+    private static bool IsInconclusive(TestResult test) => test is { Verdict: TestVerdict.Inconclusive, Trials: > 0 };
 }

@@ -7,6 +7,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Formats the points of a grade for the console: briefly, with a line for each part of the lab, or as a table with a row for each
 /// scenario.</summary>
+/// <remarks>A lab's scenarios (<c>result.Tests</c>) are grouped into parts A, B and so on. Text is written in Spectre.Console's markup, so
+/// names and titles must be escaped.</remarks>
 /// <param name="areOwnTests">Whether the scenarios are the student's own, which have neither parts nor points.</param>
 internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
 {
@@ -22,6 +24,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
     /// <summary>Returns a line for each part, with its points and its outcome.</summary>
     public IReadOnlyList<Markup> PartLines()
     {
+        // PartResult words a part's Points ("3 of 5") and its Outcome ("2 of 5 scenarios failed").
         var rows = Parts.Select(part => new PartResult(part.Part.Name, part.Tests) { Title = Truncate(part.Part.Title) }).ToList();
         return
         [
@@ -37,6 +40,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
     /// <summary>Returns a table with a bold row for each part, the part's scenarios below it, and a last row with the totals.</summary>
     public Table Scenarios()
     {
+        // An unchecked (Inconclusive) trial has neither passed nor failed. The column for such trials appears only if there are any.
         bool hasUncheckedTrials = result.Tests.Any(test => test.Inconclusive > 0);
         var table = new Table().Border(TableBorder.Simple).AddColumn("Scenario");
         string[] titles =

@@ -10,9 +10,11 @@ namespace Labs.Grader.Grading;
 /// failure.</summary>
 /// <remarks>
 /// <para>A replay runs the trial twice (<see cref="TrialReplay"/>). The <i>graded</i> run is untraced, as in a grade, and gives the result.
-/// The <i>traced</i> run gives the events. The two should be the same run, and the report warns if they are not.</para>
-/// <para>All output must go through the two private <c>Print</c> methods. They count the rows, so that <see cref="PrintReminder"/> knows
-/// whether the result has scrolled off the screen.</para>
+/// The <i>traced</i> run gives the events. The report warns if the two are not the same run, which it tells by their <i>trace hashes</i>:
+/// fingerprints of the events, which even an untraced run has.</para>
+/// <para>All output must go through the two private <c>Print</c> methods. They count the rows, so that <see cref="PrintReminder"/>, which
+/// must be called last, knows whether the result has scrolled off the screen. Text from the submission or from a file is untrusted, and
+/// <see cref="PlainText"/> makes it safe to print.</para>
 /// </remarks>
 /// <param name="events">Filters the events and formats them as lines.</param>
 /// <param name="place">Converts the paths in a text into ones that the reader can open.</param>
@@ -39,7 +41,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     /// <summary>Prints the trial.</summary>
     /// <param name="graded">The trial as it is graded, untraced.</param>
     /// <param name="traced">The same trial, traced.</param>
-    /// <param name="shown">The explanation of the traced run.</param>
+    /// <param name="shown">The explanation of the traced run. Its <c>Diagnosis</c> picks out the events that matter for a failure.</param>
     /// <param name="field">A field of the student's code whose changes are listed instead of the events; null to list the events.</param>
     /// <exception cref="InputException">The run has no such field.</exception>
     public void Print(Scenario scenario, TrialResult graded, TrialResult traced, ShownFailure shown, string? field)
@@ -53,12 +55,15 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
         // A trace includes what the submission has printed, so that output needs a block of its own only if there is no trace.
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
-        // The graded run uses optimized code, whose stack traces are inexact, so take them from the traced run.
+        // Details is usually a stack trace. The graded run's code is optimized, which makes its line numbers inexact. So Merge takes the
+        // stack trace from the traced run, unless the two runs have diverged.
         PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
         Print("");
         _resultReminder = new Reminder(ResultOf(scenario, graded));
         Print(_resultReminder.Lines);
+        // Body is the failure's report without the reason, which the result has just shown.
         if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
+        // Print the findings that cost no points.
         var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.FindAll(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
         if (omissionNote is not null) Print(omissionNote);
@@ -68,7 +73,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         WarnIfRunsDiffer(scenario, graded, traced);
     }
 
-    /// <summary>Prints a warning about the release with which the trial was first recorded.</summary>
+    /// <summary>Prints the warning that the trial may run differently now than in the release of Labs that recorded it.</summary>
     public void PrintCaveat(string caveat)
     {
         Print("");
@@ -98,16 +103,18 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
             Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
             Print($"The file recorded a different failure ({file.Kind}): {place.PathFor(PlainText.Line(file.Reason))}");
+        // A deviation is one fault or delay, and its key is its name. UnusedKeys are those of the file that never came up in this run.
         if (run.UnusedKeys.Count == 0) return;
         Print($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
         foreach (string key in run.UnusedKeys) Print($"  {PlainText.Line(key)}");
     }
 
-    /// <summary>Prints the steps of a <i>plan</i>, a saved list of a search's steps, that the run never reached.</summary>
+    /// <summary>Prints the steps of a <i>plan</i>, the saved operations and faults of a randomized trial, that the run never
+    /// reached.</summary>
     public void PrintUnreached(TrialResult result)
     {
-        // Compare the steps by number, and not by text. A hidden plan must run on every student's code, so its step may have run with
-        // another name for the message type.
+        // A run records each step that it takes as a deviation, and lists the plan's other steps in UnusedKeys. A step can be in both: the
+        // instructor's hidden plan runs on every student's code, whose message types have other names. So compare by number, not by text.
         var reached = PlanStep.In(result.Run.Deviations.Select(deviation => deviation.Key)).Select(step => step.Number);
         foreach (var step in PlanStep.In(result.Run.UnusedKeys).ExceptBy(reached, step => step.Number))
             Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
@@ -142,7 +149,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
             Print($"  | {place.PathFor(line)}");
     }
 
-    // Returns a sentence that says what was left out; null if nothing was.
+    // Prints the events. If mayCut is true, a long list is cut to an excerpt. Returns a sentence that says so; null if all were printed.
     private string? PrintEvents(IReadOnlyList<TraceEvent> listed, Diagnosis? diagnosis, bool mayCut)
     {
         string[] all = [.. events.Format(listed, diagnosis)];
@@ -152,7 +159,8 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
             return null;
         }
 
-        // A check may notice a wrong state or a wrong answer only much later. So end the excerpt at the first symptom, if one is known.
+        // The trial may fail long after things went wrong. So end the excerpt at the first symptom: a server's wrong state, or else a
+        // client's wrong result, or else the failure.
         var last = diagnosis?.Scene.FirstSymptom ?? listed[^1];
         string[] shown =
             [.. events.Format([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(EventLinesOnScreenMax)];
@@ -168,7 +176,8 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
     private void WarnIfRunsDiffer(Scenario scenario, TrialResult graded, TrialResult traced)
     {
-        // HostMeter stops a trial according to real processor time and memory, so the two runs can't be expected to match.
+        // A large trial stops by itself when it nears the limit of real processor time or memory, so the two runs can't be expected to
+        // match.
         if (HostMeter.HasEndedEarly(graded) || HostMeter.HasEndedEarly(traced))
         {
             Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
@@ -187,6 +196,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         Print("The reason may be a Log call with side effects, or code that behaves differently in each process.");
     }
 
+    // Returns the verdict and, unless the trial passed, its reason. The empty first argument of a ReportLine is its prefix.
     private List<ReportLine> ResultOf(Scenario scenario, TrialResult result)
     {
         string duration = $"after {TraceText.Time(result.Run.VirtualTime)} of virtual time";
