@@ -7,9 +7,9 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Shows the progress of a series of trials in <c>labs watch</c>, which would otherwise seem to hang for minutes.</summary>
 /// <remarks>In a terminal, one line below the other output is rewritten in place, and erased when the series ends. A pipe can't erase
-/// anything, so it only gets a line after each quarter of a long series.</remarks>
+/// anything, so it only gets a line after each quarter of a long series, such as all trials of a grade.</remarks>
 /// <param name="total">The number of trials.</param>
-/// <param name="isLong">Whether the series has all trials of a grade.</param>
+/// <param name="isLong">Whether a pipe gets progress lines. A terminal always shows the progress.</param>
 internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong) : IDisposable
 {
     private const int PercentPerPipedLine = 25;
@@ -25,6 +25,7 @@ internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong
         string count = $"{percent} % of {Quantity.Count(total, "trial")} done";
         if (console.Profile.Capabilities.Interactive)
         {
+            // IsMine marks a test that the student has written. Any other scenario belongs to a part of the lab, such as "B".
             string place = next.IsMine ? MyTests.Folder : $"part {next.Part}";
             Rewrite(CutToWindow($"{count}; {place}: {PlainText.Line(next.Title)}"));
         }

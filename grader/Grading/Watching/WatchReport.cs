@@ -10,10 +10,13 @@ namespace Labs.Grader.Grading;
 /// <summary>Composes the screens of <c>labs watch</c>, which tell the student after each save what fails, where, and what to do
 /// next.</summary>
 /// <remarks>
-/// <para>Each save starts a <i>round</i>, which may show several screens as its trials go on. A screen has a heading, the main message,
-/// warnings about the submission, and <i>standing lines</i> that are repeated on every screen, such as the parts that have passed.</para>
-/// <para>Methods named Show replace the screen. Methods named Add print one more line below it, and <see cref="WatchScreen"/> reserves room
-/// for only one such line. <i>Own tests</i> are those that the student writes in <c>my-tests</c>, as opposed to the lab's scenarios.</para>
+/// <para>Each save starts a <i>round</i>. The caller calls <see cref="BeginRound"/>, compiles the code, calls <see cref="WarnOf"/>, and
+/// then shows one screen after another as the trials go on. A screen has a heading, the main message, the warnings about the submission,
+/// and the <i>standing lines</i>, which are repeated on every screen, such as the lab's parts (A, B, ...) that have passed.</para>
+/// <para>Methods named Show replace the screen. Methods named Add print one more line below it. The caller must add at most one line to a
+/// screen, because <see cref="WatchScreen"/> reserves no room for more.</para>
+/// <para>A <i>line</i> is text of any length, and <i>rows</i> are text that is wrapped to the window. <see cref="WatchScreen"/> takes rows.
+/// <i>Own tests</i> are those that the student writes in <c>my-tests</c>, as opposed to the lab's scenarios.</para>
 /// </remarks>
 /// <param name="catalog">The repository, in which the diagram of a failed run is saved.</param>
 internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, string lab)
@@ -28,21 +31,20 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     private string[] _warnings = [];
     private string[] _ownTestLines = [];
 
-    /// <summary>The lines about the parts that have passed, which are on each screen.</summary>
+    /// <summary>The standing lines about the parts that have passed.</summary>
     public IReadOnlyList<string> PassedLines { get; set; } = [];
 
     /// <summary>Whether the tests in <c>my-tests</c> are still those that came with the lab.</summary>
     public bool AreOwnTestsExamples { get; set; }
 
-    /// <summary>The line from <see cref="WatchFilter"/>, which is on each screen; null if all of the lab's scenarios are run.</summary>
+    /// <summary>The standing line that says which scenarios the command's options have chosen; null if all of them are run.</summary>
     public string? FilterLine { get; init; }
 
     private string[] StandingLines => [.. PassedLines.Concat(_ownTestLines).Append(FilterLine).OfType<string>().Select(console.Wrap)];
 
     private string ScenarioNoun => FilterLine is null ? "scenario" : "chosen scenario";
 
-    /// <summary>Starts a round: restarts the heading's clock, and forgets the last round's warnings and its line about the own
-    /// tests.</summary>
+    /// <summary>Starts a round: restarts the heading's clock, and forgets the last round's warnings and own-test result.</summary>
     public void BeginRound()
     {
         (_roundStart, _warnings, _ownTestLines) = (Stopwatch.GetTimestamp(), [], []);
@@ -50,6 +52,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     }
 
     /// <summary>Creates the progress line below the screen. Dispose of it before anything else is shown.</summary>
+    /// <param name="isLong">Whether piped output gets progress lines, too. A terminal always shows the progress.</param>
     public WatchProgress BeginProgress(int trials, bool isLong) => new(console, trials, isLong);
 
     /// <summary>Puts the first few warnings about a submission on the following screens of this round.</summary>
@@ -67,7 +70,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
             1 => [one],
             _ => [several],
         };
-        Show(isLast ? [] : ["Now the lab's scenarios are run ..."], isLast ? NextStep : "");
+        Show(isLast ? [] : ["Now the lab's scenarios are run ..."], lastLine: isLast ? NextStep : "");
     }
 
     /// <summary>Adds a line about a problem with the student's own tests to this screen and to the rest of the round.</summary>
@@ -86,10 +89,10 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         : PlainText.Line($"The lab's {ScenarioNoun}s: {failure.Title} fails: {failure.ReasonText}"));
 
     /// <summary>Shows that the scenario that failed last has passed, and that the round continues.</summary>
-    public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
+    public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], lastLine: "");
 
-    /// <summary>Shows why the code can't run, such as compiler errors: as many whole errors as fit on the screen, but at least
-    /// one.</summary>
+    /// <summary>Shows the errors that keep the code from running: as many whole errors as fit on the screen, but at least one.</summary>
+    /// <param name="reason">All errors as one text, such as those of the compiler.</param>
     /// <param name="command">The command that lists all errors.</param>
     public void ShowRefusal(string reason, string command)
     {
@@ -105,27 +108,33 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         }
     }
 
-    /// <summary>Shows the report of a failed trial. It also writes files, such as the diagram (see
-    /// <see cref="ShownFailure.MarkAsFirstToFix"/>).</summary>
+    /// <summary>Shows the report of a failed trial, and saves the failure in the repository.</summary>
     /// <param name="replay">Runs the trial again, and records its events.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {
-        var graded = FailureReport.WithoutEvents(scenario, result);
-        var place = submission.InTerminal(catalog);
+        // The trial has recorded no events, so the report starts with little more than the reason for the failure.
+        var plainReport = FailureReport.WithoutEvents(scenario, result);
+        // The destination decides how paths are written, and which commands the report suggests.
+        var destination = submission.InTerminal(catalog);
         // For code that is not written yet, the report would suggest watch, which is already running. So suggest no command.
-        if (graded.IsUnwritten) place = place with { CommandsFor = (_, _) => [] };
-        var shown = ShownFailure.Of(scenario, graded, replay, place);
+        if (plainReport.IsUnwritten) destination = destination with { CommandsFor = (_, _) => [] };
+        // This replays the trial if its events could explain the failure, and adds the explanation to the report.
+        var shown = ShownFailure.Of(scenario, plainReport, replay, destination);
+        // This writes files: the diagram, the trial for a debugger, and the seed that the next grade tries first. It must precede Lines, so
+        // that the lines include the diagram's path.
         shown.MarkAsFirstToFix();
         string whose = AreOwnTestsExamples ? $"The example in {MyTests.Folder}: " : "Your own test: ";
-        var lines = shown.Lines(scenario.IsMine ? whose : "");
+        var lines = shown.Lines(prefix: scenario.IsMine ? whose : "");
         ShowRows([.. console.Rows(lines)], NextStep, reminder: [.. console.Rows(Reminder.TitleAndReason(lines))]);
     }
 
     /// <summary>Shows that the first trial of each scenario passed, and that more follow.</summary>
-    public void ShowQuickPass() => Show([$"One trial of each {ScenarioNoun} passes. Now all trials of a grade are run ..."], "");
+    public void ShowQuickPass() =>
+        Show([$"One trial of each {ScenarioNoun} passes. Now all trials of a grade are run ..."], lastLine: "");
 
     /// <summary>Shows that all scenarios passed.</summary>
     /// <param name="leftOut">The optional parts that are not written yet.</param>
+    /// <param name="notChecked">The number of trials that neither passed nor failed, for example because a limit stopped them.</param>
     public void ShowAllPassed(IEnumerable<string> leftOut, int notChecked, string gradeCommand) => Show(
         [
             $"Each {ScenarioNoun} passes, with as many trials as in a grade."
@@ -140,12 +149,13 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
 
     private void Show(IEnumerable<string> lines, string lastLine) => ShowRows([.. lines.Select(console.Wrap)], lastLine, reminder: []);
 
-    // If a screen is too tall for the terminal, its top scrolls out of sight. The warnings then go first, because they matter least. If
-    // even the main rows scroll, the screen ends with the reminder, which repeats a failure's title and reason.
+    // If a screen is too tall for the terminal, its top scrolls out of sight. The warnings matter least, so they then move to the top. If
+    // even the main rows scroll, the reminder is added at the bottom. It repeats a failure's title and reason.
     private void ShowRows(string[] rows, string lastLine, string[] reminder)
     {
         string[] heading = Heading();
         string[] warnings = [.. _warnings.Select(console.Wrap)];
+        // Scrolls is the opposite of Fits in a terminal, but always false for a pipe.
         if (!_screen.Scrolls(heading, rows, warnings, StandingLines))
             _screen.Show([heading, rows, warnings, StandingLines], lastLine);
         else

@@ -11,6 +11,7 @@ namespace Labs.Grader.Grading;
 /// writes.</remarks>
 internal sealed partial class WatchScreen(IAnsiConsole console)
 {
+    // A pipe has no height, so it is assumed to have that of a classic terminal.
     private const int PipeHeight = 24;
 
     // The rows needed below the blocks: the last line, one line that the caller may add later, and the cursor's row.
@@ -27,7 +28,7 @@ internal sealed partial class WatchScreen(IAnsiConsole console)
     /// <summary>Replaces a terminal's screen with a temporary line. A pipe gets nothing, because it couldn't erase the line.</summary>
     public void ShowMeanwhile(string line)
     {
-        if (_isTerminal) Show([], line);
+        if (_isTerminal) Show(blocks: [], end: line);
     }
 
     /// <summary>Replaces the screen. An empty row follows each block that has rows.</summary>
@@ -35,7 +36,7 @@ internal sealed partial class WatchScreen(IAnsiConsole console)
     public void Show(string[][] blocks, string end)
     {
         if (_isTerminal) console.Clear();
-        // Writing a block line by line would flicker.
+        // Writing a block line by line would flicker. PrintWrapped prints text as it is, whereas Print wraps it first.
         foreach (string[] block in blocks.Where(block => block.Length > 0))
             console.PrintWrapped(string.Join(Environment.NewLine, block.Append("")));
         if (end.Length > 0) console.Print(end);

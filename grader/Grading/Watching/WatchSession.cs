@@ -6,11 +6,15 @@ namespace Labs.Grader.Grading;
 /// <summary>The loop of <c>labs watch</c>, which compiles and tests a student's code on every save, and shows the first failure.</summary>
 /// <remarks>
 /// <para>Each save starts a <i>round</i>, which is abandoned at the next save. For fast feedback, the compiler and the worker processes
-/// stay alive between rounds, and only outdated builds are recompiled. A <i>quick</i> run, with one trial of each scenario, comes before a
-/// <i>full</i> run, with as many trials as in a grade. Both stop at the first failure.</para>
-/// <para>There are two sets of tests: the lab's scenarios, and the <i>own tests</i>, which the student has written. Usually the lab's
-/// scenarios get the detailed report, and a failure of the own tests gets one line (<see cref="ShowLab"/>). A student who saves the own
-/// tests is working on them, so the roles are swapped until those tests pass (<see cref="ShowOwnTestsFirst"/>).</para>
+/// stay alive between rounds. A round compiles what is outdated, and then runs the lab's scenarios up to the first failure:</para>
+/// <list type="number">
+/// <item>The scenario that failed last, if any, with all its trials.</item>
+/// <item>The <i>quick</i> run, with one trial of each scenario.</item>
+/// <item>The <i>full</i> run, with as many trials as in a grade.</item>
+/// </list>
+/// <para>The student may also write <i>own tests</i>. Usually the lab's scenarios get the detailed report, and a failure of the own tests
+/// gets one line (<see cref="RunAndShowLab"/>). A student who saves the own tests is working on them, so the roles are swapped until those
+/// tests pass (<see cref="RunAndShowOwnTestsFirst"/>).</para>
 /// <para>A run that a save has interrupted returns no failure, just like a run that has passed. So check
 /// <see cref="SourceWatcher.HasChanges"/> before showing or recording a pass, as <see cref="OutcomeOf"/> does.</para>
 /// </remarks>
@@ -18,9 +22,11 @@ internal sealed class WatchSession : IDisposable
 {
     private readonly CompilerClient _compiler;
     private readonly WorkerPool _pool;
+
+    // A lab's scenarios are grouped into parts: "A", "B" and so on. This remembers, across rounds, which parts have passed.
     private readonly PassedParts _passedParts = new();
 
-    // The lab's optional parts, such as "D", whose code this round has found to be unwritten.
+    // The optional parts whose code this round has found to be unwritten.
     private readonly SortedSet<string> _leftOutParts = [];
 
     private readonly BuiltSuite _suite;
@@ -29,6 +35,8 @@ internal sealed class WatchSession : IDisposable
     private readonly WatchReport _report;
     private readonly SuggestedCommands _commands;
     private readonly SourceWatcher _files;
+
+    // Each of these runs one set of tests, and remembers the trial that failed last in that set.
     private readonly WatchTrials _labTrials;
     private readonly WatchTrials _ownTrials;
 
@@ -36,6 +44,7 @@ internal sealed class WatchSession : IDisposable
     private LoadedSubmission? _submission;
     private MyTestsBuild? _ownTests;
 
+    // Whether the own tests, and not the lab's scenarios, get the detailed report.
     private bool _areOwnTestsFirst;
 
     /// <summary>Prepares the session.</summary>
@@ -51,12 +60,13 @@ internal sealed class WatchSession : IDisposable
         _files = new SourceWatcher(choice, suite.Suite.Lab);
         _labTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
-            // Ignore a scenario that gives no points and fails only because its code is unwritten. But if no chosen scenario gives points,
-            // the student is about to write that optional code, and wants to see the failure.
+            // FailureReport.IsLeftOut is true for a scenario that gives no points and fails only because its code is unwritten. The run
+            // goes on after such a failure, and calls LeftOut. But if no chosen scenario gives points, the student is about to write that
+            // optional code, and wants to see the failure.
             IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
             LeftOut = scenario => _leftOutParts.Add(scenario.Part),
         };
-        // Likewise, report an own test that needs unwritten code only while the student is working on the own tests.
+        // Likewise, ignore an own test that needs unwritten code, unless the student is working on the own tests.
         _ownTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
             IsLeftOut = (scenario, result) => !_areOwnTestsFirst && FailureReport.IsLeftOut(scenario, result),
@@ -91,12 +101,13 @@ internal sealed class WatchSession : IDisposable
     // Discards the builds that the last save has made outdated, and decides which set of tests gets the detailed report.
     private void PrepareRound(bool isFirstRound)
     {
+        // TakeSnapshot updates the fingerprints of the solution (Sources) and of the own tests (MyTests), and resets HasChanges.
         var before = _files.Fingerprints;
         _files.TakeSnapshot();
         bool areOwnTestsSaved = !isFirstRound && before.MyTests != _files.Fingerprints.MyTests;
         if (before.Sources != _files.Fingerprints.Sources) _submission = null;
 
-        // The own tests keep the report only if they compiled. Otherwise their error would hide the effect of every change to the solution.
+        // The own tests stay first only if they compiled. Otherwise their error would hide the effect of every change to the solution.
         bool doOwnTestsStayFirst = _areOwnTestsFirst && _ownTests is not null;
         _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || doOwnTestsStayFirst;
         bool doOwnTestsUseOldCode = _submission is null && _ownTests is { UsesSubmission: true };
@@ -106,26 +117,28 @@ internal sealed class WatchSession : IDisposable
     private void RunRound(CancellationToken cancel)
     {
         _leftOutParts.Clear();
+        // Until the code has compiled, there is no hash of the sources, and each pass is shown as "before your last change".
         _report.PassedLines = [.. _passedParts.Lines(sourceHash: null)];
         try
         {
+            // Load compiles the code, and throws InputException for the student's errors. WithTerminalPaths only adapts their paths.
             _submission ??= LoadedSubmission.WithTerminalPaths(_suite, _choice,
                 () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
             _report.WarnOf(_submission);
             _report.PassedLines = [.. _passedParts.Lines(_submission.SourceHash)];
-            if (_areOwnTestsFirst) ShowOwnTestsFirst(_submission, cancel);
-            else ShowLab(_submission, alsoRunsOwnTests: true, cancel);
+            if (_areOwnTestsFirst) RunAndShowOwnTestsFirst(_submission, cancel);
+            else RunAndShowLab(_submission, alsoRunsOwnTests: true, cancel);
         }
         catch (InputException error)
         {
-            _report.ShowRefusal(error.Message, _commands.Check());
+            _report.ShowRefusal(error.Message, command: _commands.Check());
         }
     }
 
     // Runs the lab's scenarios and reports on them. The quick run finds most failures within a second or two, so the full run comes last.
-    private void ShowLab(LoadedSubmission submission, bool alsoRunsOwnTests, CancellationToken cancel)
+    private void RunAndShowLab(LoadedSubmission submission, bool alsoRunsOwnTests, CancellationToken cancel)
     {
-        var quick = RunLabQuickly(submission, _report.ShowFixed, cancel);
+        var quick = RunLabQuickly(submission, onFixed: _report.ShowFixed, cancel);
         if (quick is Superseded) return;
         if (quick is Failed failed)
         {
@@ -147,17 +160,17 @@ internal sealed class WatchSession : IDisposable
         if (full is Passed) _report.ShowAllPassed(_leftOutParts, _labTrials.NotChecked, _commands.Grade());
     }
 
-    // Reports on the own tests. If they pass, the lab's scenarios get the report back at once; otherwise the lab gets only one line.
-    private void ShowOwnTestsFirst(LoadedSubmission submission, CancellationToken cancel)
+    // If the own tests pass, the lab's scenarios get the detailed report in the same round. Otherwise the lab gets only one line.
+    private void RunAndShowOwnTestsFirst(LoadedSubmission submission, CancellationToken cancel)
     {
-        var outcome = ShowOwnTests(submission, cancel);
+        var outcome = RunAndShowOwnTests(submission, cancel);
         if (outcome is Passed) _areOwnTestsFirst = false;
         if (outcome is Superseded || _scenarios.Count == 0) return;
-        if (outcome is Passed) ShowLab(submission, alsoRunsOwnTests: false, cancel);
+        if (outcome is Passed) RunAndShowLab(submission, alsoRunsOwnTests: false, cancel);
         else AddLabSummaryLine(submission, cancel);
     }
 
-    private Outcome ShowOwnTests(LoadedSubmission submission, CancellationToken cancel)
+    private Outcome RunAndShowOwnTests(LoadedSubmission submission, CancellationToken cancel)
     {
         try
         {
@@ -170,7 +183,7 @@ internal sealed class WatchSession : IDisposable
         }
         catch (InputException error)
         {
-            _report.ShowRefusal(error.Message, $"{_commands.Grade()} --mine");
+            _report.ShowRefusal(error.Message, command: $"{_commands.Grade()} --mine");
             return new Refused();
         }
     }
@@ -189,6 +202,7 @@ internal sealed class WatchSession : IDisposable
         if (_files.HasChanges) return;
         var terminal = submission.InTerminal(_choice.Catalog);
         var failed = outcome as Failed;
+        // This builds a short report without replaying the trial. Adapt rewrites its paths and commands for the terminal.
         _report.AddLabLine(
             failed is null ? null : terminal.Adapt(failed.Scenario, FailureReport.WithoutEvents(failed.Scenario, failed.Result)));
     }
@@ -208,14 +222,14 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    // The student is probably fixing the scenario that failed last, so that scenario runs first, with all its trials. If it passes, onFixed
-    // is called, and the quick run follows.
+    // The student is probably fixing the scenario that failed last, so that scenario runs first: the failed seed, and then all its trials.
+    // If they pass, onFixed is called, and the quick run follows.
     private Outcome RunLabQuickly(LoadedSubmission submission, Action<Scenario> onFixed, CancellationToken cancel)
     {
         if (_labTrials.LastAmong(_scenarios) is { } lastFailed)
         {
             var rerun = OutcomeOf(_labTrials.RunAgain(submission.Job, lastFailed, cancel));
-            if (rerun is Failed failed) RecordParts(submission, [], isQuick: true, (failed.Scenario, failed.Result));
+            if (rerun is Failed failed) RecordParts(submission, scenarios: [], isQuick: true, (failed.Scenario, failed.Result));
             if (rerun is not Passed) return rerun;
             Records?.ForgetFailure(lastFailed, submission.SourceHash, isQuick: false);
             onFixed(lastFailed);
@@ -232,17 +246,19 @@ internal sealed class WatchSession : IDisposable
         return OutcomeOf(failure);
     }
 
-    // Records which parts have passed or failed, for the screen and for 'labs status'. The scenarios ran in order, so those before the
-    // failure have passed. A part counts as passed only if all its scenarios have passed, so never if the user has filtered some of them
-    // out.
+    // Records which parts have passed or failed, for the screen (_passedParts) and for 'labs status' (Records). Each result is stored with
+    // the hash of the sources, so that it can be recognized as outdated later.
     private void RecordParts(
         LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {
         if (_files.HasChanges) return;
+        // The scenarios ran in order, so those before the failure have passed.
         var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario)
             .Where(scenario => !_leftOutParts.Contains(scenario.Part))
             .ToHashSet();
+        // Remove these scenarios' stored failures. If the user has chosen only some scenarios, no result of the whole part replaces them.
         foreach (var scenario in passed) Records?.ForgetFailure(scenario, submission.SourceHash, isQuick);
+        // Go through the whole suite, so that a part doesn't count as passed if some of its scenarios were not chosen.
         foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
         {
             if (!part.All(passed.Contains)) continue;
@@ -254,7 +270,7 @@ internal sealed class WatchSession : IDisposable
         if (failure is var (failed, result))
         {
             var watchOutcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Records?.Store(failed.Part, submission.SourceHash, watchOutcome, failed.Name);
+            Records?.Store(failed.Part, submission.SourceHash, watchOutcome, scenario: failed.Name);
             _passedParts.Remove(failed.Part);
         }
 
@@ -264,6 +280,7 @@ internal sealed class WatchSession : IDisposable
     private bool AreOwnTestsExamples() =>
         Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
 
+    // Compiles the own tests if needed, and returns a copy of the submission that can run them. Throws InputException for their errors.
     private (LoadedSubmission Submission, IReadOnlyList<Scenario> Scenarios) LoadOwnTests(
         LoadedSubmission submission, CancellationToken cancel)
     {

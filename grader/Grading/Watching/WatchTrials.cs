@@ -12,11 +12,14 @@ internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchRep
     // Checking for a save reads the file system, so it is not done after every trial.
     private static readonly TimeSpan FileCheckPeriod = TimeSpan.FromMilliseconds(100);
 
+    // The trial that failed last; null if none has failed, or once its rerun has passed.
     private (string Scenario, ulong Seed)? _last;
-    private UncheckedTrials _unchecked = new();
+
+    // Counts the trials that neither passed nor failed, for example because a limit stopped them.
+    private UncheckedTrials _inconclusive = new();
 
     /// <summary>The number of inconclusive trials in the last run.</summary>
-    public int NotChecked => _unchecked.Count;
+    public int NotChecked => _inconclusive.Count;
 
     /// <summary>Decides whether to ignore a trial that didn't pass, such as one that needs optional code that is not written yet.</summary>
     public required Func<Scenario, TrialResult, bool> IsLeftOut { get; init; }
@@ -30,6 +33,7 @@ internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchRep
 
     /// <summary>Reruns the seed that failed last, and then all trials of its scenario. If they pass, the failure is forgotten.</summary>
     /// <param name="last">The scenario that <see cref="LastAmong"/> has returned.</param>
+    /// <returns>The first failure; null if there is none, or if a file was saved.</returns>
     public (Scenario Scenario, TrialResult Result)? RunAgain(WorkerJob job, Scenario last, CancellationToken cancel)
     {
         var failure = RunTrials(job, [(last, _last!.Value.Seed), .. Trials(last, last.Trials)], isLong: false, cancel);
@@ -49,15 +53,16 @@ internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchRep
     {
         using var progress = report.BeginProgress(trials.Count, isLong);
         if (trials.Count > 0) progress.Show(done: 0, trials[0].Scenario);
-        _unchecked = new UncheckedTrials();
+        _inconclusive = new UncheckedTrials();
         var sinceFileCheck = Stopwatch.StartNew();
-        var results = pool.RunInOrder(job, trials.Select(trial => new TrialRequest(trial.Scenario.Name, 0, trial.Seed)), cancel);
+        // RunInOrder is lazy: it runs a few trials in parallel whenever the loop needs more results. So leaving the loop stops the trials.
+        var results = pool.RunInOrder(job, trials.Select(trial => new TrialRequest(trial.Scenario.Name, Number: 0, trial.Seed)), cancel);
         foreach (var (index, result) in results.Index())
         {
             var scenario = trials[index].Scenario;
-            _unchecked.Add(scenario, result);
-            // A failed trial stops the run. An inconclusive trial does so only if the scenario could no longer pass in a grade.
-            if (!_unchecked.MayGoOn(scenario, result))
+            _inconclusive.Add(scenario, result);
+            // MayGoOn is false after a failed trial, and after so many inconclusive ones that the scenario could not pass in a grade.
+            if (!_inconclusive.MayGoOn(scenario, result))
             {
                 if (!IsLeftOut(scenario, result))
                 {
@@ -74,6 +79,7 @@ internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchRep
             sinceFileCheck.Restart();
         }
 
+        // RunInOrder ends silently if it is canceled, which must not look like a pass.
         cancel.ThrowIfCancellationRequested();
         return null;
     }

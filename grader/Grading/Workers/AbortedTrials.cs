@@ -7,7 +7,7 @@ namespace Labs.Grader.Grading;
 /// memory, or because the process died.</summary>
 /// <remarks>The grader makes up such a result in the worker's place, so it has no trace hash, virtual time or counts. It also depends on
 /// the machine, and a rerun may end differently. A trial that didn't run because the <see cref="TimeBudget"/> was spent is reported as a
-/// hang, so it matches, too.</remarks>
+/// hang, so it also counts as aborted.</remarks>
 internal static class AbortedTrials
 {
     /// <summary>The failure's reason if the operating system or another program killed the process, usually for lack of memory.</summary>

@@ -20,6 +20,7 @@ internal sealed class FailureCutoff(Func<IReadOnlyList<TrialResult>, bool> areEn
     /// <summary>Whether the scenario has failed often enough to end.</summary>
     public bool IsReached => LastTrial < NoEnd;
 
+    /// <summary>Records the result of the trial with the given number. Call it at most once for each trial.</summary>
     public void Add(int trial, TrialResult result)
     {
         if (result.Verdict != Verdict.Failed || trial > LastTrial) return;

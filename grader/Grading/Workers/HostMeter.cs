@@ -6,7 +6,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Warns a large trial that its process is running out of processor time or memory, so that it can stop by itself.</summary>
 /// <remarks>A <i>large</i> trial is a stress test, with many operations or much data. If the grader killed it at a limit, a slow but
 /// correct solution would fail. So the trial polls <see cref="IsNearLimit"/>, and can end early as inconclusive. The warning comes well
-/// before the real limits, because the trial must still finish its pending operations and check its history. If that hangs, the trial is
+/// before the real limits, because the trial must still finish its pending operations and check their results. If that hangs, the trial is
 /// killed and fails as usual.</remarks>
 /// <param name="time">The processor time, from now on, after which the trial should end.</param>
 internal sealed class HostMeter(TimeSpan time)
@@ -14,6 +14,7 @@ internal sealed class HostMeter(TimeSpan time)
     // A trial polls thousands of times per second, and each measurement is a system call, so measurements are throttled.
     private const int MeasurePeriodMilliseconds = 10;
 
+    // In a worker process, the available memory is the heap limit that the grader has set.
     private static readonly long HalfOfHeap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
     private readonly TimeSpan _cpuDeadline = Environment.CpuUsage.TotalTime + time;

@@ -33,7 +33,7 @@ internal sealed class QueueRunner(
             RunPass(cancel);
 
             // A trial that is repeated to check determinism must not run in the same process as before. If ready trials are left over, no
-            // current worker was allowed to take them, so they need new processes.
+            // current worker was allowed to take them, so they need new processes. Check this before EndPass, which readies more trials.
             bool needsNewWorkers = queue.HasReadyTrials;
             queue.EndPass(retry: (request, first) => retries.RetryIfKilled(first, _table.Job, request, cancel));
             if (needsNewWorkers) supervisor.ReleaseWorkers();
@@ -51,6 +51,7 @@ internal sealed class QueueRunner(
         void RunThread(int workerIndex, CancellationToken stop)
         {
             bool isEager = workerIndex < EagerWorkers;
+            // WorkerAt is null if this index has no process. RunIn then starts one.
             bool needsStart = supervisor.WorkerAt(workerIndex) is null;
             if (!isEager && needsStart && _table.Trials.Count <= ShortQueueMax) eagerWorkersDone.Wait(StartDelay, stop);
 
@@ -67,8 +68,9 @@ internal sealed class QueueRunner(
             // The run may have started or ended the process, so look the worker up again.
             queue.Finish(trialIndex, result, supervisor.WorkerAt(workerIndex));
 
-            // To find a failure soon, the caller may have interleaved the scenarios' trials. But all trials share a time budget. If it ran
-            // out in that order, every scenario would be unfinished and fail, whereas in the usual order only the last scenarios do.
+            // To find a failure soon, the caller may have interleaved the scenarios' trials. But all trials share a time budget, and
+            // running out of it in that order would fail every scenario. So at an early warning, go back to one scenario after another,
+            // where only the last scenarios would fail.
             if (supervisor.Budget.MayRunOut) queue.RestoreOrder();
             afterTrial?.Invoke(workerIndex, cancel);
         }

@@ -15,6 +15,8 @@ namespace Labs.Grader.Grading;
 internal sealed class ScenarioProgress
 {
     /// <summary>The number of costly trials after which a scenario ends early.</summary>
+    /// <remarks>It must not exceed <see cref="TestResult.FailuresMax"/>, because a stored result lists only that many failures, and
+    /// <see cref="HasEndedAsCostly"/> counts them.</remarks>
     public const int CostlyMax = 3;
 
     private static readonly FailureKind[] CostlyKinds = [.. AbortedTrials.Kinds, FailureKind.BusyLoop];
@@ -29,10 +31,11 @@ internal sealed class ScenarioProgress
     /// <remarks>It doesn't see the results that were added before this property was set.</remarks>
     public FailureCutoff? FailureRule { get; set; }
 
-    /// <summary>Whether a trial is costly: its process was killed at a limit, or the simulator had to stop an endless loop.</summary>
+    /// <summary>Whether a trial is costly: its process was killed or died, or the simulator had to stop an endless loop.</summary>
     public static bool IsCostly(TrialResult result) => result.Run.Failure is { } failure && CostlyKinds.Contains(failure.Kind);
 
-    /// <summary>Whether the failures that a stored result lists are enough costly trials to end its scenario.</summary>
+    /// <summary>Whether a scenario's stored result lists enough costly trials to have ended the scenario early.</summary>
+    /// <remarks>A stored result has the kinds of failure as text, which <c>KindName</c> produces.</remarks>
     public static bool HasEndedAsCostly(TestResult test) =>
         test.Failures.Count(failure => CostlyKinds.Select(FailureReport.KindName).Contains(failure.Kind)) >= CostlyMax;
 

@@ -18,8 +18,8 @@ internal sealed class StartupCost
     /// <param name="used">The worker's processor time from the request to the report.</param>
     public TimeSpan Deduct(TimeSpan used, TrialReport report)
     {
-        // A trial that leaves a thread behind forces a restart of the worker, however many workers there are. That is the submission's
-        // fault, so the trial pays for one warm-up: the time that was waived for this worker.
+        // HasLeftovers means that the trial has left a thread behind, so the worker must be replaced. The new worker's warm-up is the
+        // submission's fault. So the trial pays for one warm-up, estimated as the time that was waived for this worker.
         if (report.HasLeftovers) return used + _waivedTotal;
 
         var startup = _hasLoaded ? report.JitTime : report.JitTime + LoadingAllowance;

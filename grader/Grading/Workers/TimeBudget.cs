@@ -17,22 +17,23 @@ namespace Labs.Grader.Grading;
 /// </remarks>
 internal sealed class TimeBudget(TimeSpan total)
 {
-    /// <summary>No limit, for single trials that the user starts. A grade replaces this value with the result of
-    /// <see cref="TotalFor"/>.</summary>
+    /// <summary>The total that means no limit. A grade uses <see cref="TotalFor"/> instead.</summary>
     public static readonly TimeSpan Unlimited = TimeSpan.MaxValue;
 
     // The budget has room for this many trials that hang, which is enough to show the problem.
     private const int HangsMax = 20;
 
-    // The budget of the large trials is the total divided by this.
+    // The large trials get the total divided by this, on top of the total.
     private const int LargeTrialsDivisor = 3;
 
+    // The warning must come early, because the grader reacts to it by reordering the remaining trials, which helps only if time is left.
     private const int MayRunOutDivisor = 20;
 
     private readonly ConcurrentDictionary<string, int> _costlyRunsByScenario = new();
     private long _spentTicks;
     private long _largeTrialTicks;
 
+    /// <summary>Whether the main budget is spent, so that no more trials run.</summary>
     public bool IsSpent => Interlocked.Read(ref _spentTicks) >= total.Ticks;
 
     /// <summary>Whether the large trials' budget is spent. From then on, a trial ends early as soon as it becomes large.</summary>
@@ -49,8 +50,8 @@ internal sealed class TimeBudget(TimeSpan total)
     }
 
     /// <summary>Calculates the budget of a submission: time for some hangs, plus an allowance for each trial.</summary>
-    /// <remarks>The allowance is a multiple of the reference solution's mean time, but at least
-    /// <see cref="TimeLimits.TrialMean"/>.</remarks>
+    /// <remarks>The allowance is a multiple of <c>TrialCost</c>, the mean time of a trial with the reference solution. It is at least
+    /// <see cref="TimeLimits.TrialMean"/>, which also applies if the lab states no cost.</remarks>
     /// <param name="limit">The time limit of one trial.</param>
     public static TimeSpan TotalFor(Lab lab, int trials, TimeSpan limit)
     {
@@ -61,12 +62,13 @@ internal sealed class TimeBudget(TimeSpan total)
     /// <summary>Charges the cost of a run to the budget, unless the run is exempt.</summary>
     public void Charge(TrialRequest request, TrialResult result, TimeSpan cost, bool isRetry)
     {
-        // A traced run only serves a report, and must not cost points.
+        // A run that records its events only serves a report, and must not cost points.
         if (request.KeepTrace) return;
         if (ScenarioProgress.IsCostly(result) && !isRetry)
         {
-            // A costly run is one that was killed, died or had an endless loop. By the time one is noticed, all other workers may be stuck
-            // in the same scenario. So only the scenario's first such run is charged, apart from retries.
+            // A costly run was killed, died or had an endless loop. By the time the first is noticed, all other workers may be stuck in the
+            // same scenario, and charging them all would punish having many workers. So only the scenario's first costly run is charged.
+            // Retries, which repeat a killed trial with higher limits, are always charged.
             int costlyRuns = _costlyRunsByScenario.AddOrUpdate(request.Scenario, 1, (_, before) => before + 1);
             if (costlyRuns > 1) return;
         }
@@ -81,5 +83,5 @@ internal sealed class TimeBudget(TimeSpan total)
         FailureKind.Hang,
         $"not run: earlier trials used up the {total.TotalSeconds:0} s for all trials together; "
             + "to run only one scenario, add --scenario NAME",
-        TimeSpan.Zero));
+        At: TimeSpan.Zero));
 }

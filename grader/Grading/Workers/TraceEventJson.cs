@@ -7,7 +7,8 @@ namespace Labs.Grader.Grading;
 /// <summary>Serializes a trace event as a JSON array without property names, for the reports of a worker process.</summary>
 /// <remarks>With the names repeated in every event, the trace of a long run would fill the worker's memory. Values are identified only by
 /// position, so <see cref="Write"/> and <see cref="Read"/> must list them in the same order. Add any new property of
-/// <see cref="TraceEvent"/> to both methods, and to <c>TraceEventJsonTests</c>.</remarks>
+/// <see cref="TraceEvent"/> to both methods, and to <c>TraceEventJsonTests</c>. The worker is the same program as the grader, and this
+/// JSON is never stored, so the order may change freely.</remarks>
 internal sealed class TraceEventJson : JsonConverter<TraceEvent>
 {
     public override void Write(Utf8JsonWriter writer, TraceEvent value, JsonSerializerOptions options)
@@ -29,6 +30,7 @@ internal sealed class TraceEventJson : JsonConverter<TraceEvent>
         writer.WriteNumberValue(value.Call);
         writer.WriteNumberValue(value.WrittenIn);
         writer.WriteNumberValue(value.Size);
+        // Content is an unsigned 64-bit hash. The casts here and in Read keep all its bits.
         writer.WriteNumberValue((long)value.Content);
         WriteLine(writer, value.Source);
         WriteLine(writer, value.Caller);
@@ -42,8 +44,10 @@ internal sealed class TraceEventJson : JsonConverter<TraceEvent>
 
     public override TraceEvent Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
+        // Each Read helper consumes the next value, so the order of the arguments and initializers below matters.
         var at = TimeSpan.FromTicks(ReadNumber(ref reader));
-        var traceEvent = new TraceEvent(at, ReadText(ref reader) ?? "", ReadText(ref reader) ?? "", ReadText(ref reader) ?? "")
+        var traceEvent = new TraceEvent(
+            at, Node: ReadText(ref reader) ?? "", Kind: ReadText(ref reader) ?? "", Text: ReadText(ref reader) ?? "")
         {
             Value = ReadText(ref reader),
             Peer = ReadText(ref reader),

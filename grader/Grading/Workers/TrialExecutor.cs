@@ -10,14 +10,21 @@ namespace Labs.Grader.Grading;
 /// <para>It loads the lab's <i>suite</i>, which is its set of scenarios, and the submission (a <see cref="Subject"/>). Both are loaded on
 /// first use and kept for later trials, because loading is slow. A request may bring another build of the submission, or scenarios that the
 /// student has written. <see cref="TrialRunner"/> runs the trial itself, as it does for <c>dotnet test</c>.</para>
-/// <para>A change must preserve this: the report of an error says whose fault it is. A submission that can't be loaded is <i>rejected</i>.
-/// One that lacks something fails only the trials that need it. Any other exception from the runner is an error of Labs or of the suite,
-/// and must not cost points.</para>
+/// <para>A change must preserve this: the report of an error says whose fault it is.</para>
+/// <list type="bullet">
+/// <item>A submission that can't be loaded is <c>Rejected</c> as a whole.</item>
+/// <item>A submission that lacks something, such as a class, fails only the trials that need it.</item>
+/// <item>Any other exception from the runner is an error of the framework or the suite (<c>Broken</c>), and must not cost points.</item>
+/// </list>
 /// </remarks>
 internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 {
     private readonly Lazy<Suite> _suite = suite ?? new(() => BuiltSuite.Load(job.Suite));
+
+    // Images are the submission's compiled assemblies. Models names the earlier labs whose code the suite replaces with test doubles.
     private Lazy<Subject> _subject = new(() => Subject.Load(job.Images).WithModels(job.Models));
+
+    // The student's own tests, and the suite that is loaded from them on first use.
     private MyTests? _myTests = job.MyTests;
     private Suite? _mySuite;
 
@@ -31,6 +38,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
         if (request.MyTests is { } tests) (_myTests, _mySuite) = (tests, null);
     }
 
+    /// <summary>Runs a trial on the current build. If the request may bring a new build, call <see cref="Load"/> first.</summary>
     public TrialReport Answer(TrialRequest request)
     {
         // The meter lets a large trial (a stress test) stop itself before the grader would kill its process at a limit.
@@ -84,8 +92,9 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
     // The submission lacks something that the scenario needs, such as a class. That is an ordinary failure, so other scenarios still run.
     private static TrialResult FailAsIncomplete(ulong seed, SubjectException error)
     {
+        // IsUnwritten means that no class implements the required interface. With MissingClass, reports then say "not written yet".
         var violation = new Violation(error.Message) { Topic = error.IsUnwritten ? ViolationTopic.MissingClass : ViolationTopic.Other };
-        return TrialResult.WithoutRun(seed, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero));
+        return TrialResult.WithoutRun(seed, Failure.Of(FailureKind.Exception, violation, at: TimeSpan.Zero));
     }
 }
 

@@ -15,6 +15,7 @@ namespace Labs.Grader.Grading;
 internal static class Worker
 {
     /// <summary>Runs trials until the grader closes the pipe.</summary>
+    /// <param name="side">This process's ends of the two pipes to the grader, and the protections that its sandbox has.</param>
     /// <returns>The exit status if the pipe closes before a job arrives. After that, this method never returns: the inbox kills the process
     /// when the pipe closes, even in the middle of a trial.</returns>
     public static int Run(ChildSide side)
@@ -24,6 +25,7 @@ internal static class Worker
 
         var inbox = new OrderInbox<TrialRequest>(side.Incoming);
         var executor = new ExactExecutor(job);
+        // SandboxFeatures are flags. If a required protection is missing, each request gets an error instead of running the submission.
         var missing = job.RequiredSandbox & ~side.Sandbox;
         while (true)
         {
@@ -38,9 +40,10 @@ internal static class Worker
         }
     }
 
-    // Whether a thread of the submission may still exist, so that the grader must replace this process. .NET can't abort a thread, so the
-    // simulator blocks ("parks") a thread that is stuck in an endless loop. That can happen even in a trial that passes, if the thread is
-    // that of a crashed node. And code that has left the simulation may run on the thread pool forever.
+    // Whether a thread of the submission may still exist, so that the grader must replace this process. There are two cases:
+    // - .NET can't abort a thread, so the simulator blocks ("parks") a thread that is stuck in an endless loop. If the thread belongs to a
+    //   crashed node, the trial may even pass.
+    // - LeftSimulation means that the code used real threads or timers, for example. It may then run on the thread pool forever.
     private static bool HasLeftovers(TrialReport report) =>
         StepBudget.ParkedThreads > 0 || report.Result?.Run.Failure?.Kind == FailureKind.LeftSimulation;
 }
@@ -53,6 +56,7 @@ internal static class Worker
 internal sealed partial class WorkerJson : JsonSerializerContext;
 
 /// <summary>The suite and the submission that a worker runs.</summary>
+/// <param name="Suite">The paths of the lab's compiled tests.</param>
 /// <param name="Images">The compiled submission: the lab's assembly, then those of the labs that it builds on.</param>
 internal sealed record WorkerJob(SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images)
 {

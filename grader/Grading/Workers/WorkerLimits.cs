@@ -18,6 +18,7 @@ internal sealed record WorkerLimits(TimeSpan Time, long Memory)
     /// <summary>The time limit for all trials of a submission together.</summary>
     public TimeSpan TotalTime { get; init; } = TimeBudget.Unlimited;
 
-    /// <summary>Twice the limits of one trial, for the retry of a trial that was killed. <see cref="TotalTime"/> is not copied.</summary>
+    /// <summary>Twice the limits of one trial, for the retry of a trial that was killed.</summary>
+    /// <remarks><see cref="TotalTime"/> is not copied. A retry is charged to the same budget as the first run.</remarks>
     public WorkerLimits Twice => new(Time * 2, Memory * 2);
 }
