@@ -2,8 +2,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Limits that keep a huge or malicious archive from exhausting memory, disk or time. They apply to an archive together with all
 /// archives nested in it.</summary>
-/// <remarks><see cref="ArchiveBudget"/> tracks the totals. <c>grader/SUBMISSIONS.md</c> lists the limits for a submission, so update it
-/// when they change.</remarks>
+/// <remarks><see cref="ArchiveBudget"/> tracks the totals. This record is sent to the unpacking process as JSON, so it must stay
+/// serializable. <c>grader/SUBMISSIONS.md</c> lists the limits for a submission, so update that page when they change.</remarks>
 /// <param name="EntriesMax">The maximum number of files and folders.</param>
 /// <param name="UnpackedBytesMax">The maximum number of bytes unpacked from tar, 7z and RAR archives. Unlike zip archives, they are
 /// unpacked as a whole, including the files that nobody needs.</param>
@@ -22,7 +22,8 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
     public const int Megabyte = 1024 * 1024;
 
     /// <summary>The limits for one student's submission, of which only C# files and archives are read.</summary>
-    public static ArchiveLimits Submission { get; } = new(100_000, 1024L * Megabyte, "submit only the lab's source files");
+    public static ArchiveLimits Submission { get; } =
+        new(EntriesMax: 100_000, UnpackedBytesMax: 1024L * Megabyte, "submit only the lab's source files");
 
     /// <summary>The limits for the archive with the submissions of a whole class, as an instructor downloads it.</summary>
     public static ArchiveLimits Class { get; } = new(500_000, 16 * 1024L * Megabyte, "unpack it, and name the folder instead")
@@ -34,8 +35,8 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
     /// The archive may be as large as a class, but is trusted no more than a submission.</summary>
     public static ArchiveLimits PossibleClass { get; } = Class with { AllowsAllFiles = false };
 
-    /// <summary>Whether files of every type can be read, and <see cref="KeptBytesMax"/> doesn't apply. Otherwise, only C# files and
-    /// archives are sure to be readable.</summary>
+    /// <summary>Whether files of every type can be read, with no <see cref="KeptBytesMax"/> limit. If false, the files of a tar, 7z or RAR
+    /// archive appear to be empty, except for C# files and archives.</summary>
     public bool AllowsAllFiles { get; init; }
 
     /// <summary>Creates the error for an inner archive that doesn't fit into memory.</summary>

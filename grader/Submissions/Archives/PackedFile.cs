@@ -26,7 +26,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     private const int TarMagicOffset = 257;
     private const int TarHeaderBytes = 512;
 
-    // The length of the prefix in which the signatures of zip, 7z and RAR all have a control character.
+    // The signatures of zip, 7z and RAR each have a control character within this many bytes. IsPlainTar relies on that.
     private const int SignatureBytesMax = 6;
 
     private static readonly Range TarChecksumField = 148..156;
@@ -41,14 +41,15 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     public static IEnumerable<PackedFile>? AllOf(byte[] start, Stream archive, Action<int> meter) => start switch
     {
         _ when IsPlainTar(start) => TarEntries(archive, archive, meter),
+        // The signatures of gzip, xz and bzip2. Each of these compresses a single stream, which is taken to be a tar archive.
         [0x1F, 0x8B, ..] => TarEntries(archive, new GZipStream(archive, CompressionMode.Decompress), meter),
         [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => TarEntries(archive, new XZStream(archive), meter),
         [(byte)'B', (byte)'Z', (byte)'h', ..] => TarEntries(
             archive,
             BZip2Stream.Create(archive, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true),
             meter),
-        [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => ReaderEntries(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
-        [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => ReaderEntries(RarReader.OpenReader(archive), meter),
+        [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => SevenZipOrRarEntries(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
+        [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => SevenZipOrRarEntries(RarReader.OpenReader(archive), meter),
         _ => null,
     };
 
@@ -70,6 +71,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         using var tar = new TarReader(metered);
         while (tar.GetNextEntry() is { } entry)
         {
+            // Only a plain tar archive needs this check, because a compressed one is covered by the checksums of its compression.
             if (unpacked == archive && entry.Length > 0) VerifyTarHeader(archive, entry);
             yield return new PackedFile(
                 entry.Name,
@@ -113,7 +115,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         return next < 0;
     }
 
-    private static IEnumerable<PackedFile> ReaderEntries(IReader reader, Action<int> meter)
+    private static IEnumerable<PackedFile> SevenZipOrRarEntries(IReader reader, Action<int> meter)
     {
         using (reader)
         {
@@ -122,11 +124,12 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
                 var entry = reader.Entry;
                 if (entry.IsEncrypted && entry.Size > 0) throw new SharpCompress.Common.CryptographicException("encrypted");
                 if (entry.IsSplitAfter) throw new InvalidDataException("it is only one of several parts");
-                // RAR has the Unix file mode in the lower 16 bits of the attributes, and 7z in the upper 16 bits.
+                // RAR marks a link either as a redirection (IsRedir) or by its Unix file mode. That mode is in the lower 16 bits of the
+                // attributes, so shift it up to where 7z has it.
                 bool isLink =
                     entry is RarReaderEntry { IsRedir: true } || IsUnixLink((entry.Attrib ?? 0) << (entry is RarReaderEntry ? 16 : 0));
-                // The library would unpack the unread part of an entry behind the meter's back, when it moves on or when the entry's stream
-                // is closed. So always open the entry, and drain it through the meter once the caller is done with it.
+                // When an entry's stream is closed or the reader moves on, the library unpacks the rest of the entry without calling the
+                // meter. So always open the entry, and drain it through the meter once the caller is done with it.
                 var content = entry.IsDirectory ? null
                     : entry.Size == 0 ? Stream.Null
                     : new MeteredStream(OpenChecked(reader)) { Meter = meter };
@@ -137,8 +140,8 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         }
     }
 
-    // The library verifies the checksums of RAR itself, but not those of 7z. A 7z entry may have no checksum, which the library reports as
-    // 0.
+    // The library verifies the checksums of RAR itself, but not those of 7z. CheckedStream does that, once the whole entry has been read. A
+    // 7z entry may have no checksum, which the library reports as 0.
     private static Stream OpenChecked(IReader reader) => reader.Entry is SevenZipEntry { Crc: not 0 } entry
         ? new CheckedStream(reader.OpenEntryStream(), entry.Key ?? "", entry.Size, (uint)entry.Crc)
         : reader.OpenEntryStream();

@@ -8,18 +8,24 @@ namespace Labs.Grader.Submissions;
 /// <summary>Unpacks the archives of one submission in a sandboxed child process, because a damaged or malicious archive can exhaust memory,
 /// or exploit the library that reads it.</summary>
 /// <remarks>
-/// <para>This class is the grader's side, and <see cref="UnpackerMain"/> is the child's. The child can't open any submission's files, so it
-/// gets an archive's bytes through its pipe. Messages to the child are <i>orders</i>, and messages from it are <i>reports</i>. This class
-/// sends the order <c>Open</c> (list an archive) or <c>Read</c> (unpack part of a file). The child then reports <c>Needs</c> any number of
-/// times, and gets a <c>Block</c> of the archive each time. Finally it reports the result.</para>
+/// <para>This class is the grader's side, and <see cref="UnpackerMain"/> is the child's. Messages to the child are <i>orders</i>, and
+/// messages from it are <i>reports</i>. The child can't open any submission's files, so it gets an archive through its pipe. One
+/// <i>exchange</i> goes like this:</para>
+/// <list type="number">
+/// <item>This class sends <c>Open</c> to list an archive, or <c>Read</c> to unpack a <i>part</i> (a byte range) of one file.</item>
+/// <item>The child reports <c>Needs</c> any number of times. Each time, this class sends a <c>Block</c> of the packed archive.</item>
+/// <item>The child reports the result, or an error.</item>
+/// </list>
 /// <para>Only one such exchange can be in progress, so an instance is not thread-safe. All archives of an instance count towards the same
 /// limits. <see cref="Dispose"/> returns a healthy process to a pool, and the next instance that takes the process resets it.</para>
 /// </remarks>
 internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken cancel = default) : IDisposable
 {
-    // Some callers need only a file's first bytes. So the first part that is fetched is small, and later parts grow with the offset.
+    // Some callers need only a file's first bytes, so the first part is this small. A later part is as long as all parts before it
+    // together, up to the size limit of a message.
     private const int PartBytesMin = 32 * 1024;
 
+    // How to start the child: its subcommand, and the JSON types of its messages.
     private static readonly ChildKind Kind = new(UnpackerMain.Verb, UnpackerJson.Default);
     private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> IdleProcesses = [];
 
@@ -45,8 +51,9 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     public IReadOnlyList<SourceEntry> Open(SourceEntry file, Encoding? names = null)
     {
         var (number, name) = (_archives.Count, Path.GetFileName(file.Path));
-        // The files listed below can't seek, so OpenArchive copies a nested archive into memory. Serving a block of it therefore never
-        // needs a second exchange in the middle of the first.
+        // 'file' may be a nested archive that an earlier call has listed. Serving a block of it must not start a second exchange in the
+        // middle of the first. So the streams below refuse to seek (IsSequential), which makes OpenArchive copy a nested archive into
+        // memory.
         _archives.Add(file.OpenArchive());
         var order = new UnpackerOrder(number) { Open = new(name, _archives[number].Length, limits, names?.CodePage) };
         return
@@ -73,7 +80,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         _isDisposed = true;
     }
 
-    // Runs one exchange, and turns an error that the child reports into an exception.
+    // Runs one exchange, and turns an error that the child reports into an exception. 'name' is the archive's name, for error messages.
     private UnpackerReport Ask(string name, UnpackerOrder order)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -115,9 +122,10 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     private ChildProcess<UnpackerReport> Start()
     {
         _process = (IsReusable ? TakeIdleProcess() : null) ?? new ChildProcess<UnpackerReport>(Kind, ProcessLimits.Memory);
+        // The waiter counts processor time from its creation. So create it once for all exchanges, and only after the child's startup.
         _process.AwaitStart(cancel);
         _waiter = new ReportWaiter<UnpackerReport>(_process, ProcessLimits);
-        _process.Send(new UnpackerOrder(0) { IsReset = true });
+        _process.Send(new UnpackerOrder(Archive: 0) { IsReset = true });
         return _process;
     }
 
@@ -137,10 +145,11 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         (WaitEnd.Report, { } report) => report,
         (WaitEnd.Death, _) => throw ErrorOf(process.Reap(), name),
         (WaitEnd.ProcessorLimit, _) => throw Refusal(name, $"takes more than {ProcessLimits.Processor.TotalSeconds:0.###} s of processor time"),
+        // The wall-clock limit expired before the limit on processor time did.
         _ => throw new GraderException("the process that unpacks archives got no processor time; the machine may be overloaded"),
     };
 
-    // Decides who is to blame for the child's death. An InputException blames the submission, and a GraderException blames the machine.
+    // Creates the error for the child's death. An InputException blames the submission, and a GraderException blames the machine.
     private Exception ErrorOf(ChildDeath death, string name)
     {
         if (!death.IsSubmissionFault) return new GraderException(death.Explain("the process that unpacks archives"));

@@ -23,14 +23,14 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
 
     private readonly Dictionary<int, SourceEntry[]> _filesByArchive = [];
 
-    // Created from the limits of the first archive, and shared by all archives of the submission.
+    // Totals what all archives of the submission consume, and throws an InputException at a limit. The first archive supplies the limits.
     private ArchiveBudget? _budget;
 
     // The file of the last successful read, whose stream is still open at the end of that part.
     private OpenFile? _lastRead;
 
     /// <summary>Answers orders until the grader closes the pipe.</summary>
-    /// <returns>Never returns: the process ends with the pipe.</returns>
+    /// <returns>Never returns, because the inbox kills the process when the pipe closes.</returns>
     public static int Run(ChildSide side)
     {
         var inbox = new OrderInbox<UnpackerOrder>(side.Incoming);
@@ -65,14 +65,16 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
 
     private ListedFile[] List(int number, ArchiveToOpen open)
     {
+        // Present the archive as a file whose stream fetches each block from the grader on demand.
         var file = new SourceEntry(open.Name, open.Length, IsLink: false, () => new BlockStream(open.Length, FetchBlock));
         var names = open.CodePage is { } page ? Encodings.Of(page) : null;
+        // Opening unpacks a tar, 7z or RAR archive right away. The files of a zip archive are unpacked only when they are read.
         _filesByArchive[number] = [.. Archive.Open(file, _budget ??= new ArchiveBudget(open.Limits), names).Files];
         return Array.ConvertAll(_filesByArchive[number], entry => new ListedFile(entry.Path, entry.Length, entry.IsLink));
     }
 
-    // Runs in the middle of an order, whenever the library reads outside the cached block. The grader is waiting for the order's result, so
-    // its next message is always the block.
+    // Runs in the middle of an order, whenever the library reads outside the one block that BlockStream caches. The grader is waiting for
+    // the order's result, so its next message is always the block.
     private (long Start, byte[] Bytes) FetchBlock(long offset)
     {
         long start = offset - (offset % BlockBytes);

@@ -14,17 +14,18 @@ namespace Labs.Grader.Submissions;
 /// </remarks>
 internal sealed class ZipNames
 {
-    // Undecided maps the bytes 0x80 to 0xFF to this range in Unicode's private use area. There they can be told from the characters of
+    // RawEncoding maps the bytes 0x80 to 0xFF to this range in Unicode's private use area. That keeps them apart from the characters of
     // names that are marked as UTF-8, which ZipArchive has already decoded.
     private const char RawByteFirst = '\uF780';
     private const char RawByteLast = '\uF7FF';
     private const int RawByteOffset = RawByteFirst - 0x80;
 
     private readonly Encoding _encoding;
-    private readonly HashSet<string> _escaped = [];
+    private readonly HashSet<string> _escapedNames = [];
 
     /// <summary>Chooses one encoding for all names, because a short name in a code page may be valid UTF-8 by chance.</summary>
-    /// <remarks>The choice is UTF-8, unless the names together are not valid UTF-8 and the user has named another encoding.</remarks>
+    /// <remarks><c>TextDecoder</c> makes the choice: UTF-8, unless the names together are not valid UTF-8 and the user has named another
+    /// encoding.</remarks>
     /// <param name="names">All names in the archive, as they were read with <see cref="RawEncoding"/>.</param>
     /// <param name="named">The value of <c>--encoding</c>; null if it was not given.</param>
     public ZipNames(IEnumerable<string> names, Encoding? named) =>
@@ -48,7 +49,7 @@ internal sealed class ZipNames
     /// <exception cref="InputException">A name is escaped.</exception>
     public void RequireDecoded(string archive, IEnumerable<string> names)
     {
-        if (names.FirstOrDefault(_escaped.Contains) is { } name)
+        if (names.FirstOrDefault(_escapedNames.Contains) is { } name)
             throw new InputException($"{archive} has names that are not valid {EncodingName}, such as {name}; unpack it and name the folder, or pass --encoding with their encoding, such as cp850 or gbk");
     }
 
@@ -64,12 +65,13 @@ internal sealed class ZipNames
         if (!HasRawBytes(name)) return name;
         byte[] bytes = RawEncoding.GetBytes(name);
         string text = _encoding.GetString(bytes);
+        // Decoding doesn't throw, but turns invalid bytes into the replacement character.
         if (!text.Contains(Encodings.ReplacementChar)) return text;
         // The chosen encoding doesn't fit this name, but UTF-8 still may.
         if (TextDecoder.IsUtf8(bytes)) return Encoding.UTF8.GetString(bytes);
         string escaped = Escape(bytes);
         // Some Windows archivers separate folders with backslashes, so this may still be several components.
-        _escaped.UnionWith(escaped.Split('\\'));
+        _escapedNames.UnionWith(escaped.Split('\\'));
         return escaped;
     }
 

@@ -8,9 +8,9 @@ namespace Labs.Grader.Submissions;
 /// <remarks>It is sent from the compiler's process and cached as JSON, so it must hold only serializable data.</remarks>
 /// <param name="Files">The number of submitted source files.</param>
 /// <param name="SourceHash">The hash of those files; empty for a student's own tests.</param>
-/// <param name="Images">The lab's assembly, followed by those of the lower labs that it builds on. For a student's own tests, the tests'
-/// assembly comes first.</param>
-/// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
+/// <param name="Images">The compiled assemblies: the graded lab's, followed by those of the lower labs that it builds on. For a student's
+/// own tests, the tests' assembly comes first.</param>
+/// <param name="Violations">The uses of forbidden APIs and constructs. If there are any, the submission must not run.</param>
 internal sealed record CheckedSubmission(
     int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<SourceProblem> Violations)
 {

@@ -11,8 +11,8 @@ namespace Labs.Grader.Submissions;
 /// <para>Each <see cref="CompileJob"/> gets one file, named after a hash of the job and of the grader's own binaries, so an entry never
 /// goes stale. A missing, damaged or unwritable file only costs the time to compile again.</para>
 /// <para>A cached result is trusted, and its checksum detects only damage, not forgery. A student who could plant an entry would get
-/// forbidden code past the check. So the folder must be private to the user, and callers must not use a cache that
-/// <see cref="MayComeFrom"/> a submission.</para>
+/// forbidden code past the check. So the folder must be private to the user, and callers must not use the cache for a submission if
+/// <see cref="MayComeFrom"/> returns true.</para>
 /// </remarks>
 /// <param name="bytesMax">The total size above which the least recently used entries are deleted.</param>
 internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 1024)
@@ -25,23 +25,24 @@ internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 10
     // Operating systems limit the path of a Unix domain socket to a little more than this many bytes.
     private const int SocketPathMax = 100;
 
-    // A grade reports only the sandbox features that both the compiler and the workers had. On a cache hit no compiler runs, so the result
-    // claims all features, and only the workers' sandbox counts.
+    // A grade lists a sandbox feature only if both the compiler's process and the processes that ran the trials had it. On a cache hit no
+    // compiler runs, so the result claims every feature, and leaves that list to the other processes.
     private const SandboxFeatures AllSandboxFeatures = ~SandboxFeatures.None;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>The grader's own binaries, whose hash is part of every key.</summary>
     public GraderFingerprint Fingerprint { get; init; } = GraderFingerprint.Current;
 
-    /// <summary>The socket path for the <see cref="CompilerServer"/> of this build of the grader; null on Windows, or if the path would be
-    /// too long.</summary>
+    /// <summary>The socket path of the background compiler (<see cref="CompilerServer"/>) for this build of the grader; null on Windows, or
+    /// if the path would be too long.</summary>
     /// <remarks>Windows can't replace or delete a running program, so the grader leaves no background process there.</remarks>
     public string? ServerSocket
     {
         get
         {
             if (OperatingSystem.IsWindows()) return null;
-            // The machine's name is included because several machines may share a home folder.
+            // The machine's name is included because several machines may share a home folder. Times, the modification times of the
+            // grader's files, gives every rebuild a new server. Only 8 bytes of the hash are used, to keep the path short.
             byte[] hash = HMACSHA256.HashData(Fingerprint.Hash, Encoding.UTF8.GetBytes($"{Environment.MachineName} {Fingerprint.Times}"));
             string path = Path.Combine(folder, Convert.ToHexStringLower(hash.AsSpan(0, 8)));
             return Encoding.UTF8.GetByteCount(path) <= SocketPathMax ? path : null;
@@ -73,7 +74,7 @@ internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 10
             byte[] key = KeyOf(job);
             string path = PathOf(key);
             if (!File.Exists(path) || !IsPrivate()) return null;
-            // An entry consists of a checksum, followed by the report as JSON.
+            // An entry consists of a checksum, followed by the report as JSON. The checksum is an HMAC, so it covers the key too.
             byte[] file = File.ReadAllBytes(path);
             byte[] content = file[Math.Min(SHA256.HashSizeInBytes, file.Length)..];
             if (!file.AsSpan().StartsWith(HMACSHA256.HashData(key, content))) return null;
@@ -92,6 +93,7 @@ internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 10
     /// machine, and are not cached.</summary>
     public void Store(CompileJob job, CompileReport report)
     {
+        // Submission is set after a success, and Refused after a compile error.
         bool dependsOnlyOnJob = report.Submission is not null || report.Refused is not null;
         if (!dependsOnlyOnJob) return;
         if (!TryPrepare()) return;
@@ -100,7 +102,8 @@ internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 10
             byte[] key = KeyOf(job);
             byte[] content = JsonSerializer.SerializeToUtf8Bytes(report, CompilerJson.Default.CompileReport);
             byte[] entry = [.. HMACSHA256.HashData(key, content), .. content];
-            // The temporary file gets the same extension as an entry, so that Trim eventually deletes it if this command is killed.
+            // Replace writes a temporary file, whose name ends in the last argument, and then renames it. That ending has the extension of
+            // an entry, so that Trim eventually deletes the file if this command is killed.
             OutputFile.Replace(PathOf(key), file => file.Write(entry), $".{Path.GetRandomFileName()}{Extension}");
             Trim();
         }
@@ -139,9 +142,9 @@ internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 10
 
     private string PathOf(byte[] key) => Path.Combine(folder, Convert.ToHexStringLower(key) + Extension);
 
-    // Accept only mode 700. Someone else may have created the folder, for example in /tmp, and folders that come from Git or from an
-    // archive are readable by others. The mode is enough for an ordinary user, who can't open another user's private folder. Root can, so
-    // root must also check the owner.
+    // Someone else may have created the folder, for example in /tmp, so accept only mode 700. That also rules out folders that come from
+    // Git or from an archive, which others can read.
+    // The mode is enough for an ordinary user, who can't open another user's private folder. Root can, so root must also check the owner.
     private bool IsPrivate() => OperatingSystem.IsWindows()
         || ((File.GetUnixFileMode(folder) & ~UnixFileMode.SetGroup) == OnlyOwner
             && (!Environment.IsPrivilegedProcess || FileOwner.IsRoot(folder)));

@@ -33,23 +33,25 @@ internal enum CompileKind
 }
 
 /// <summary>The sources of one assembly, with the information needed to explain or repair missing code.</summary>
+/// <param name="Lab">The lab's name, such as <c>raft</c>.</param>
+/// <param name="Assembly">The assembly's name, such as <c>Labs.Raft</c>.</param>
 internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<SourceFile> Files)
 {
     /// <summary>Whether these sources are the instructor's reference solution instead of the student's code.</summary>
     public bool IsReference { get; init; }
 
-    /// <summary>The files of the lab's starter code that the submission lacks. Such a file is added if a compile error quotes its
-    /// name.</summary>
+    /// <summary>The files of the lab's starter code that the submission lacks. For example, <c>LogEntry.cs</c> is added to the compilation
+    /// if a compile error mentions <c>LogEntry</c>.</summary>
     public IReadOnlyList<SourceFile> FallbackFiles { get; init; } = [];
 
-    /// <inheritdoc cref="SubmissionSources.Note"/>
+    /// <summary>A note for the user that the submission has these same files in several places; null if it has no copies.</summary>
     public string? Note { get; init; }
 
-    /// <inheritdoc cref="SubmissionSources.Links"/>
+    /// <summary>The symbolic links in the submission. They are not followed, which may explain a compile error.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
-    /// <summary>A prepared error, in case the student's project file links to a source file outside <c>src</c>; otherwise null.</summary>
-    /// <remarks>The grader doesn't compile linked files, so if any name is unknown, this error replaces the compiler's errors.</remarks>
+    /// <summary>The error to show if the student's project includes a source file from outside <c>src</c>; otherwise null.</summary>
+    /// <remarks>The grader doesn't compile such files. So if a name is unknown, this error replaces the compiler's errors.</remarks>
     public SourceProblem? LinkedFile { get; init; }
 
     public static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>

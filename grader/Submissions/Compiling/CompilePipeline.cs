@@ -7,9 +7,13 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Turns the sources of a <see cref="CompileJob"/> into assemblies that are ready to run, and finds the rules they
 /// break.</summary>
-/// <remarks>Each lab is compiled into its own assembly, and the student's code is checked for forbidden APIs and constructs. For the
-/// simulator, the assemblies are then <i>woven</i>: instrumented so that endless loops can be stopped. This code runs in the compiler's
-/// sandboxed process, so all of the course's and the student's files must come with the job.</remarks>
+/// <remarks>
+/// <para>A job holds the graded lab and the lower labs that it builds on. A lower lab is either the student's code or the instructor's
+/// reference solution. Each lab is compiled into its own assembly (<i>image</i>), against the framework and the lab's interfaces
+/// (<c>job.Contracts</c>). Only the student's code is checked for forbidden APIs and constructs. For the simulator, all assemblies are then
+/// <i>woven</i>: instrumented so that endless loops can be stopped.</para>
+/// <para>This code runs in the compiler's sandboxed process, so all of the course's and the student's files must come with the job.</para>
+/// </remarks>
 internal static class CompilePipeline
 {
     private static string FrameworkPath => typeof(INode).Assembly.Location;
@@ -30,6 +34,7 @@ internal static class CompilePipeline
         var references = job.Labs.Where(lab => lab.IsReference).Select(lab => CompileReference(job, lab));
         IReadOnlyList<SubmissionAssembly> images =
             [.. submitted.Select(lab => lab.Image), .. references.Select(lab => lab.Image with { IsReference = true })];
+        // The verifier checks both the sources and the compiled assembly.
         Findings[] findings = [.. submitted.Select(lab => Verifier.Check(lab, CancellationToken.None))];
         var files = LabSources.SubmittedFiles(job.Labs);
         return new CheckedSubmission(
@@ -46,8 +51,9 @@ internal static class CompilePipeline
         };
     }
 
-    // Checks a copy of a submission with a planted bug. The source analyzers are skipped, because they have already seen the original. The
-    // assembly must be checked again, because the change can activate dead code that the compiler left out of the original.
+    // Checks a copy of a submission in which Labs has planted a bug for an exercise. The source analyzers are skipped, because they have
+    // already seen the original. The assembly must be checked again, because the change can activate dead code that the compiler left out
+    // of the original.
     private static CheckedSubmission CheckChangedCopy(CompileJob job)
     {
         var lab = job.Labs.Single();
@@ -57,16 +63,16 @@ internal static class CompilePipeline
             lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(found => found.Problem)]);
     }
 
-    // The extension filters out the implicit usings, which the grader adds as a source of its own.
+    // Testing for ".cs" leaves out the implicit usings, which RoslynCompiler adds as a source file with a made-up path.
     private static IReadOnlyList<SourceFile> SourcesOf(CompiledSubmission compiled) =>
     [
         .. compiled.Compilation.SyntaxTrees.Where(tree => tree.FilePath.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
             .Select(tree => new SourceFile(tree.FilePath, Encoding.UTF8.GetBytes(tree.ToString()))),
     ];
 
-    // A student may have left out a file of the starter code (the skeleton). Filling in the original lets the rest compile, so that only
-    // the parts of the lab that need the file lose points. For example, an error about 'LogEntry' adds the skeleton's LogEntry.cs, whose
-    // own errors may add more files.
+    // A student may have left out a file of the starter code. FallbackFiles has the originals of such files. Adding an original lets the
+    // rest compile, so that only the parts of the lab that need the file lose points. For example, an error about 'LogEntry' adds
+    // LogEntry.cs, whose own errors may add more files.
     private static SubmittedLab CompileSubmitted(CompileJob job, LabSources lab)
     {
         List<SourceFile> files = [.. lab.Files];
@@ -76,10 +82,12 @@ internal static class CompilePipeline
             if (RoslynCompiler.TryCompile(lab.Assembly, files, [FrameworkPath], job.Contracts, out var errors) is { } compiled)
                 return new SubmittedLab(compiled, [.. NotesOn(lab, files, compiled)]);
 
-            // If the skeleton doesn't help, the student sees the errors of the files that were submitted.
+            // If the fallback files don't help, the student sees the errors of the files that were submitted.
             errorsAsSubmitted ??= errors;
-            var unusedSkeleton = lab.FallbackFiles.Except(files);
-            var needed = unusedSkeleton.Where(file => errors!.MentionsName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
+            var unusedFallbacks = lab.FallbackFiles.Except(files);
+            var needed = unusedFallbacks.Where(file => errors!.MentionsName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
+            // LinkedFile is an error about a file that the student's project includes from outside src, and that is never compiled. If a
+            // name is unknown, Describe shows that error instead of the compiler's.
             if (needed.Count == 0)
                 throw new InputException(errorsAsSubmitted!.Describe("the submission", linkedFile: lab.LinkedFile)
                     + DescribeSkippedLinks(lab));
@@ -87,6 +95,7 @@ internal static class CompilePipeline
         }
     }
 
+    // Tells the student about duplicate copies of the sources (lab.Note), added fallback files, and files that are not valid UTF-8.
     private static IEnumerable<string> NotesOn(LabSources lab, List<SourceFile> compiledFiles, CompiledSubmission compiled)
     {
         if (lab.Note is { } note) yield return note;
@@ -104,6 +113,7 @@ internal static class CompilePipeline
         RoslynCompiler.TryCompile(lab.Assembly, lab.Files, [FrameworkPath], job.Contracts, out var errors)
         ?? throw new GraderException($"the reference solution of {lab.Lab} can't be used: {errors!.Describe("it", showsCode: false)}");
 
+    // The woven code calls StepBudget, which counts the submission's work and stops endless loops.
     private static IReadOnlyList<SubmissionAssembly> Weave(CompileJob job, IReadOnlyList<SubmissionAssembly> images) =>
         Subject.Weave(images, [typeof(StepBudget).Assembly.Location, FrameworkPath], job.Contracts);
 

@@ -4,10 +4,9 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Compiles a submission and checks it for forbidden code, in a separate process that protects the grader.</summary>
 /// <remarks>
-/// <para>The input is a job with the content of the student's files, which <see cref="CompileJobBuilder"/> has read after
-/// <see cref="LabCatalog"/> found the lab and <see cref="SubmissionLocator"/> found the files. This class sends the job to a process that
-/// runs <see cref="CompilePipeline"/>. That process has time and memory limits, because hostile sources can crash a compiler: sixty
-/// thousand nested parentheses overflow Roslyn's stack. It can't read any submission by itself, and never loads a student's code.</para>
+/// <para>A job holds the content of the student's files, and <see cref="CompilePipeline"/> compiles it in the other process. That process
+/// has time and memory limits, because hostile sources can crash a compiler: sixty thousand nested parentheses overflow Roslyn's stack. The
+/// process can't read any submission by itself, and never loads a student's code.</para>
 /// <para>A submission is checked twice (<see cref="Verifier"/>). Its sources go through the same analyzers and list of banned APIs as in
 /// the student's own build, so the errors are the same. In addition, its assembly may use only the parts of .NET that
 /// <c>AllowedTypes.txt</c> lists, because a deny list covers only the APIs that its author thought of.</para>
@@ -28,15 +27,16 @@ internal sealed class CompilerClient(ProcessLimits limits, CompileCache? cache =
     /// <summary>The grader's hidden subcommand that runs the compiler's process.</summary>
     public const string Verb = "compiler";
 
-    private readonly CompilerProcess _compiler = new(limits);
+    private readonly CompilerProcess _ownProcess = new(limits);
 
     /// <summary>Creates a client for a command on one submission. It uses the user's cache, unless the submission could have forged
     /// it.</summary>
     public static CompilerClient For(SubmissionChoice choice)
     {
+        // MayComeFrom is true if the cache's folder lies inside the submission, or inside a repository around it.
         var cache = choice.Catalog.Cache is { } found && !found.MayComeFrom(choice.Folder, choice.Catalog.Labs()) ? found : null;
-        // Only students compile again and again, and they don't name a submission's path. Grading someone else's work, whose path is given,
-        // leaves no server running.
+        // Given is the path of someone else's submission, or null for the user's own work. Only a student compiles the same work again and
+        // again, so only that case leaves a server running.
         return new CompilerClient(ProcessLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
     }
 
@@ -49,18 +49,22 @@ internal sealed class CompilerClient(ProcessLimits limits, CompileCache? cache =
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _compiler.Dispose();
+    public void Dispose() => _ownProcess.Dispose();
 
     private CompileReport Compile(CompileJob job, CancellationToken cancel)
     {
+        // TryPrepare creates the cache's folder, which also holds the server's socket, and checks that only this user can open the folder.
+        // TryAsk returns null after any failure of the server, and also if the wait is canceled.
         var report = server is not null && cache?.TryPrepare() == true ? CompilerServer.TryAsk(server, job, cancel) : null;
         cancel.ThrowIfCancellationRequested();
-        report ??= _compiler.Ask(job, cancel);
+        report ??= _ownProcess.Ask(job, cancel);
         // Planting a bug for an exercise compiles dozens of changed copies, each only once, so caching them would be wasted.
         if (job.Kind != CompileKind.ChangedCopy) cache?.Store(job, report);
         return report;
     }
 
+    // Refused is a compile error, and Exhausted means that the sources crashed the compiler or made it exceed a limit. Broken is a fault of
+    // the grader or the lab.
     private static Exception ErrorOf(CompileReport report) => (report.Refused ?? report.Exhausted) is { } studentError
         ? new InputException(studentError)
         : new GraderException($"the submission could not be compiled: {report.Broken}");

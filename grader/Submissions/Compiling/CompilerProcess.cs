@@ -10,8 +10,8 @@ namespace Labs.Grader.Submissions;
 /// <param name="limits">The time and memory limits for one job.</param>
 internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
 {
-    // Delay tiered compilation. By default, the JIT would optimize thousands of Roslyn's methods during the first jobs, which takes much
-    // longer than the jobs themselves.
+    // How to start the process. The setting is the number of calls after which the JIT optimizes a method. With the default of 30, the JIT
+    // would optimize thousands of Roslyn's methods during the first jobs, which takes much longer than the jobs themselves.
     private static readonly ChildKind Kind =
         new(CompilerClient.Verb, CompilerJson.Default) { Settings = [("DOTNET_TC_CallCountThreshold", 10_000)] };
 
@@ -37,11 +37,13 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
     // Returns null if the machine is at fault instead of the submission, and then describes the problem in 'fault'.
     private CompileReport? TryAsk(CompileJob job, out string? fault, CancellationToken cancel)
     {
+        // KeptProcesses is the pool that Dispose may fill. It is normally empty, and returns only a process that has the same limits.
         var process = _process ??= KeptProcesses.Take<CompileReport>(limits) ?? new ChildProcess<CompileReport>(Kind, limits.Memory);
         bool hasAnswered = false;
         fault = null;
         try
         {
+            // The waiter counts CPU time from its creation, so waiting for the start first keeps the startup out of the job's limit.
             process.AwaitStart(cancel);
             var waiter = new ReportWaiter<CompileReport>(process, limits);
             process.Send(job);
@@ -52,6 +54,7 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
                     hasAnswered = true;
                     return report;
                 case WaitEnd.Death:
+                    // Reap collects the exit status and the output, which show who is at fault.
                     return ClassifyDeath(process.Reap(), out fault);
                 case WaitEnd.ProcessorLimit:
                     return DoesNotCompile($"the compiler had not finished after {limits.Processor.TotalSeconds:0.###} s of CPU time");
@@ -83,5 +86,6 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
         ? $"the compiler used more than {limits.Memory / (1024 * 1024)} MB of memory"
         : $"the compiler crashed (exit status {status}), for example because the code is nested thousands of levels deep";
 
+    // Unlike an ordinary compile error, an Exhausted report is never cached, because it may depend on the machine.
     private static CompileReport DoesNotCompile(string why) => new(Exhausted: $"the submission does not compile: {why}");
 }

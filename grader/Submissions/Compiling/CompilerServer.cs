@@ -30,8 +30,9 @@ internal static class CompilerServer
     /// <param name="path">The path of the socket file.</param>
     public static int Run(string path)
     {
+        // Leave the terminal's session and close inherited descriptors, because the server outlives the command that started it.
         DetachedProcess.Detach();
-        var program = GraderFingerprint.Current;
+        var graderFiles = GraderFingerprint.Current;
         using var serverLock = TryLock(path);
         if (serverLock is null) return ChildExit.Done;
         using var listener = NewSocket();
@@ -41,7 +42,7 @@ internal static class CompilerServer
         listener.Listen();
         using var compiler = new CompilerProcess(ProcessLimits.Default);
         var idle = Stopwatch.StartNew();
-        while (idle.Elapsed < IdleTimeout && File.Exists(path) && !program.HasChanged)
+        while (idle.Elapsed < IdleTimeout && File.Exists(path) && !graderFiles.HasChanged)
         {
             if (!listener.Poll(ExitCheckPeriod, SelectMode.SelectRead)) continue;
             Answer(listener.Accept(), compiler);
@@ -60,14 +61,16 @@ internal static class CompilerServer
         {
             using var socket = TryConnect(path) ?? Start(path, cancel);
             if (socket is null) return null;
+            // The reply comes only after the compilation, so wait as long as the wall-clock limit of a compiler.
             using var stream = Open(socket, ProcessLimits.Default.Wall);
             using var stop = cancel.Register(socket.Dispose);
             var frames = Frames(stream);
             frames.Write(job);
             var report = frames.Read<CompileReport>();
+            // Broken is set if the grader or the lab is at fault. A student's compile error is an ordinary report.
             if (report?.Broken is null) return report;
-            // The fault may lie with this server. For example, the grader's folder was deleted and restored, and the old sandbox can't read
-            // the new folder. Deleting the socket file makes the server exit.
+            // The fault may lie with this server. For example, if the grader's folder was deleted and restored, the sandbox of the server's
+            // compiler can't read the new folder. Deleting the socket file makes the server exit.
             File.Delete(path);
             return null;
         }
@@ -138,7 +141,8 @@ internal static class CompilerServer
     private static NetworkStream Open(Socket socket, TimeSpan limit) =>
         new(socket, ownsSocket: true) { ReadTimeout = (int)limit.TotalMilliseconds, WriteTimeout = (int)limit.TotalMilliseconds };
 
-    // Elsewhere, a secret key keeps a submission from forging messages. No submission runs at either end here, so the key is all zeros.
+    // FrameStream sends JSON messages, and rejects those that lack a shared key, so that a running submission can't forge messages. No
+    // submission runs at either end here, so the key is all zeros.
     private static FrameStream Frames(Stream stream) => new(stream, new byte[FrameStream.KeyLength], CompilerJson.Default);
 
     private static bool IsConnectionError(Exception error) =>

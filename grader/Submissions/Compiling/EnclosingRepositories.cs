@@ -10,7 +10,7 @@ internal static class EnclosingRepositories
     public static IEnumerable<string> Of(string submission, IReadOnlyList<string> labs) =>
         new[] { Path.GetFullPath(submission), RealPath.Of(submission) }.Distinct().SelectMany(path => RepositoriesAround(path, labs));
 
-    // A root is marked by '.git' or by the course's solution file. A student can add such markers anywhere, so don't stop at the innermost
+    // A root is marked by '.git' or by the course's .sln file. A student can add such markers anywhere, so don't stop at the innermost
     // root. An upload may have no marker at all, so the parent of a 'labs' folder that contains a lab also counts.
     private static IEnumerable<string> RepositoriesAround(string path, IReadOnlyList<string> labs)
     {

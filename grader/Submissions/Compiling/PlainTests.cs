@@ -16,13 +16,15 @@ internal static class PlainTests
         var all = code.Compilation;
         // With a syntax error such as a missing brace, a scenario can look like part of the test before it, and would vanish with it.
         if (!code.HasPlainTests || all.GetParseDiagnostics().Any(IsError)) return all;
+        // A declaration is a type, a member, a using directive, or a list of the assembly's attributes. IsSimulated is true for the
+        // scenarios and all declarations that they reach, so code that nothing uses is removed too.
         var declarations = all.SyntaxTrees.SelectMany(tree => tree.GetRoot().DescendantNodes()).Where(UsedCode.IsDeclaration);
-        var simulated = Without(all, declarations.Where(node => node is not UsingDirectiveSyntax && !code.IsSimulated(node)));
+        var scenarioCode = Without(all, declarations.Where(node => node is not UsingDirectiveSyntax && !code.IsSimulated(node)));
 
         // Also remove the using directives that don't resolve. They may name a removed class, or a package from the project file.
-        var unknownUsings = simulated.GetDeclarationDiagnostics().Where(IsError)
+        var unknownUsings = scenarioCode.GetDeclarationDiagnostics().Where(IsError)
             .Select(error => CompileHints.NodeOf(error)?.FirstAncestorOrSelf<UsingDirectiveSyntax>());
-        return Without(simulated, unknownUsings.OfType<SyntaxNode>());
+        return Without(scenarioCode, unknownUsings.OfType<SyntaxNode>());
     }
 
     private static bool IsError(Diagnostic found) => found.Severity == DiagnosticSeverity.Error;

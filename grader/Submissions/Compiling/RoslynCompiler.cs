@@ -41,6 +41,7 @@ internal static class RoslynCompiler
         preprocessorSymbols:
         [
             "TRACE", "DEBUG", "NET", "NET10_0", "NETCOREAPP",
+            // .NET 5 to .NET 10.
             .. Enumerable.Range(5, 6).Select(version => $"NET{version}_0_OR_GREATER"),
             .. ((string[])["1_0", "1_1", "2_0", "2_1", "2_2", "3_0", "3_1"]).Select(version => $"NETCOREAPP{version}_OR_GREATER"),
         ]);
@@ -109,6 +110,7 @@ internal static class RoslynCompiler
         using var symbols = new MemoryStream();
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         var emitted = compilation.Emit(assembly, symbols, options: portable);
+        // A file that is not valid UTF-8 loses characters in decoding. The note names the files in which that may matter.
         string? encodingNote = SourceDecoder.AdviceOn(compilation, emitted.Diagnostics);
         errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = encodingNote };
         if (errors is not null) return null;
@@ -119,6 +121,7 @@ internal static class RoslynCompiler
         };
     }
 
+    /// <summary>Decodes a file as the student's build does, and converts its line endings to LF.</summary>
     public static SourceText TextOf(SourceFile file) => SourceDecoder.TextOf(file);
 
     private static SyntaxTree Parse(string path, SourceText text) => CSharpSyntaxTree.ParseText(text, ParseOptions, path);

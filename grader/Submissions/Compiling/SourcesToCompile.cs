@@ -4,23 +4,25 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>A submission that has been read into memory: all the sources that must be compiled to grade one lab.</summary>
 /// <remarks>A lab may build on lower labs, as a key/value service builds on Raft. The sources of a lower lab are the student's own, unless
-/// the user has chosen the reference solution. A lower lab that the tests replace with a fake (its <i>model</i>) is left out.</remarks>
+/// the user has chosen the instructor's reference solution.</remarks>
 /// <param name="Labs">The sources of the graded lab, followed by those of its lower labs.</param>
 /// <param name="Root">The folder to which the source paths are relative; null if the files are in an archive.</param>
 internal sealed record SourcesToCompile(IReadOnlyList<LabSources> Labs, string? Root)
 {
     /// <summary>Reads the sources for the lab with the given name.</summary>
+    /// <param name="choice">The submission that the user has named, and what stands in for each lower lab.</param>
     /// <exception cref="InputException">The submission is missing or invalid.</exception>
     public static SourcesToCompile Read(SubmissionChoice choice, string name)
     {
         var lab = choice.Catalog.LabOf(name);
         var sources = choice.Read(lab);
-        List<LabSources> labs = [PrepareSubmitted(lab, sources, SkeletonOf(choice.Catalog, lab))];
+        List<LabSources> labs = [PrepareSubmitted(lab, sources, StarterCodeOf(choice.Catalog, lab))];
+        // LabsBelow leaves out a lower lab that the tests replace with a fake, because such a lab needs no sources.
         foreach (var lower in choice.LabsBelow(lab))
         {
             var (lowerSources, isSubmitted) = choice.ReadBelow(lower, lab);
             labs.Add(isSubmitted
-                ? PrepareSubmitted(lower, lowerSources, SkeletonOf(choice.Catalog, lower))
+                ? PrepareSubmitted(lower, lowerSources, StarterCodeOf(choice.Catalog, lower))
                 : PrepareReference(lower, lowerSources));
         }
 
@@ -28,6 +30,8 @@ internal sealed record SourcesToCompile(IReadOnlyList<LabSources> Labs, string? 
     }
 
     /// <summary>Computes the hash that a grade records for a submission, without compiling it; empty if the files can't be read.</summary>
+    /// <remarks>The hash covers the paths and contents of the student's files in this lab and its lower labs. It doesn't cover reference
+    /// solutions, or files that are filled in from the starter code.</remarks>
     public static string HashOf(SubmissionChoice choice, Lab lab)
     {
         try
@@ -57,15 +61,17 @@ internal sealed record SourcesToCompile(IReadOnlyList<LabSources> Labs, string? 
         return new LabSources(lab.Name, lab.Assembly, sources.Files)
         {
             FallbackFiles = [.. skeleton.Where(file => !present.Contains(file.Path))],
+            // These only go into messages. Note mentions duplicate copies of the files. Links are the symbolic links that were skipped.
+            // LinkedFile is an error about a file that the project file includes from outside src, which the grader doesn't compile.
             Note = sources.Note,
             Links = sources.Links,
             LinkedFile = sources.Root is null ? null : LinkedFiles.FirstIn(sources.Root, $"{lab.Name}/src/{lab.Assembly}.csproj"),
         };
     }
 
-    // In a student's repository, the starter code's folder holds that student's own work, which may be invalid. That must not prevent
-    // another submission from being graded there, so continue without fallback files.
-    private static IReadOnlyList<SourceFile> SkeletonOf(LabCatalog catalog, Lab lab)
+    // The starter code is read from the lab's src folder in the course's repository. In a student's repository, that folder holds the
+    // student's own work instead, which may be invalid. Grading another submission there must still work, so go on without starter code.
+    private static IReadOnlyList<SourceFile> StarterCodeOf(LabCatalog catalog, Lab lab)
     {
         try
         {
