@@ -13,6 +13,7 @@ namespace Labs.Grader.Submissions;
 /// </remarks>
 internal sealed class HandedInFiles : IDisposable
 {
+    // Deeper files are silently ignored, whereas too many files are an error. grader/SUBMISSIONS.md states both limits.
     private const int DepthMax = 32;
     private const int FilesMax = 20_000;
 
@@ -24,11 +25,12 @@ internal sealed class HandedInFiles : IDisposable
         RecurseSubdirectories = true,
     };
 
-    // Shared with the listings of all nested archives, so that the limits apply to their total. Only the outermost listing may dispose it.
+    // The process that unpacks archives, which starts on first use. The listings of all nested archives share it, so that the limits on
+    // unpacking apply to their total. Only the outermost listing may dispose it.
     private readonly SandboxedArchives _sandbox;
 
-    // By path. Lazy also caches exceptions, so a damaged archive is tried only once.
-    private readonly Dictionary<string, Lazy<HandedInFiles>> _openedInnerArchives = [];
+    // By the nested archive's path. Lazy also caches exceptions, so a damaged archive is tried only once.
+    private readonly Dictionary<string, Lazy<HandedInFiles>> _nestedListings = [];
 
     private HandedInFiles(string place, IEnumerable<SourceEntry> files, SandboxedArchives sandbox)
     {
@@ -41,17 +43,17 @@ internal sealed class HandedInFiles : IDisposable
         }
 
         // An archive may contain a file twice. Extracting it would keep the last version.
-        var all = listed.GroupBy(file => file.Path, StringComparer.Ordinal)
+        var distinct = listed.GroupBy(file => file.Path, StringComparer.Ordinal)
             .Select(same => same.Last())
             .OrderBy(file => file.Path, StringComparer.Ordinal)
             .ToList();
-        Sources = [.. all.Where(file => !file.IsLink && IsSource(file.Path))];
-        Archives = [.. all.Where(file => !file.IsLink && !IsSource(file.Path))];
-        Links = [.. all.Where(file => file.IsLink).Select(link => link.Path)];
+        Sources = [.. distinct.Where(file => !file.IsLink && IsSource(file.Path))];
+        Archives = [.. distinct.Where(file => !file.IsLink && !IsSource(file.Path))];
+        Links = [.. distinct.Where(file => file.IsLink).Select(link => link.Path)];
     }
 
-    /// <summary>The full path of the folder or archive. For a nested archive, it is the path within the enclosing listing, and for a
-    /// listing from <see cref="Of"/>, it is just a name.</summary>
+    /// <summary>The full path of the listed folder or archive.</summary>
+    /// <remarks>A nested archive has its path within the enclosing listing. A listing from <see cref="Of"/> has just a name.</remarks>
     public string Place { get; }
 
     /// <summary>Whether this is a folder on a disk.</summary>
@@ -92,7 +94,7 @@ internal sealed class HandedInFiles : IDisposable
         }
     }
 
-    /// <summary>Lists files that are in several places as if they were in one folder.</summary>
+    /// <summary>Makes a listing from files that the caller has collected, as if they were in one folder with the given name.</summary>
     public static HandedInFiles Of(string name, IReadOnlyList<SourceEntry> files) =>
         new(name, files.Where(file => IsWanted(file.Path)), NewSandbox(CancellationToken.None)) { All = files };
 
@@ -101,8 +103,8 @@ internal sealed class HandedInFiles : IDisposable
     /// <inheritdoc cref="Open(string, CancellationToken)"/>
     public HandedInFiles OpenNested(SourceEntry archive)
     {
-        _openedInnerArchives.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _sandbox)));
-        return _openedInnerArchives[archive.Path].Value;
+        _nestedListings.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _sandbox)));
+        return _nestedListings[archive.Path].Value;
     }
 
     /// <inheritdoc/>
@@ -116,6 +118,7 @@ internal sealed class HandedInFiles : IDisposable
         return new HandedInFiles(archive.Path, files.Where(file => IsWanted(file.Path)), sandbox) { All = files };
     }
 
+    // Filters archives and collected files as ListFolder filters a folder on disk. Keep the two in line.
     private static bool IsWanted(string path) =>
         (IsSource(path) || Archive.IsArchive(path)) && path.AsSpan().Count('/') <= DepthMax
         && !path.Split('/').Any(name => IsSkipped(name));
@@ -139,7 +142,8 @@ internal sealed class HandedInFiles : IDisposable
         {
             string path = entry.ToFullPath();
             string relative = Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/');
-            // Fail only if the file is actually read. The length is a dummy, because SourceEntry never opens a file of length 0.
+            // A file with such a name can't be opened. Report that only if somebody reads the file. Its length must not be 0, or
+            // SourceEntry would take the file for empty and never call the function that throws.
             if (HasUndecodableName(ref entry) && !listsAll)
                 return new SourceEntry(relative, Length: 1, IsLink: false, () => throw NameError(relative));
             bool isLink = Folders.IsLink(ref entry);

@@ -21,6 +21,7 @@ internal static class LinkedFiles
         if (includes?.FirstOrDefault(include => LeadsOutside(include.Value)) is not { } linked) return null;
         IXmlLineInfo lineInfo = linked;
         var location = new SourceLocation(project, lineInfo.LineNumber, lineInfo.LinePosition);
+        // The error looks like a compiler's, with the ID that the analyzers use for C# features that a lab doesn't allow.
         return new SourceProblem(location, Rules.ForbiddenConstruct.Id, $"the linked file {linked.Value} can't be used")
         {
             Note = "The grader compiles only the C# files in the lab's folder src.",

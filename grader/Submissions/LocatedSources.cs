@@ -34,6 +34,7 @@ internal sealed record LocatedSources(string Lab)
     public IReadOnlyList<SubmissionSources> Distinct()
     {
         if (Found.Count < 2) return Found;
+        // The hash covers the contents and the normalized paths, such as 'raft/src/Raft.cs'. So copies in different folders are equal.
         SubmissionSources[] distinct = [.. Found.DistinctBy(sources => SourceHash.Of(sources.Files))];
         return distinct is [var only] ? [only with { Note = $"The submission has the same {DescribePlaces()}." }] : distinct;
     }
@@ -63,6 +64,7 @@ internal sealed record LocatedSources(string Lab)
 
     private static string ShortList(IEnumerable<string> places)
     {
+        // The names come from the submission. PlainText.Line makes them safe to print.
         string[] all = [.. places.Select(place => PlainText.Line(place))];
         string more = all.Length > ShownMax ? $" and {all.Length - ShownMax} more" : "";
         return string.Join(", ", all.Take(ShownMax)) + more;

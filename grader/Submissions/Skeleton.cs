@@ -31,8 +31,8 @@ internal static class Skeleton
     /// handout.</summary>
     public static bool? IsBegun(string lab) => HasChangedFile(lab, FilesOf(lab));
 
-    /// <summary>Whether the folder for the student's own tests holds nothing but the handout's examples; false if the lab has no
-    /// listing.</summary>
+    /// <summary>Whether <c>my-tests</c>, the folder for the student's own tests, holds nothing but the handout's examples; false if the lab
+    /// has no listing.</summary>
     public static bool HasOnlyExamples(string lab) => HasChangedFile(lab, FilesOf(lab, [MyTests.Folder])) == false;
 
     private static bool? HasChangedFile(string lab, IEnumerable<string> files)
@@ -45,6 +45,8 @@ internal static class Skeleton
 
     private static IEnumerable<string> FilesOf(string lab) => FilesOf(lab, ["src", MyTests.Folder]);
 
+    // Lists the C# files and the saved test plans in the given subfolders of the lab, recursively and in a fixed order. MyTests.FilesIn
+    // works for any folder, and skips hidden files and build output.
     private static IEnumerable<string> FilesOf(string lab, string[] folders) =>
         from folder in folders
         from file in MyTests.FilesIn(Path.Combine(lab, folder), ".cs", PlanFile.Extension)

@@ -19,8 +19,8 @@ internal static class SourceDecoder
     {
         var decoded = TextDecoder.Decode(file.Content);
         string text = decoded.Text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
-        // The file is not valid in its encoding. Its bytes may then decode by chance to one of the other characters that C# treats as a
-        // line break, which would end a comment early.
+        // InvalidLine is set if any bytes are invalid, as in a legacy code page. Other bytes may then decode by chance to one of the
+        // Unicode characters that C# treats as a line break, which would end a comment early.
         if (decoded.InvalidLine is not null)
             text = text.Replace('\u0085', Encodings.ReplacementChar).Replace('\u2028', Encodings.ReplacementChar)
                 .Replace('\u2029', Encodings.ReplacementChar);

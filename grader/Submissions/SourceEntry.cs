@@ -18,7 +18,7 @@ internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<S
     /// <returns>The bytes; null if the file is larger than the limit.</returns>
     public byte[]? Read(int bytesMax)
     {
-        // A pipe or a device has no size, and opening it might block forever.
+        // Don't open a file of length 0. It may be a pipe or a device, and opening one might block forever.
         if (Length == 0) return [];
         if (Length > bytesMax) return null;
         using var stream = Open();
@@ -58,9 +58,10 @@ internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<S
     private FileStream OpenTemporaryCopy()
     {
         using var source = Open();
+        // InTemporary runs the lambda, and turns its I/O errors into advice about a missing, full or read-only temporary folder.
         return Folders.InTemporary(() =>
         {
-            var copy = File.Create(System.IO.Path.GetTempFileName(), 4096, FileOptions.DeleteOnClose);
+            var copy = File.Create(System.IO.Path.GetTempFileName(), bufferSize: 4096, FileOptions.DeleteOnClose);
             source.CopyTo(copy);
             copy.Position = 0;
             return copy;

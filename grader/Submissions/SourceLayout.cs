@@ -6,16 +6,19 @@ namespace Labs.Grader.Submissions;
 /// <summary>Decides from their paths alone which files in a folder or an archive are a lab's sources, however much of the course's folder
 /// structure the student has kept.</summary>
 /// <remarks>
-/// <para>There are three steps. First, each file is classified by its <see cref="SourceForm"/>, and gets its <i>standard path</i>:
-/// <c>hw/src/Raft.cs</c> becomes <c>raft/src/Raft.cs</c>. Next, files with the same form and folder are grouped into a
-/// <see cref="SourcePlace"/>. Finally, the best places are chosen.</para>
-/// <para>A lab's folder beats a bare <c>src</c>, which beats loose files. Within each of the first two forms, the shallowest place wins, so
-/// <c>labs/raft/src</c> beats <c>old/labs/raft/src</c>. As an exception, a lab's folder ties with a shallower <c>src</c>. Places that tie
-/// are all returned. Keep <c>grader/SUBMISSIONS.md</c> in line with these rules.</para>
+/// <para>A file of the lab <c>raft</c> can come in three <i>forms</i>. From the most to the least reliable, they are: in the lab's folder
+/// (<c>hw/raft/src/Raft.cs</c>), in a bare source folder (<c>hw/src/Raft.cs</c>), and loose (<c>hw/Raft.cs</c>).</para>
+/// <list type="number">
+/// <item>Each file gets its form, and its <i>standard path</i>, which is <c>raft/src/Raft.cs</c> in all three examples.</item>
+/// <item>Files with the same form and the same folder above it (here <c>hw</c>) are grouped into a <i>place</i>.</item>
+/// <item>The most reliable form wins. Within each of the first two forms, the shallowest place wins, so <c>labs/raft/src</c> beats
+/// <c>old/labs/raft/src</c>. As an exception, a lab's folder ties with a shallower <c>src</c>. Places that tie are all returned.</item>
+/// </list>
+/// <para>Keep <c>grader/SUBMISSIONS.md</c> in line with these rules.</para>
 /// </remarks>
 internal sealed class SourceLayout
 {
-    /// <summary>The standard subfolders of a lab in the course's repository.</summary>
+    /// <summary>The standard subfolders of a lab in the course's repository. The last is <c>my-tests</c>, for a student's tests.</summary>
     public static readonly IReadOnlyList<string> LabFolders = ["api", "src", "tests", MyTests.Folder];
 
     private readonly string _lab;
@@ -48,16 +51,16 @@ internal sealed class SourceLayout
     {
         (SourceEntry File, string[] Names)[] sources =
             [.. files.Select(file => (file, (string[])[.. impliedPrefix, .. file.Path.Split('/')]))];
-        // A lab's 'api' or 'tests' shows that this is a copy of the repository. C# files outside the lab's folder then belong to the
-        // course.
+        // A folder such as 'raft/api' or 'raft/tests' shows that the submission is a copy of the course's repository. Then a bare 'src' or
+        // a loose file is the course's own code, and not the student's.
         bool isCompleteRepository = sources.Any(source => IsInFolderOfAnyLab(source.Names, ["api", "tests"]));
         var classified = sources.Select(source => Classify(source.File, source.Names)).OfType<ClassifiedFile>();
         if (needsLabFolder || isCompleteRepository) classified = classified.Where(file => file.Form == SourceForm.LabFolder);
         return ChooseBestPlaces(GroupIntoPlaces(classified).ToLookup(place => place.Form));
     }
 
-    // Tries the forms in order of reliability: 'raft/src/...', 'src/...', and then a loose file. Returns null for a file that isn't a
-    // source of this lab.
+    // Tries the forms in order of reliability: 'raft/src/...', 'src/...', and then a loose file. "path" is the file's path, split at the
+    // slashes. Returns null for a file that isn't a source of this lab.
     private ClassifiedFile? Classify(SourceEntry file, string[] path)
     {
         for (int i = 0; i < path.Length; i++)
@@ -93,7 +96,8 @@ internal sealed class SourceLayout
         return sourceFolders.Length > 0 ? sourceFolders : MergeSubfolders([.. places[SourceForm.Files]]);
     }
 
-    // Keeps the places of the least depth. 'labs/raft' and 'raft' count as equally deep, and the tie goes to 'labs/raft'.
+    // Keeps the places of the least depth. 'labs/raft' and 'raft' count as equally deep. If exactly one of the shallowest places is in a
+    // folder 'labs', that place wins the tie.
     private static SourcePlace[] Shallowest(IEnumerable<SourcePlace> places)
     {
         var byDepth = places.GroupBy(place => place.Depth);
@@ -113,11 +117,11 @@ internal sealed class SourceLayout
             .First(foldersWithFiles.Contains);
     }
 
-    private SourcePlace MergeIntoTop(IEnumerable<SourcePlace> tree)
+    private SourcePlace MergeIntoTop(IEnumerable<SourcePlace> nestedPlaces)
     {
-        var top = tree.MinBy(place => place.Folder.Count)!;
+        var top = nestedPlaces.MinBy(place => place.Folder.Count)!;
         var files =
-            from place in tree
+            from place in nestedPlaces
             from file in place.Files
             let name = file.Path.Split('/')[^1]
             select WithStandardPath(file, [.. place.Folder.Skip(top.Folder.Count), name]);
@@ -136,15 +140,14 @@ internal sealed class SourceLayout
             _labs.Contains(pair.First, StringComparer.OrdinalIgnoreCase)
             && folders.Contains(pair.Second, StringComparer.OrdinalIgnoreCase));
 
-    // "names" is the file's path below the source folder.
-    private SourceEntry WithStandardPath(SourceEntry file, string[] names) =>
-        file with { Path = string.Join('/', [_lab, _sourceFolder, .. names]) };
+    private SourceEntry WithStandardPath(SourceEntry file, string[] pathInSourceFolder) =>
+        file with { Path = string.Join('/', [_lab, _sourceFolder, .. pathInSourceFolder]) };
 
     private static bool IsBuildFolder(string name) => name is "bin" or "obj";
 
     private static bool IsSameName(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 
-    // Folder means the same as in SourcePlace, and Entry has its standard path.
+    // For 'hw/src/Raft.cs', Folder is ["hw"], and Entry has the standard path 'raft/src/Raft.cs'.
     private sealed record ClassifiedFile(SourceForm Form, string[] Folder, SourceEntry Entry);
 }
 
@@ -173,6 +176,6 @@ internal sealed record SourcePlace(SourceForm Form, IReadOnlyList<string> Folder
     public bool IsInRepository =>
         Form == SourceForm.LabFolder && Folder is [.., var last] && last.Equals("labs", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The number of parent folders, without the repository's folder <c>labs</c>.</summary>
+    /// <summary>The number of folders in <see cref="Folder"/>, not counting the repository's folder <c>labs</c>.</summary>
     public int Depth => Folder.Count - (IsInRepository ? 1 : 0);
 }

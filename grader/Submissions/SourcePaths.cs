@@ -11,6 +11,7 @@ namespace Labs.Grader.Submissions;
 /// gives <c>src/Raft.cs</c>.</para>
 /// <para><see cref="InTerminal"/> also translates the paths of the course's own files, such as <c>labs/raft/README.md</c>.</para>
 /// </remarks>
+/// <param name="choice">The submission that the command runs. Its <c>Catalog</c> knows the course's folders.</param>
 /// <param name="root">The folder on disk that contains the submission's <c>raft/src</c>; null if there is no such folder, as for an archive
 /// or for loose files.</param>
 internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
@@ -42,7 +43,8 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
     {
         string fullPath = Path.GetFullPath(path, catalog.Root);
         string relative = Relative(fullPath);
-        // A path through a symbolic link can appear to leave the working directory although its target doesn't. Try resolving the links.
+        // A path through a symbolic link can appear to leave the working directory although its target doesn't. So resolve the links in
+        // fullPath, and use the result if it needs fewer '..'.
         string withoutLinks = StepsUp(relative) > 0 ? Relative(RealPath.ResolveLike(catalog.WorkingFolder, fullPath)) : relative;
         if (StepsUp(withoutLinks) < StepsUp(relative)) relative = withoutLinks;
         return StepsUp(relative) > 1 ? fullPath.Replace(Path.DirectorySeparatorChar, '/') : relative;
@@ -62,7 +64,7 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
         return CandidatesOnDisk(path).FirstOrDefault(File.Exists) is { } file ? FromHere(choice.Catalog, file) : $"labs/{path}";
     }
 
-    // Outside a repository, the course's files are those that came with the installed tool.
+    // Catalog.Course contains 'labs/'. It is the repository's root or, outside a repository, the folder with the tool's bundled labs.
     private string CourseFileFromHere(Match match)
     {
         string courseFile = Path.Combine(choice.Catalog.Course, match.Value);
@@ -74,8 +76,9 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
     {
         string[] names = path.Split('/');
         var (lab, folderInLab) = (names[0], names[1]);
-        // The student's own tests always come from the user's own folder, even if another submission is being run.
+        // Files in 'my-tests' always come from the user's own work (DefaultSubmission), even if another submission is being run.
         if (folderInLab == MyTests.Folder) return [Path.Combine([choice.Catalog.DefaultSubmission, .. names])];
+        // With --with-reference, this lab's code is the instructors' solution, and not the submission's.
         if (choice.WithReference.Contains(lab)) return [Path.Combine([choice.Catalog.SolutionsFolder, .. names])];
         if (root is not null) return [Path.Combine([root, .. names])];
         // The submission has no folder for the lab, so the file may be at 'src/Raft.cs' or at just 'Raft.cs'.

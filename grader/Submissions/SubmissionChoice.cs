@@ -15,8 +15,8 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <summary>The lower labs that the user wants models to replace; null for the course's default, and empty for no models.</summary>
     public IReadOnlyList<string>? WithModel { get; init; }
 
-    /// <summary>Sources that were already read, such as one particular upload of a student, and that are compiled instead of those in
-    /// <see cref="Folder"/>; null to read the folder.</summary>
+    /// <summary>Sources in memory, such as one particular upload of a student, to compile instead of those in <see cref="Folder"/>; null to
+    /// read the folder.</summary>
     /// <remarks><see cref="Read"/> and <see cref="ReadBelow"/> ignore this property, so the caller must check it first.</remarks>
     public SourcesToCompile? Recorded { get; init; }
 
@@ -26,7 +26,9 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <summary>The name of the folder, or of the archive without its extension.</summary>
     public string Name => Archive.WithoutExtension(Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Folder))));
 
-    /// <inheritdoc cref="ModelChoice.Choose"/>
+    /// <summary>Lists the lower labs that models replace: those in <see cref="WithModel"/> or, if that is null, the course's default models
+    /// except those in <see cref="WithReference"/>.</summary>
+    /// <exception cref="InputException">The lab has no such model, or both lists name the same lab.</exception>
     public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Choose(lab, WithModel, WithReference);
 
     /// <summary>Whether this is the user's own work: no other submission was named, and no reference solution is used. Models are
@@ -48,7 +50,7 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
                 : $"{lab.Name} does not build on '{name}'; {DidYouMean.Hint(name, lab.BuildsOn)}");
         }
 
-        // Called only for its checks.
+        // Called only because it throws if WithModel is invalid.
         _ = ModelsOf(lab);
         if (WithReference.FirstOrDefault(name => !HasReference(name)) is not { } missing) return;
         string instead = lab.Models.Contains(missing) ? $"; use --with-model {missing} instead" : "";
@@ -75,6 +77,7 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
 
         try
         {
+            // Accept only a folder with the lower lab's name, such as 'raft/src'. A bare 'src' or loose files belong to the graded lab.
             return (new SubmissionLocator(Catalog, lab) { NeedsLabFolder = true }.Read(Folder), true);
         }
         catch (InputException error)

@@ -5,10 +5,10 @@ namespace Labs.Grader.Submissions;
 /// <summary>Finds and reads a lab's sources in a submission, however the student has packed them: as a repository, a part of a repository,
 /// loose files, or an archive of any of these.</summary>
 /// <remarks>
-/// <para>The search is recursive. <see cref="HandedInFiles"/> lists one folder or archive, and <see cref="SourceLayout"/> picks the
-/// <i>places</i> in that listing, which are the folders that best qualify as the lab's sources. If there is no place, or there are only
-/// loose files, the search descends into the archives in the listing. Finding different sources in several places is an ambiguity, which
-/// <see cref="Read"/> refuses.</para>
+/// <para>A <i>place</i> is a folder that holds the lab's sources in one of three <i>forms</i>: the lab's folder (<c>raft/src/Raft.cs</c>),
+/// a bare source folder (<c>src/Raft.cs</c>), or loose files (<c>Raft.cs</c>). <see cref="HandedInFiles"/> lists one folder or archive, and
+/// <see cref="SourceLayout"/> picks the best places in that listing. If there is no place, or there are only loose files, the search
+/// recurses into the archives in the listing. <see cref="Read"/> refuses a submission whose places have different sources.</para>
 /// <para>All commands read submissions through this class, so that they agree on which files count. <c>grader/SUBMISSIONS.md</c> describes
 /// the rules to students, and must be kept in line with them.</para>
 /// </remarks>
@@ -47,6 +47,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         if (!Path.Exists(full))
             throw new InputException($"there is no file or folder {full}; give --submission a repository, a folder of it or an archive");
         var located = FindOnDisk(full);
+        // RequireOne throws if there are no sources, or if the places differ. Its argument only names the submission in the message.
         if (located.Found.Count > 0 || SiblingLabFolder(full) is not { } sibling) return located.RequireOne(full);
         return LocatedSources.Combine([located, FindOnDisk(sibling)]).RequireOne(sibling);
     }
@@ -69,10 +70,11 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         }
     }
 
-    // If the user submits 'labs/kv-raft', then raft, which kv-raft builds on, is outside the submission, in 'labs/raft'. Returns that
-    // sibling folder; null if it doesn't exist or this is not such a search.
+    // kv-raft builds on raft. If the user submits just 'labs/kv-raft', the search for raft must look outside it, in 'labs/raft'. Returns
+    // that sibling folder; null if it doesn't exist, if the search is for the graded lab, or if the submitted folder is not another lab's.
     private string? SiblingLabFolder(string folder)
     {
+        // Names is ["kv-raft"] for 'labs/kv-raft', ["kv-raft", "src"] for its 'src', and empty for a folder that is not a lab's.
         var prefix = ImpliedPrefix.Of(folder, _labs);
         if (!NeedsLabFolder || prefix.Names is not [var submittedLab, ..] || submittedLab == lab.Name) return null;
         string sibling = prefix.ToDiskPath(folder, [lab.Name]);
@@ -81,18 +83,20 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
 
     private LocatedSources Search(HandedInFiles files, Scope scope)
     {
+        // If the submitted folder is 'labs/raft/src', its files are listed as just 'Raft.cs'. The prefix restores the 'raft/src' by which
+        // the layout recognizes them. lab.Owns has the glob patterns of the files that the student writes.
         var prefix = files.IsFolder ? ImpliedPrefix.Of(files.Place, _labs) : ImpliedPrefix.None;
         var places = new SourceLayout(lab.Name, lab.Owns, _labs).Find(files.Sources, prefix.Names, NeedsLabFolder);
         if (places.Count > scope.PlacesLeft)
             throw new InputException($"the submission has C# files in more than {PlacesMax} separate places; {ArchiveLimits.Submission.Fix}");
-        var outsideArchives = places.Count == 0
+        var inThisListing = places.Count == 0
             ? DescribeOtherFiles(files, scope)
             : new LocatedSources(lab.Name) { Found = [.. places.Select(place => ReadPlace(place, files, prefix, scope))] };
-        List<LocatedSources> parts = [outsideArchives, NotSearched(DescribeLinks(files, scope))];
+        List<LocatedSources> parts = [inThisListing, NotSearched(DescribeLinks(files, scope))];
 
         // A lab's folder or a 'src' folder settles the search. Loose C# files could be anything, so archives beside them are searched, too.
         bool hasLabOrSourceFolder = places.Any(place => place.Form != SourceForm.Files);
-        if (!hasLabOrSourceFolder) parts.AddRange(SearchArchives(files, scope.After(outsideArchives)));
+        if (!hasLabOrSourceFolder) parts.AddRange(SearchArchives(files, scope.After(inThisListing)));
         return LocatedSources.Combine(parts);
     }
 
@@ -126,13 +130,14 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
 
     private SubmissionSources ReadPlace(SourcePlace place, HandedInFiles files, ImpliedPrefix prefix, Scope scope)
     {
-        // place.Folder stops above the lab's folder or 'src'. Messages should name that folder, too.
+        // For 'hw/raft/src/Raft.cs' and for 'hw/src/Raft.cs', place.Folder is just 'hw'. Messages should say 'hw/raft' or 'hw/src'.
         string[] folderOfForm = place.Form switch
         {
             SourceForm.LabFolder => [lab.Name],
             SourceForm.SourceFolder => ["src"],
             _ => [],
         };
+        // The constructor reads the files into memory, and throws if they are too large. ToSubmittedPath removes the prefix again.
         return new SubmissionSources(scope.ArchivePath + prefix.ToSubmittedPath([.. place.Folder, .. folderOfForm]), place.Files)
         {
             Root = files.IsFolder ? RootOnDisk(files.Place, place, prefix) : null,
@@ -140,15 +145,15 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         };
     }
 
-    // Returns the folder on disk that contains 'raft/src', against which the paths in compile errors can be resolved; null if there is
-    // none.
+    // Returns the folder on disk that contains 'raft/src', or null if there is none. Paths in compile errors are relative to that folder.
     private string? RootOnDisk(string folder, SourcePlace place, ImpliedPrefix prefix)
     {
         string root = prefix.ToDiskPath(folder, place.Folder);
         return place.Form == SourceForm.LabFolder && Directory.Exists(Path.Combine(root, lab.Name)) ? root : null;
     }
 
-    // Collects what a listing contains instead of the lab's sources, for the error message.
+    // Collects what a listing contains instead of the lab's sources, for the error message: the folders with other C# files, and advice on
+    // files that may hold the work in an unsupported format, such as a Git bundle.
     private LocatedSources DescribeOtherFiles(HandedInFiles files, Scope scope) => new(lab.Name)
     {
         FoldersOfOtherFiles = [.. files.Sources.Select(file => scope.ArchivePath + Path.GetDirectoryName(file.Path)?.Replace('\\', '/'))],
@@ -160,8 +165,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
 
     private LocatedSources NotSearched(IEnumerable<string> reasons) => new(lab.Name) { UnreadReasons = [.. reasons] };
 
-    // The position of the search, and what is left of its limits. ArchivePath is the prefix for paths in messages: "hw.zip/" inside that
-    // archive, and empty outside all archives.
+    // The position of the search, and what is left of its limits. ArchivePath goes before each path in a message. It is "hw.zip/" inside a
+    // nested archive of that name, and empty at the top. NestingLeft is how many more levels of archives may be opened.
     private sealed record Scope(string ArchivePath, int NestingLeft, int PlacesLeft)
     {
         public Scope Inside(SourceEntry archive) => new($"{ArchivePath}{archive.Path}/", NestingLeft - 1, PlacesLeft);

@@ -7,6 +7,7 @@ namespace Labs.Grader.Submissions;
 /// So the same files have the same hash however they were packed. <see cref="Origins"/> keeps the submitted paths.</remarks>
 internal sealed record SubmissionSources
 {
+    // grader/SUBMISSIONS.md states these three limits to students.
     public const int FileBytesMax = 256 * 1024;
 
     private const int TotalBytesMax = 1024 * 1024;
@@ -59,7 +60,7 @@ internal sealed record SubmissionSources
     /// <summary>The files, sorted by their standard paths.</summary>
     public IReadOnlyList<SourceFile> Files { get; private init; }
 
-    /// <summary>Returns the same sources under other paths.</summary>
+    /// <summary>Returns the same sources under other paths. <see cref="Origins"/> stays as it is.</summary>
     public SubmissionSources Renamed(Func<SourceFile, SourceFile> rename) =>
         this with { Files = [.. Files.Select(rename).OrderBy(file => file.Path, StringComparer.Ordinal)] };
 
@@ -77,7 +78,8 @@ internal sealed record SourceOrigin(string Path, string Folder)
     /// <summary>Finds the origin of an entry that has its standard path, such as <c>raft/src/Log/Entry.cs</c>.</summary>
     public static SourceOrigin Of(SourceEntry entry)
     {
-        // Both paths end in the same names, here 'Log/Entry.cs'. The standard path has two more: the lab and 'src'.
+        // entry.Path is the standard path, and entry.Origin is the submitted one, such as 'hw/Log/Entry.cs'. Both end in 'Log/Entry.cs',
+        // which is the standard path without its first two names. Removing that ending from the submitted path leaves the folder.
         int namesBelowSources = Math.Max(1, entry.Path.Split('/').Length - 2);
         return new(entry.Origin, string.Join('/', entry.Origin.Split('/').SkipLast(namesBelowSources)));
     }

@@ -12,7 +12,7 @@ internal static class UnsupportedFormats
     {
         string name = Path.GetFileName(file.Path).ToLowerInvariant();
         if (file.IsLink || file.Path.Split('/').Any(part => part.StartsWith('.'))) return null;
-        // Hidden folders such as '.git' were excluded above, so this suggests a bare repository.
+        // Every Git repository has a file HEAD. Hidden folders such as '.git' were excluded above, so this suggests a bare repository.
         if (Path.GetFileName(file.Path) == "HEAD")
             return $"{file.Path} belongs to a Git repository without checked-out files; clone it";
         return Path.GetExtension(name) switch
@@ -24,7 +24,7 @@ internal static class UnsupportedFormats
                 $"{file.Path} is an archive in a format that is not read; submit a zip archive",
             // For example, 'Raft.cs.txt'.
             not ".cs" when name.Contains(".cs.", StringComparison.Ordinal) => $"{file.Path} is a C# file with another extension; rename it",
-            // For example, 'lab' or 'lab.zip.txt'. The name is checked first, because documents such as '.docx' are zip archives, too.
+            // For example, 'lab' or 'lab.zip.txt'. The content alone can't tell, because documents such as '.docx' are zip archives, too.
             var extension when (extension.Length == 0 || name.Contains(".zip", StringComparison.Ordinal)) && !Archive.IsArchive(name)
                 && IsZip(file) =>
                 $"{file.Path} is a zip archive without the extension .zip; rename it",

@@ -6,7 +6,8 @@ namespace Labs.Grader.Grading;
 /// <summary>The entry point for running trials in sandboxed child processes, which are called <i>workers</i>.</summary>
 /// <remarks>
 /// <para>A worker runs one trial after another, and is <i>killed</i> if a trial exceeds its limit of processor time or memory. A busy
-/// machine can cause that even for correct code, so most methods give a killed trial a <i>retry</i>. Choose a method by its purpose:</para>
+/// machine can cause that even for correct code, so most methods give a killed trial one <i>retry</i>, in a new process with twice the
+/// limits. Choose a method by its purpose:</para>
 /// <list type="bullet">
 /// <item><see cref="Run"/>: the trials of a grade. Only this method delays each retry until no other trial runs.</item>
 /// <item><see cref="RunInOrder"/>: many trials whose results are needed in order, as when a failure is rerun with fewer faults.</item>
@@ -17,7 +18,7 @@ namespace Labs.Grader.Grading;
 /// <para>Each method takes a <see cref="WorkerJob"/>, which is a compiled submission with its tests. A rule for callers: never give one
 /// pool the submissions of two students, because a worker is reused from job to job.</para>
 /// <para>Threads: each worker has a <i>worker index</i>, from 0 to the pool's size minus 1. There is no lock, so only one thread at a time
-/// may use an index. <see cref="Run"/> and <see cref="RunInOrder"/> start their own threads, and use all indexes. All methods block.</para>
+/// may use an index. <see cref="Run"/> and <see cref="RunInOrder"/> start their own threads, and use all indexes.</para>
 /// </remarks>
 internal sealed class WorkerPool : IDisposable
 {
@@ -26,7 +27,8 @@ internal sealed class WorkerPool : IDisposable
 
     /// <summary>Creates the pool. A process starts only when a trial needs it.</summary>
     /// <param name="size">The largest number of workers that run at the same time.</param>
-    /// <param name="limits">The limits of one trial, and the time budget of all trials together.</param>
+    /// <param name="limits">The limits of one trial, and the <i>time budget</i> of all trials together. Once the budget is spent, trials
+    /// fail without running.</param>
     /// <param name="hasManyTrials">Whether to use workers that start slowly but run faster, which pays off in a long run.</param>
     public WorkerPool(int size, WorkerLimits limits, bool hasManyTrials = false)
     {
@@ -35,16 +37,16 @@ internal sealed class WorkerPool : IDisposable
         Retries = new Retries(_supervisor, limits);
     }
 
-    /// <summary>Gives killed trials their second run. A caller of <see cref="RunInOrder"/> can use it for single results.</summary>
+    /// <summary>Lets a caller of <see cref="RunInOrder"/>, which never retries, retry an individual killed trial.</summary>
     public Retries Retries { get; }
 
-    /// <summary>The protections of the sandbox that all workers have had so far.</summary>
+    /// <summary>The sandbox protections that were in force in every worker so far.</summary>
     public SandboxFeatures Sandbox => _supervisor.Sandbox;
 
-    /// <summary>Runs all trials of a queue in parallel, with their retries.</summary>
-    /// <param name="queue">The trials. Its table keeps their results, even if the run is canceled.</param>
-    /// <param name="afterTrial">Called after each first run of a trial, with the index of its worker. It runs on that worker's thread, so
-    /// it may use that index for another run. Several calls may overlap.</param>
+    /// <summary>Runs all trials of a queue in parallel, with their retries, and blocks until they are done.</summary>
+    /// <param name="queue">The trials. The queue's <see cref="TrialTable"/> keeps their results, even after a cancellation.</param>
+    /// <param name="afterTrial">Called with the worker index after each trial, but not after a retry. The callback runs on that worker's
+    /// thread, so it may run a trial of its own at that index. Callbacks for different workers may overlap.</param>
     public void Run(TrialQueue queue, CancellationToken cancel, Action<int, CancellationToken>? afterTrial = null) =>
         new QueueRunner(queue, _supervisor, Retries, afterTrial).Run(cancel);
 
@@ -59,6 +61,7 @@ internal sealed class WorkerPool : IDisposable
             var results = new TrialResult[batch.Length];
             try
             {
+                // Starts one thread for each trial of the batch, and waits for all. A thread's index is also its worker index.
                 Threads.Run(batch.Length, (index, stop) => results[index] = _supervisor.RunIn(index, job, batch[index], stop), cancel);
             }
             catch (OperationCanceledException) when (cancel.IsCancellationRequested)
@@ -77,14 +80,16 @@ internal sealed class WorkerPool : IDisposable
         return Retries.RetryIfKilled(first, job, request, cancel);
     }
 
-    /// <summary>Runs a trial in a new process. If it is killed, it is retried at once.</summary>
+    /// <summary>Runs a trial in a process of its own, which needs no worker index. A killed trial is retried at once.</summary>
     public TrialResult RunAlone(WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
         var first = _supervisor.RunInNewProcess(job, request, _limits, cancel);
         return Retries.RetryIfKilled(first, job, request, cancel);
     }
 
-    /// <summary>Runs a trial that records its events for a report. If it exceeds a limit, a second run may record less.</summary>
+    /// <summary>Runs a trial that records its events for a report.</summary>
+    /// <remarks>Such a run decides no points, so it never gets higher limits. But the recording itself may exceed a limit. If the request
+    /// asked for the values of the submission's fields, the trial then runs again without them, and with a shorter trace.</remarks>
     public TrialResult RunForReport(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
         var first = _supervisor.RunIn(workerIndex, job, request, cancel);

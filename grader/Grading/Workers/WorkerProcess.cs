@@ -7,11 +7,11 @@ namespace Labs.Grader.Grading;
 
 /// <summary>The grader's handle on one worker: a sandboxed child process that runs an untrusted submission, one trial at a time.</summary>
 /// <remarks>
-/// <para>This class sends a request, waits for the report, and enforces the time limit from outside. If the worker hangs or dies, it makes
-/// up a report with that failure. The worker only reports trials, and the grader calculates the score. <see cref="Worker"/> is the child's
-/// end of the protocol.</para>
-/// <para>A busy machine must not fail a trial, so there is no plain wall-clock timeout. A trial hangs if it uses up its processor time, or
-/// if its process stays idle for equally long.</para>
+/// <para>The protocol: a new process first gets a <see cref="WorkerJob"/>, which is the test suite and the compiled submission. Then it
+/// gets one request at a time, and answers each with a report. A request may carry a newer build of the submission. <see cref="Worker"/> is
+/// the child's end. This class enforces the time limit from outside, and makes up a failed report if the worker hangs or dies.</para>
+/// <para>A busy machine must not fail a trial, so there is no plain wall-clock timeout. A trial counts as hung if it uses up its processor
+/// time, or if its process stays idle for that long.</para>
 /// <para>After each trial, check <see cref="MustBeReplaced"/>. A hung process keeps running until this object is disposed.</para>
 /// </remarks>
 internal sealed class WorkerProcess : IDisposable
@@ -19,7 +19,7 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>The hidden command that starts a worker.</summary>
     public const string Verb = "worker";
 
-    // The runtime never unloads a submission, and 'labs watch' loads a new build on each save. So a worker is replaced after this many.
+    // 'labs watch' loads a new build on each save, and the runtime never unloads one. So a worker is replaced after this many loads.
     private const int LoadsMax = 100;
 
     // A process that uses less than this fraction of a processor counts as idle, unless it is only waiting for a free processor.
@@ -44,12 +44,12 @@ internal sealed class WorkerProcess : IDisposable
     private readonly WorkerReuse _reuse;
     private readonly object _reuseKey;
     private readonly long _memoryLimit;
-    private readonly StartupCost _startup = new();
+    private readonly StartupCost _startupCost = new();
 
     // The job that a new process must receive before its first trial; null once it has been sent.
     private WorkerJob? _unsentJob;
 
-    // What the process is known to have loaded. A request includes only what differs from that.
+    // What the process is known to have loaded: the submission's assemblies ("images"), and the tests that the student has written.
     private IReadOnlyList<SubmissionAssembly>? _loadedImages;
     private MyTests? _loadedTests;
     private int _loads;
@@ -62,7 +62,8 @@ internal sealed class WorkerProcess : IDisposable
     {
         (_memoryLimit, _reuse) = (memory, reuse);
         _reuseKey = WorkerReuse.KeyOf(job, memory, hasManyTrials);
-        // Only the grader's own tests keep processes for reuse. Such a process may hold other code, so the first request sends this job's.
+        // Take finds an idle process only in the grader's own tests. That process already has the suite, but may have another submission.
+        // So the _loaded fields stay null, which makes the first request send this job's code.
         if (reuse.Take(_reuseKey) is { } kept)
         {
             _process = kept;
@@ -70,6 +71,7 @@ internal sealed class WorkerProcess : IDisposable
         }
 
         var kind = hasManyTrials ? Long : Short;
+        // The sandbox lets the process read only the suite's files and what it needs to run. The submission arrives through the pipe.
         _process = new ChildProcess<TrialReport>(kind with { Access = SandboxAccess.Reading(job.Suite.All()) }, memory);
         (_unsentJob, _loadedImages, _loadedTests) = (job, job.Images, job.MyTests);
     }
@@ -77,13 +79,14 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Whether the worker must be replaced before the next trial.</summary>
     public bool MustBeReplaced { get; private set; }
 
-    /// <summary>The time to charge for the last trial: its processor time without the worker's warm-up, the wall-clock time if the process
-    /// died, or the whole limit if the trial hung.</summary>
+    /// <summary>The time for the last trial that the caller should charge to the time budget of all trials.</summary>
+    /// <remarks>Normally this is the trial's processor time, minus the worker's loading and JIT compilation. If the process died, it is the
+    /// wall-clock time until then. If the trial hung, it is the whole limit.</remarks>
     public TimeSpan Cost { get; private set; }
 
     /// <summary>Runs a trial.</summary>
     /// <param name="job">The submission, which the worker loads first if it is a new one.</param>
-    /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
+    /// <param name="limit">The limit of the trial's processor time, and of the time for which it may stay idle.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
     /// <returns>The worker's report; if the trial hung or the process died, a report with that failure.</returns>
     /// <exception cref="WorkerCrashException">The process died through no fault of the submission, for example because it failed to start
@@ -94,6 +97,7 @@ internal sealed class WorkerProcess : IDisposable
         MustBeReplaced = true;
         if (_unsentJob is { } firstJob)
         {
+            // Wait before the clocks start, so that the startup doesn't count against the trial's limit.
             _process.AwaitStart(cancel);
             _process.Send(firstJob);
             _unsentJob = null;
@@ -101,7 +105,8 @@ internal sealed class WorkerProcess : IDisposable
 
         var cpuAtStart = _process.ProcessorTime;
         var wallClock = Stopwatch.StartNew();
-        // Send code only if the worker doesn't have it yet. Builds are compared by reference.
+        // Send code only if the worker doesn't have it yet; null means "keep what you have". Builds are compared by reference.
+        // Models names the earlier labs that the suite replaces with fakes. The worker uses it when it loads Images.
         request = request with
         {
             Images = _loadedImages == job.Images ? null : job.Images,
@@ -114,8 +119,9 @@ internal sealed class WorkerProcess : IDisposable
         var (report, hangReason) = AwaitReport(cpuAtStart, limit, cancel);
         if (report is not null)
         {
+            // HasLeftovers: the trial left a thread behind, whose memory or processor time would count against later trials.
             MustBeReplaced = report.HasLeftovers || _loads >= LoadsMax;
-            Cost = _startup.Deduct(_process.ProcessorTime - cpuAtStart, report);
+            Cost = _startupCost.Deduct(_process.ProcessorTime - cpuAtStart, report);
             return report;
         }
 
@@ -124,7 +130,7 @@ internal sealed class WorkerProcess : IDisposable
         return new TrialReport(TrialResult.WithoutRun(request.Seed, failure));
     }
 
-    /// <summary>Kills the process with all its children, unless <see cref="WorkerReuse"/> keeps it.</summary>
+    /// <summary>Kills the process with all its children. Only in the grader's own tests is a healthy process kept for reuse.</summary>
     public void Dispose()
     {
         if (MustBeReplaced) _process.Dispose();
@@ -160,20 +166,21 @@ internal sealed class WorkerProcess : IDisposable
         return (report, null);
     }
 
-    // Waits until the processor time could be used up, but checks at least four times within the limit, to notice an idle process.
+    // The next check is due when the processor time could be used up, but after a quarter of the limit at most, to notice an idle process.
     private static TimeSpan TimeUntilNextCheck(TimeSpan cpuLeft, TimeSpan limit)
     {
         if (cpuLeft < PollPeriodMin) return PollPeriodMin;
         return cpuLeft < limit / 4 ? cpuLeft : limit / 4;
     }
 
-    // Turns the death of the process into the trial's failure. IsKilled means a signal from outside, as when the machine runs out of
-    // memory. Any other death that the submission didn't cause throws instead, so that the trial can start over without penalty.
+    // Turns the death of the process into the trial's failure, or throws so that the caller can start the trial over without penalty.
     private Failure DiagnoseDeath()
     {
         var death = _process.Reap();
         return death switch
         {
+            // Killed from outside, as when the machine runs out of memory. Retries recognizes this case by the exact reason, and makes
+            // sure that it costs no points.
             { IsKilled: true } => new(FailureKind.Worker, AbortedTrials.BySystemReason, TimeSpan.Zero),
             { IsSubmissionFault: false } => throw new WorkerCrashException(death),
             { Status: ChildExit.Memory } => MemoryFailure.Of(_memoryLimit),

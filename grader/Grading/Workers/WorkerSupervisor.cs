@@ -11,9 +11,10 @@ namespace Labs.Grader.Grading;
 /// <para>Runs are charged to a <i>time budget</i> that all trials share. Once it is spent, trials fail without running. <i>Large</i>
 /// trials, which try the submission on much data, have a separate budget. A large trial that runs out of time stops itself, and is
 /// inconclusive.</para>
-/// <para>A change must preserve this: apart from the budgets, nothing that a trial does to its process may affect a later trial. And a
-/// <i>crash</i> must cost neither points nor budget, so its trial starts over. A crash is a death of the worker that is not the
-/// submission's doing: the process fails to start, or the .NET runtime itself fails.</para>
+/// <para>A <i>crash</i> is a death of the worker that is not the submission's doing: the process fails to start, or the .NET runtime fails.
+/// A crash must cost neither points nor budget, so this class starts the trial over. That is different from a <i>retry</i>, which a caller
+/// requests with higher limits after the trial was killed.</para>
+/// <para>A change must preserve this: apart from the budgets, nothing that a trial does to its process may affect a later trial.</para>
 /// <para>Threads: there is no lock. Several threads may run trials if each has its own worker index, because all that they share is
 /// updated atomically. Call <see cref="RenewBudget"/> and <see cref="ReleaseWorkers"/> only while no trial runs.</para>
 /// </remarks>
@@ -40,7 +41,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     /// <summary>The time that is left for all trials together.</summary>
     public TimeBudget Budget { get; private set; } = new(limits.TotalTime);
 
-    /// <summary>The sandbox features that all workers have had so far; before the first answer, those that the system offers.</summary>
+    /// <summary>The sandbox protections that were in force in every worker so far; at first, those that the system offers.</summary>
     public SandboxFeatures Sandbox => _commonSandbox == NoWorkerHasAnswered ? ProcessSandbox.Probe() : (SandboxFeatures)_commonSandbox;
 
     /// <summary>Runs a trial in one of the reused workers, within the usual limits.</summary>
@@ -96,18 +97,19 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     private TrialResult RunAndCharge(
         WorkerProcess worker, WorkerJob job, TrialRequest request, TimeSpan timeLimit, CancellationToken cancel)
     {
-        // Only the worker finds out whether a trial is large, so every request carries this time. It is half of the limit, which leaves
-        // the trial time to check what has happened so far. That check would be lost if the worker were killed.
+        // Nobody knows in advance whether a trial is large, so every request says after how much processor time a large trial must stop.
+        // Half of the limit leaves the trial time to check what has happened so far. That check would be lost if the worker were killed.
         var timeIfLarge = Budget.IsSpentForLargeTrials ? TimeSpan.Zero : timeLimit / 2;
         var report = worker.Run(job, request with { TimeIfLarge = timeIfLarge }, timeLimit, cancel);
 
-        // Several workers may be stuck in one broken scenario at once, so the budget charges only one of its first runs that hang. But it
-        // charges every retry. A retry is the only run that gets more than the usual time.
+        // Several workers may hang in one broken scenario at once, so Charge counts only the first hang of each scenario. It counts every
+        // retry, however, and so must be told which runs are retries. They are the only runs that get more than the usual time.
         bool isRetry = timeLimit > limits.Time;
         if (report.Result is { } result) Budget.Charge(request, result, worker.Cost, isRetry);
         if (report.Sandbox is { } sandbox) Interlocked.And(ref _commonSandbox, (int)sandbox);
 
-        // There is no result if the submission can't be loaded, or if the fault is not the submission's, as with an error in the tests.
+        // Exactly one of Result, Rejected and Broken is set. Rejected means that the submission can't run at all. Broken is an error that
+        // is not the submission's fault, such as an exception in the test suite.
         if (report.Rejected is { } reason) throw new InputException(reason);
         return report.Result ?? throw new GraderException($"a worker could not run a trial: {report.Broken}");
     }

@@ -8,11 +8,12 @@ namespace Labs.Grader.Grading;
 /// the number of workers nor on a measured time.</remarks>
 internal static class WorkerWarmUp
 {
-    // The estimated processor time of all trials at which two such workers have made up for their slower start.
+    // The processor time of all trials together above which the faster trials make up for the slower start. It assumes two workers.
     private static readonly TimeSpan BreakEvenTime = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan DefaultTrialCost = TimeSpan.FromMilliseconds(6);
 
-    /// <summary>Whether the slow start pays off for this many trials, judging by the mean cost of a trial that the lab states.</summary>
+    /// <summary>Whether the slow start pays off for this many trials, judging by the lab's <see cref="Lab.TrialCost"/>.</summary>
+    /// <remarks>That cost is not measured here. It is the reference solution's mean time for a trial, from <c>lab.json</c>.</remarks>
     public static bool PaysOff(Lab lab, int trials) => trials >= BreakEvenTime / (lab.TrialCost ?? DefaultTrialCost);
 }

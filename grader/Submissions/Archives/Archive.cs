@@ -10,12 +10,14 @@ namespace Labs.Grader.Submissions;
 /// <para>A zip archive allows random access, so its files are unpacked on demand. The other formats are read once from start to end, so
 /// their contents are saved while they are listed. For the archive of a whole class (<see cref="ArchiveLimits.AllowsAllFiles"/>), every
 /// file goes to a temporary folder. For a student's archive, only C# files and nested archives are kept, in memory.</para>
+/// <para>Against archive bombs, everything that is listed or unpacked is reported to an <see cref="ArchiveBudget"/>. Each of its <c>Add</c>
+/// methods throws an <see cref="InputException"/> once a total exceeds its limit.</para>
 /// <para>Names in an archive are untrusted, and must never be used as paths on disk. This class runs the decompression libraries in the
 /// calling process, so open a student's archive only through <see cref="SandboxedArchives"/>.</para>
 /// </remarks>
 internal sealed class Archive : IDisposable
 {
-    // The first match wins, so '.tar.gz' must come before '.gz'.
+    // The first match wins, so '.tar.gz' must come before '.gz'. A plain '.gz', '.bz2' or '.xz' must also contain a tar archive.
     private static readonly string[] Extensions =
         [".zip", ".tar.gz", ".tar.bz2", ".tar.xz", ".tgz", ".tbz2", ".txz", ".tar", ".7z", ".rar", ".gz", ".bz2", ".xz"];
 
@@ -27,7 +29,8 @@ internal sealed class Archive : IDisposable
     private Archive(string name, ArchiveBudget budget) => (_name, _budget) = (name, budget);
 
     /// <summary>The files, without folders. They can be read until the archive is disposed.</summary>
-    /// <remarks>In a student's tar, 7z or RAR archive, files other than C# files and archives appear to be empty.</remarks>
+    /// <remarks>In a student's tar, 7z or RAR archive, files other than C# files and archives appear to be empty. A file of a zip archive
+    /// is unpacked only when it is read, so its damage shows then, and the reader must handle that error.</remarks>
     public IEnumerable<SourceEntry> Files { get; private set; } = [];
 
     /// <summary>The decoder that was used for the file names; null unless this is a zip archive.</summary>
@@ -35,8 +38,8 @@ internal sealed class Archive : IDisposable
 
     /// <summary>The first name that could lead outside the archive, because it is absolute or contains <c>..</c>; null if there is
     /// none.</summary>
-    /// <remarks>Such a file is still listed, without its leading slash and <c>..</c> parts. A caller may choose to refuse the
-    /// archive.</remarks>
+    /// <remarks>Such a file is still listed, without its leading slash and <c>..</c> parts. A drive such as <c>C:</c> stays in its path. A
+    /// caller may choose to refuse the archive.</remarks>
     public string? FirstUnsafeName { get; private set; }
 
     /// <summary>Whether a file name has the extension of a supported archive.</summary>
@@ -67,8 +70,8 @@ internal sealed class Archive : IDisposable
         catch (Exception error)
         {
             archive.Dispose();
-            // Pass on errors that already have a good message, and those that are the machine's fault, such as a failing disk or a library
-            // that can't be loaded. A premature end of the stream is the archive's fault.
+            // Pass on an InputException, which already has a good message. Also pass on what is the machine's fault: a failing disk, or a
+            // library that can't be loaded (LoadError). An EndOfStreamException is an IOException, but means a truncated archive.
             if (error is InputException or UnauthorizedAccessException or (IOException and not EndOfStreamException)) throw;
             if (LoadError.Is(error)) throw;
             if (error is SharpCompress.Common.CryptographicException)
@@ -99,8 +102,8 @@ internal sealed class Archive : IDisposable
         return null;
     }
 
-    // Turns an entry's name into a relative path with slashes. Some Windows archivers write backslashes, and others put './' before every
-    // name.
+    // Turns an entry's name into a relative path with slashes, and sets FirstUnsafeName if necessary. Some Windows archivers write
+    // backslashes, and others put './' before every name.
     private string Normalize(string name)
     {
         string[] parts = name.Replace('\\', '/').Split('/');
@@ -109,13 +112,14 @@ internal sealed class Archive : IDisposable
         return string.Join('/', parts.Where(part => part is not ("" or "." or "..")));
     }
 
-    private List<SourceEntry> List(Encoding? names)
+    private List<SourceEntry> List(Encoding? userEncoding)
     {
         byte[] start = new byte[PackedFile.StartBytes];
         _ = _stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         _stream.Position = 0;
         // A zip archive starts with "PK", but so does a tar archive whose first file is called 'PKumar'.
-        if (start.AsSpan().StartsWith("PK"u8) && !PackedFile.IsPlainTar(start)) return ListZip(names);
+        if (start.AsSpan().StartsWith("PK"u8) && !PackedFile.IsPlainTar(start)) return ListZip(userEncoding);
+        // AllOf returns null for an unknown format. Otherwise it unpacks lazily, and reports every byte, even of files that are skipped.
         return PackedFile.AllOf(start, _stream, bytes => _budget.AddUnpacked(_name, bytes)) is { } files
             ? ListSequential(files)
             : throw new InputException($"{_name} is damaged, or not an archive; submit a zip archive");
@@ -129,16 +133,19 @@ internal sealed class Archive : IDisposable
         var entries = new ZipArchive(metered, ZipArchiveMode.Read, leaveOpen: true, ZipNames.RawEncoding).Entries;
         metered.Meter = null;
         _budget.AddEntries(_name, entries.Count);
-        var names = new ZipNames(entries.Select(entry => entry.FullName), userEncoding);
-        Names = names;
+        // A zip archive may not say how its names are encoded. RawEncoding has kept their bytes, which ZipNames now decodes.
+        var nameDecoder = new ZipNames(entries.Select(entry => entry.FullName), userEncoding);
+        Names = nameDecoder;
+        // A name that ends in a separator is a folder.
         return
         [
-            .. entries.Select(entry => (Entry: entry, Name: names.Decode(entry.FullName)))
+            .. entries.Select(entry => (Entry: entry, Name: nameDecoder.Decode(entry.FullName)))
                 .Where(file => file.Name is not [.., '/' or '\\'])
                 .Select(file => ToSourceEntry(file.Entry, Normalize(file.Name))),
         ];
     }
 
+    // The file is unpacked each time that it is read, and each read counts against the budget. CheckedStream verifies the CRC-32.
     private SourceEntry ToSourceEntry(ZipArchiveEntry entry, string path) => new(
         path,
         entry.Length,
@@ -159,6 +166,7 @@ internal sealed class Archive : IDisposable
         {
             _budget.AddEntries(_name, 1);
             _budget.AddIndexBytes(_name, entry.Name.Length);
+            // Folders and metadata have no content.
             if (entry.Content is not { } content) continue;
             string path = Normalize(entry.Name);
             // TarReader turns the bytes of a name that is not UTF-8 into U+FFFD, so two different files can end up with the same path. Make
@@ -172,8 +180,8 @@ internal sealed class Archive : IDisposable
         return files;
     }
 
-    // Saves a C# file or an archive, and returns the function that opens it. If the file is too large, that function throws instead, so
-    // that a large file that nobody needs doesn't fail the submission.
+    // Saves a C# file or an archive, and returns the function that opens it. For a file that exceeds a limit, the returned function throws.
+    // The error is deferred so that a large file that nobody needs doesn't fail the submission.
     private Func<Stream> KeepInMemory(string path, Stream stream, long length)
     {
         if (!IsArchive(path) && !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) return () => Stream.Null;
@@ -195,6 +203,7 @@ internal sealed class Archive : IDisposable
             throw new InputException($"{_name} has names that are not UTF-8, such as {name}; pack the class as a zip archive");
         _temporaryFolder ??= Folders.CreateTemporary("labs-class-");
         string copy = Path.Combine(_temporaryFolder.FullName, $"{number}");
+        // The budget limits this copy, too, because reading the content calls AddUnpacked.
         using (var file = File.Create(copy)) content.CopyTo(file);
         return () => File.OpenRead(copy);
     }

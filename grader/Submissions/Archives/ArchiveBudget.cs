@@ -6,16 +6,17 @@ namespace Labs.Grader.Submissions;
 /// <c>archive</c> parameters are only names for the error message.</remarks>
 internal sealed class ArchiveBudget(ArchiveLimits limits)
 {
-    // A zip archive's table of contents is loaded into memory before its entries can be counted, so its size needs a limit, too. That limit
-    // is this average size times the permitted number of entries.
-    private const int ContentsBytesPerEntry = 256;
+    // A zip archive's index (its table of contents) is loaded into memory before its entries can be counted, so its size needs a limit,
+    // too. That limit is this average size times the permitted number of entries.
+    private const int IndexBytesPerEntry = 256;
 
     private long _entries;
-    private long _tableOfContentsBytes;
+    private long _indexBytes;
     private long _unpackedBytes;
     private long _keptBytes;
 
-    /// <inheritdoc cref="ArchiveLimits.AllowsAllFiles"/>
+    /// <summary>Whether files of every type may be read, as in the archive of a whole class. From a student's archive, only C# files and
+    /// nested archives are needed, and <see cref="AddKept"/> limits their total size.</summary>
     public bool AllowsAllFiles => limits.AllowsAllFiles;
 
     /// <summary>Counts files and folders.</summary>
@@ -25,11 +26,11 @@ internal sealed class ArchiveBudget(ArchiveLimits limits)
             throw Refusal($"{archive} has more than the limit of {limits.EntriesMax:N0} files and folders");
     }
 
-    /// <summary>Counts bytes of a table of contents or, for formats that are read sequentially, of entry names.</summary>
+    /// <summary>Counts bytes of a zip archive's index, or of the entry names in a tar, 7z or RAR archive.</summary>
     public void AddIndexBytes(string archive, int bytes)
     {
-        long bytesMax = (long)limits.EntriesMax * ContentsBytesPerEntry;
-        if ((_tableOfContentsBytes += bytes) > bytesMax)
+        long bytesMax = (long)limits.EntriesMax * IndexBytesPerEntry;
+        if ((_indexBytes += bytes) > bytesMax)
             throw Refusal($"{archive} has too many files: their list is longer than the limit of {bytesMax / ArchiveLimits.Megabyte} MB");
     }
 
