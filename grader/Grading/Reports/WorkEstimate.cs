@@ -4,8 +4,10 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Estimates how much of a grade is done, for the progress bar.</summary>
 /// <remarks>
-/// <para>Counting trials would mislead: a trial that floods the network with messages costs as much as a hundred others, and a scenario
-/// that has lost its points may skip its remaining trials. So work is measured in simulated events.</para>
+/// <para>Counting trials would mislead, because a trial that floods the network with messages costs as much as a hundred others. So work is
+/// measured in simulated events.</para>
+/// <para>A scenario may also <i>end early</i>. Once its failures have cost it its points, it goes on only until it has enough failures for
+/// the report, or until the failures have used up a budget of work. <see cref="LostScenario"/> has these limits.</para>
 /// <para>A scenario that has begun is extrapolated from its own trials. The others are extrapolated from the scenarios that began most
 /// recently. Nothing but the display depends on the estimate.</para>
 /// </remarks>
@@ -15,7 +17,7 @@ internal sealed class WorkEstimate(GradeRequest request)
     private const int EventsOfStart = 200;
 
     // Neighbouring scenarios of a suite test the same code. So those that have not begun probably behave like the last few that have.
-    private const int Neighbours = 5;
+    private const int NeighbourCount = 5;
 
     private readonly Dictionary<string, ScenarioWork> _scenarios =
         request.Scenarios.ToDictionary(scenario => scenario.Name, scenario => new ScenarioWork(request, scenario));
@@ -41,15 +43,15 @@ internal sealed class WorkEstimate(GradeRequest request)
         FractionDone = Math.Max(FractionDone, done / total);
     }
 
-    // Estimates the events of the scenarios that have not begun, as the average of one guess for each neighbour. If the neighbour will end
-    // early, each waiting scenario costs as much as that whole scenario. Otherwise, each waiting run costs as much as the neighbour's mean
-    // trial.
+    // Estimates the events of the scenarios that have not begun. Each neighbour gives one guess, and the guesses are averaged:
+    // - If the neighbour will end early, each waiting scenario costs as much as the whole neighbour.
+    // - Otherwise, each run of the waiting scenarios costs as much as the neighbour's average trial.
     private double EventsNotBegun()
     {
         if (_begun.Count == _scenarios.Count) return 0;
         var waiting = _scenarios.Values.Where(work => work.Trials == 0).ToList();
         int runs = waiting.Sum(work => work.RunsLeft);
-        return _begun.TakeLast(Neighbours)
+        return _begun.TakeLast(NeighbourCount)
             .Average(neighbour => neighbour.WillEndEarly
                 ? waiting.Count * (neighbour.EventsDone + neighbour.EventsLeft)
                 : runs * neighbour.EventsPerTrial);
@@ -57,12 +59,14 @@ internal sealed class WorkEstimate(GradeRequest request)
 
     private sealed class ScenarioWork(GradeRequest request, Scenario scenario)
     {
-        // The first failed trials, up to as many as LostScenario needs to end the scenario. It is not empty if WillEndEarly is true.
+        // The first failed trials, up to as many as end the scenario. EventsLeft divides by their number, so the list must not be empty if
+        // WillEndEarly is true.
         private readonly List<TrialResult> _failures = [];
 
+        // Counts the trials by their outcome.
         private TrialTally _tally = TrialTally.Empty;
 
-        // The trials and repetitions that have neither run nor been skipped.
+        // The trials and repetitions that have neither run nor been skipped. RepeatCheck.CountOf gives the number of repetitions.
         public int RunsLeft { get; private set; } = request.TrialsOf(scenario) + RepeatCheck.CountOf(request.TrialsOf(scenario));
 
         // The trials that have a result.
@@ -72,8 +76,7 @@ internal sealed class WorkEstimate(GradeRequest request)
 
         public double EventsPerTrial => EventsDone / Trials;
 
-        // Whether the scenario will probably stop before its last trial: either it has lost its points, or all its trials so far have
-        // failed, the latest after so much work that a few like it end a scenario.
+        // Whether the scenario will probably stop before its last trial.
         public bool WillEndEarly { get; private set; }
 
         public double EventsLeft
@@ -94,10 +97,13 @@ internal sealed class WorkEstimate(GradeRequest request)
             if (result is null) return;
             EventsDone += EventsOfStart + result.Run.Events;
             _tally = _tally.Add(result);
+            // The rest predicts an early end, which needs a failure and a request that permits skipping trials.
             if (result.Verdict != Verdict.Failed || !request.MayEndEarly(scenario)) return;
             if (!LostScenario.HasFailedEnough(_failures)) _failures.Add(result);
-            bool hasOnlyLongFailures = _tally.Failed == Trials && LostScenario.IsLongFailure(result);
-            WillEndEarly = hasOnlyLongFailures || request.HasLost(scenario, _tally);
+            // A failure is "long" if a few like it use up the budget of work. If every trial has failed and the latest failure is long,
+            // expect an early end even before the points are lost.
+            bool looksHopeless = _tally.Failed == Trials && LostScenario.IsLongFailure(result);
+            WillEndEarly = looksHopeless || request.HasLost(scenario, _tally);
         }
     }
 }

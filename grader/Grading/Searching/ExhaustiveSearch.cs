@@ -6,11 +6,13 @@ namespace Labs.Grader.Grading;
 /// checking).</summary>
 /// <remarks>
 /// <para>A <i>start</i> is a short, fixed situation that a scenario offers, such as "two clients put one key". A <i>point</i> is a moment
-/// of its run at which a fault can be injected, such as the arrival of a message. A <i>choice</i> is a particular fault at a point, written
-/// as text. A <i>plan</i> is a start followed by some choices.</para>
+/// of its run at which a fault can be injected. A <i>choice</i> is a fault at a point, written as text: "at the 1st RequestVote from raft/0
+/// to raft/2: lose it". A <i>plan</i> is a start followed by some choices.</para>
 /// <para>The search is breadth-first, so a failure that it finds has the fewest faults. Each <i>level</i> has the plans with the same
-/// number of faults. No state is copied: a run lists the choices after its last fault, and each of these gives a longer plan, which runs
-/// from the beginning. For example, if a start's run lists 40 choices, the next level has 40 plans with that start and one fault.</para>
+/// number of faults. Every plan runs from the beginning, and can be asked to list the choices that come after its last fault:</para>
+/// <para>1. Each scenario runs with an empty plan, and lists its starts.</para>
+/// <para>2. Level 0 runs each start without faults. Suppose that one of these runs lists 40 choices.</para>
+/// <para>3. Level 1 then has 40 plans with that start and one fault. Their runs list the choices for level 2, and so on.</para>
 /// <para>This search never counts toward a grade, because that would be unfair: a solution that sends more messages has more places for
 /// faults, and would have to pass more runs.</para>
 /// </remarks>
@@ -23,7 +25,8 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     private readonly List<ExhaustiveStart> _starts = [];
     private readonly HashSet<string> _choices = [];
 
-    // For each scenario that has reached code that the student hasn't written yet, the first run that did so.
+    // The scenarios that need code which the student hasn't written yet, each with the first run that failed for that reason. Such a
+    // failure doesn't end the search.
     private readonly Dictionary<Scenario, FoundFailure> _unwritten = [];
 
     /// <summary>The starts, without those that need code that is not written yet.</summary>
@@ -47,19 +50,19 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     /// <summary>Whether all levels have been finished without a failure.</summary>
     public bool IsComplete => Faults > faultsMax;
 
-    /// <summary>Runs level after level, until a run doesn't pass, all levels are done, a level is too large, or the workers are
-    /// stopped.</summary>
+    /// <summary>Runs level after level, until a run doesn't pass, all levels are done, a level is too large, or the time is up.</summary>
     /// <param name="progressed">Called after each run that lets the search go on.</param>
     /// <returns>A failed or inconclusive run with the fewest faults; null if there was none.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)
     {
-        if (FindStarts(workers) is { } early) return early;
+        if (FindStarts(workers) is { } failureWhileListing) return failureWhileListing;
         IEnumerable<FaultPlan> level = _starts.Select(start => new FaultPlan(start, []));
         Runs = _starts.Count;
         while (!IsComplete && Runs <= RunsMax && !workers.HasEnded)
         {
             var next = new NextLevel();
             if (RunLevel(workers, level, next, progressed) is { } failure) return failure;
+            // Runs are missing if the time ran out or the user stopped the search. Keep this level's counts for the report.
             bool wasInterrupted = Passed < Runs;
             if (wasInterrupted) break;
             (level, Runs, Passed) = (next.Plans(), next.Runs, 0);
@@ -73,8 +76,11 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     // Runs the plans with one number of faults, and fills the next level with their continuations.
     private FoundFailure? RunLevel(SearchWorkers workers, IEnumerable<FaultPlan> level, NextLevel next, Action progressed)
     {
+        // Each start has one counter of passed runs for each level. Add the counter for this level.
         _starts.ForEach(start => start.Passed.Add(0));
         bool hasNextLevel = Faults < faultsMax;
+        // The workers run the plans in parallel until Record rejects one, and return the earliest rejected plan with its result.
+        // ToAttempt builds the input of a run: the seed, the number of servers and the plan's steps.
         var found = workers.Run(
             level.Index(),
             plan => TrialRequest.For(plan.Item.Start.Scenario, plan.Item.ToAttempt(listsChoices: hasNextLevel)),
@@ -91,10 +97,11 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
             Passed++;
             plan.Start.Passed[^1]++;
             progressed();
+            // The list is empty in the last level, whose runs are not asked to list their choices.
             var choices = result.Run.Search?.Choices ?? [];
-            // Several choices can share a point. PlanStep only parses the text here, so its step number is a dummy.
-            if (Faults == 0) plan.Start.Points = choices.Select(choice => new PlanStep(0, choice).Point).Distinct().Count();
-            // The run has reached unwritten code. That doesn't end the search, but the plan is not extended.
+            // Count the start's points for the report. Several choices can share a point. PlanStep only parses the text here.
+            if (Faults == 0) plan.Start.Points = choices.Select(choice => new PlanStep(Number: 0, choice).Point).Distinct().Count();
+            // Only a run that has reached unwritten code gets here without passing. Don't extend its plan.
             if (result.Verdict != Verdict.Passed) return true;
             next.Runs += choices.Count;
             if (next.Runs <= RunsMax) next.Branches.Add(index, (plan, [.. choices.Select(Intern)]));
@@ -108,8 +115,9 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     {
         foreach (var scenario in scenarios)
         {
-            var empty = ExhaustiveStart.Plan(scenario, seed, [], listsChoices: false);
-            var listing = TrialRequest.For(scenario, ExhaustiveStart.Plan(scenario, seed, [], listsChoices: true));
+            // Only the listing is run. If it fails, the failure is reported with the same empty plan, but without the request for a list.
+            var empty = ExhaustiveStart.Plan(scenario, seed, steps: [], listsChoices: false);
+            var listing = TrialRequest.For(scenario, ExhaustiveStart.Plan(scenario, seed, steps: [], listsChoices: true));
             var found = workers.Run([listing], request => request, (_, result) =>
             {
                 _starts.AddRange((result.Run.Search?.Choices ?? []).Select(step => new ExhaustiveStart(scenario, step, seed)));
@@ -129,7 +137,7 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
         if (result.IsUnwritten()) _unwritten.TryAdd(scenario, new FoundFailure(scenario, attempt, result));
     }
 
-    // Millions of plans have the same few hundred steps, so they share one string for each.
+    // Millions of plans have the same few hundred choices, so they share one string for each.
     private string Intern(string choice)
     {
         if (_choices.TryGetValue(choice, out string? known)) return known;
@@ -144,7 +152,8 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
 
     private sealed class NextLevel
     {
-        // The plans that have passed, each with the choices that continue it. The key is the plan's index, because runs end in any order.
+        // The plans that have passed, each with the choices that continue it. Runs end in any order, so sorting by the plan's index keeps
+        // the order of the next level deterministic.
         public SortedList<int, (FaultPlan Plan, string[] Choices)> Branches { get; } = [];
 
         // The size of the level. It also counts the runs above RunsMax, which are not stored, so that the user can be told the number.

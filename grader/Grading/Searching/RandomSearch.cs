@@ -8,17 +8,20 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>A student may not have written all parts of the lab yet. A scenario that fails only because code is missing is <i>unwritten</i>:
 /// it is dropped, and the search continues with the others.</para>
-/// <para>Inconclusive trials end the search only if there are more of them than a grade would tolerate.</para>
+/// <para>An <i>inconclusive</i> trial has neither passed nor failed, for example because a limit stopped it. Such trials end the search
+/// only if a scenario has more of them than a grade would tolerate.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios to run. Their trials are interleaved, in the same proportions as in a grade.</param>
 internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong baseSeed)
 {
     // The first failure of each unwritten scenario.
     private readonly Dictionary<Scenario, FoundFailure> _unwritten = [];
-    private readonly UncheckedTrials _unchecked = new();
+
+    // Counts the inconclusive trials. Its MayGoOn is true after a pass or a tolerable inconclusive trial, and must be called after Add.
+    private readonly UncheckedTrials _inconclusive = new();
 
     /// <summary>The number of inconclusive trials.</summary>
-    public int NotChecked => _unchecked.Count;
+    public int NotChecked => _inconclusive.Count;
 
     public long Passed { get; private set; }
 
@@ -34,20 +37,22 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
     /// which tells the student what is missing.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)
     {
-        var found = workers.Run(Trials(), trial => new TrialRequest(trial.Scenario.Name, 0, trial.Seed), (trial, result) =>
+        // The callback returns whether the search goes on. The workers call it and enumerate Trials under one lock.
+        var found = workers.Run(Trials(), trial => new TrialRequest(trial.Scenario.Name, Number: 0, trial.Seed), (trial, result) =>
         {
             bool isUnwritten = result.IsUnwritten();
             if (isUnwritten) _unwritten.TryAdd(trial.Scenario, FailureOf(trial.Scenario, result));
             if (result.Verdict == Verdict.Passed) Passed++;
-            _unchecked.Add(trial.Scenario, result);
+            _inconclusive.Add(trial.Scenario, result);
             progressed();
-            return isUnwritten || _unchecked.MayGoOn(trial.Scenario, result);
+            return isUnwritten || _inconclusive.MayGoOn(trial.Scenario, result);
         });
         if (found is var ((scenario, _), failed)) return FailureOf(scenario, failed);
         return _unwritten.Count == scenarios.Count ? _unwritten[scenarios[0]] : null;
     }
 
-    // Schedule.Everything makes a rerun record its faults without leaving any out. Shrinking starts from that list.
+    // The attempt is the input that repeats the trial. With Schedule.Everything, the rerun has all of the seed's faults and also records
+    // them, so that they can then be removed one by one (shrinking).
     private static FoundFailure FailureOf(Scenario scenario, TrialResult result) =>
         new(scenario, new Attempt(result.Seed, scenario.ServersOf(result.Seed), Schedule.Everything), result);
 

@@ -10,8 +10,13 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Prints the progress of <c>labs search</c> and then how much it has covered, so that a student can judge what a search without a
 /// failure is worth.</summary>
-/// <remarks>An <see cref="ExhaustiveSearch"/> takes a few fixed situations, its <i>starts</i>, and tries all runs with no fault, then all
-/// with one fault, and so on. Its summary must claim no more than was tried.</remarks>
+/// <remarks>
+/// <para>A <see cref="RandomSearch"/> runs trials with new seeds until the time is up. An <see cref="ExhaustiveSearch"/> takes a few fixed
+/// situations, its <i>starts</i>, and tries all runs with no fault, then all with one fault, and so on. Its summary must claim no more than
+/// was tried.</para>
+/// <para>Both searches stop at a failure, and may stop at an inconclusive run, which the messages call "could not be checked". Both leave
+/// out the <i>unwritten</i> scenarios, which need code that the student hasn't written yet.</para>
+/// </remarks>
 internal sealed partial class SearchReport(IAnsiConsole console)
 {
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMilliseconds(200);
@@ -44,7 +49,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
     /// <param name="found">The trial that ended the search; null if the time ran out or the user stopped it.</param>
     public void Print(RandomSearch search, FoundFailure? found)
     {
-        // All scenarios need code that is not written yet, so there is no coverage to report.
+        // InGrade counts a grade's trials, without the unwritten scenarios. If all are unwritten, there is no coverage to report.
         if (search.InGrade == 0) return;
         PrintUnwritten(search.Unwritten);
         if (search.NotChecked > 0) Print($"{Count(search.NotChecked, "trial")} could not be checked.");
@@ -62,6 +67,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
     /// conclusion.</summary>
     public void Print(ExhaustiveSearch search, FoundFailure? found)
     {
+        // Starts omits the unwritten scenarios, so there may be nothing to report.
         if (search.Starts.Count == 0) return;
         PrintUnwritten(search.Unwritten);
         Print("");
@@ -70,25 +76,29 @@ internal sealed partial class SearchReport(IAnsiConsole console)
             Print($"{starts.Key.Title} (part {starts.Key.Part}):");
             foreach (var start in starts)
             {
-                // Passed is indexed by the number of faults. Skip the single run without faults.
+                // Passed counts the runs that passed, indexed by their number of faults. Skip the single run without faults.
                 var runs = start.Passed.Index().Skip(1).Select(level => $"{level.Item:N0} with {Count(level.Index, "fault")}");
+                // Step describes the situation. Points is the number of moments in it at which a fault can be injected.
                 Print($"  {start.Step}");
                 if (start.Passed.Count > 1) Print($"    {Count(start.Points, "point")}; runs that passed: {string.Join(", ", runs)}");
             }
         }
 
         Print("");
-        // A choice is a fault at a specific moment. Drop the moment and the node's address, so that each kind of fault is listed once.
-        var faults = search.Choices.Select(choice => NodeAddress().Replace(new PlanStep(0, choice).Action, "the node"))
+        // A choice is a fault at a point, as in "after the 2nd save of raft/1: crash raft/1 for 250 ms". Action is the text after the
+        // colon. Drop the node's address too, so that each kind of fault is listed once.
+        var faults = search.Choices.Select(choice => NodeAddress().Replace(new PlanStep(Number: 0, choice).Action, "the node"))
             .Distinct().Order(StringComparer.Ordinal);
-        if (search.Choices.Count > 0) Print($"The faults, at most one at each point: {PlainText.Line(string.Join("; ", faults), 2000)}.");
+        if (search.Choices.Count > 0)
+            Print($"The faults, at most one at each point: {PlainText.Line(string.Join("; ", faults), most: 2000)}.");
         Print("A point is the arrival of a message, or the moment after an effect, such as a save. Repeated heartbeats are not points.");
         Print(Conclusion(search, found));
     }
 
     public void Print(string line) => console.Print(line);
 
-    // search.Faults is the number of faults that the search had reached when it ended. Only the runs with fewer faults are fully covered.
+    // search.Faults is the number of faults that the search had reached when it ended, or one above the maximum if it is complete. Only the
+    // runs with fewer faults are fully covered. search.Runs and search.Passed count only the runs with exactly search.Faults faults.
     private string Conclusion(ExhaustiveSearch search, FoundFailure? found)
     {
         long runs = search.Starts.Sum(start => start.Passed.Take(search.Faults).Sum());
@@ -108,8 +118,9 @@ internal sealed partial class SearchReport(IAnsiConsole console)
 
     private void PrintUnwritten(IReadOnlyList<Scenario> scenarios)
     {
-        // Scenarios with Needs belong to an optional part, which gets a single line instead of one per scenario.
-        var names = scenarios.Select(one => one.Needs is null ? $"{one.Title} (part {one.Part})" : $"Part {one.Part}");
+        // Needs is set for the scenarios of an optional part of the lab. Such a part gets a single line instead of one per scenario.
+        var names = scenarios.Select(scenario =>
+            scenario.Needs is null ? $"{scenario.Title} (part {scenario.Part})" : $"Part {scenario.Part}");
         foreach (string name in names.Distinct()) Print($"{name} was left out: its code is not written yet.");
     }
 

@@ -28,6 +28,7 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
         long taken = 0;
         try
         {
+            // Runs Work on one thread for each worker, and waits for all of them.
             Threads.Run(jobs, Work, end);
         }
         catch (OperationCanceledException) when (HasEnded)
@@ -41,10 +42,11 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
         {
             while (TakeNext() is var (number, current))
             {
+                // Blocks until the trial has ended. A trial whose process is killed at a limit of time or memory is retried.
                 var currentResult = _pool.RunWithRetry(workerIndex, job, requestOf(current), stop);
                 lock (gate)
                 {
-                    // Keep this failure unless an earlier item has failed.
+                    // Keep this failure unless an earlier item has failed. "<" is false while earliestFailure is null.
                     if (!isFine(current, currentResult) && !(earliestFailure?.Number < number))
                         earliestFailure = (number, current, currentResult);
                 }

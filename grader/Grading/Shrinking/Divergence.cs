@@ -6,12 +6,14 @@ namespace Labs.Grader.Grading;
 /// <summary>Decides who is to blame if a shrunk run doesn't repeat when it is replayed: a nondeterministic submission, or Labs.</summary>
 /// <remarks>
 /// <para>Shrinking finds a small failing run by allowing only some of a trial's faults and delays. Not all that are allowed need happen,
-/// and the saved form of the run lists only those that did. Replaying the saved form should give the same trace hash.</para>
+/// and the saved form of the run lists only those that did. Replaying the saved form should give the same <i>trace hash</i>, a fingerprint
+/// of the run's events.</para>
 /// <para>If the hashes differ, that alone proves nothing against the submission, because the two runs had different inputs. So each run is
 /// repeated with its own input, and the submission is blamed only if a run differs from its own repetition.</para>
 /// </remarks>
 internal static class Divergence
 {
+    // A nondeterministic run may repeat by chance, so each of the two runs is repeated up to this many times.
     private const int Repetitions = 3;
 
     /// <summary>Returns whether the submission has proved to be nondeterministic.</summary>
@@ -19,7 +21,7 @@ internal static class Divergence
     /// <param name="found">The shrunk run. Its <c>TriedAttempt</c> is the input that was actually run, and its <c>Attempt</c> is the saved
     /// form.</param>
     /// <param name="saved">The result of replaying the saved form.</param>
-    /// <param name="run">Runs an attempt in a new process.</param>
+    /// <param name="run">Runs an attempt (the input of a run) in a new process.</param>
     /// <exception cref="GraderException">The two runs differ, but each is repeatable. That is a bug in Labs or in the lab's
     /// tests.</exception>
     public static bool IsNondeterministic(FailingRun found, TrialResult saved, Func<Attempt, TrialResult> run)

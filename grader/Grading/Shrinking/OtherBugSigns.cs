@@ -3,9 +3,12 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Warns the student if shrinking may have drifted from the bug of the original trial to a different bug.</summary>
-/// <remarks>Shrinking accepts any smaller run that breaks the same rule, but two bugs often break the same rule. There are two signs of a
-/// drift: the shrunk run needs none of the trial's faults, or the trial <i>stalled</i> (failed for lack of progress) at a source line that
-/// plays no role in the shrunk run.</remarks>
+/// <remarks>
+/// <para>Shrinking removes faults, delays and operations from a failing trial. It accepts any smaller run that breaks the same rule, but
+/// two bugs often break the same rule. There are two signs of a drift:</para>
+/// <para>1. The trial had faults, but the shrunk run needs none.</para>
+/// <para>2. The trial <i>stalled</i> (failed for lack of progress) at a source line that plays no role in the shrunk run.</para>
+/// </remarks>
 internal static class OtherBugSigns
 {
     /// <summary>Returns the lines of the warning, followed by an empty line. Returns no lines if there is no sign of another bug.</summary>
@@ -26,8 +29,9 @@ internal static class OtherBugSigns
         return lines.Count == 0 ? [] : [.. lines, "So this may be another bug. After you have fixed it, run the scenario again.", ""];
     }
 
-    // Keys lists everything that shrinking can remove. Clients' operations are not faults. Neither are delays, jitter and the order of
-    // events, because these vary in every scenario. IsLasting covers jitter and order.
-    private static bool HasFaults(FailingRun finding) =>
-        finding.Keys.Any(key => !DeviationKinds.IsOperation(key) && !DeviationKinds.IsLasting(key) && DeviationKinds.Of(key) != "delay");
+    // Keys names everything that shrinking can remove. A key's first word is its kind, as in "crash raft/1 #2". These are not faults:
+    // - clients' operations;
+    // - delays, jitter and the order of events, because these vary in every scenario. IsLasting matches jitter and order.
+    private static bool HasFaults(FailingRun run) =>
+        run.Keys.Any(key => !DeviationKinds.IsOperation(key) && !DeviationKinds.IsLasting(key) && DeviationKinds.Of(key) != "delay");
 }

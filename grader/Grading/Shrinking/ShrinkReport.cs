@@ -7,12 +7,14 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Prints the progress and the result of shrinking, which removes from a failing trial all that its failure doesn't
-/// need.</summary>
+/// <summary>Prints the progress and the result of shrinking, which reduces a failing trial to what its failure needs.</summary>
 /// <remarks>
-/// <para>The result says how much smaller the run has become, and then tells the run's <i>story</i>: its events in plain sentences. If the
-/// scenario generates random steps, the size is given in steps, and otherwise in faults and delays.</para>
-/// <para>Text from a run may come from the submission, so it goes through <c>PlainText.Line</c> before it is printed.</para>
+/// <para>Shrinking (which messages call "the search") reruns the trial with fewer and fewer of its faults, delays and clients' operations.
+/// In a scenario that generates random <i>steps</i>, it removes steps too.</para>
+/// <para>The result has these sections: how much smaller the run has become; its <i>story</i>, the events in plain sentences; the body of
+/// the failure report; and warnings.</para>
+/// <para>Text from a run may come from the submission. So it goes through <c>PlainText.Line</c>, which makes it safe for a terminal and
+/// limits its length.</para>
 /// </remarks>
 internal sealed class ShrinkReport(IAnsiConsole console)
 {
@@ -23,38 +25,44 @@ internal sealed class ShrinkReport(IAnsiConsole console)
     public bool ShowsEvidence { get; init; } = true;
 
     /// <summary>Runs the shrinking, while a spinner shows the size of the smallest run so far.</summary>
-    /// <param name="run">Does the shrinking. It calls the given action with each smaller run and the number of attempts so far.</param>
+    /// <param name="run">Does the shrinking. It calls the given action with each smaller run and the number of reruns so far.</param>
     public ShrinkResult RunWithProgress(Scenario scenario, ulong seed, Func<Action<FailingRun, int>, ShrinkResult> run)
     {
         Print($"Shrinking {scenario.Name}, seed {Seeds.Format(seed)}.");
         return console.RunWithSpinner("Starting workers", show => run((best, attempts) =>
-            show($"{Faults(best)}{(best.OperationCount > 0 ? $", {Count(best.OperationCount, "operation")}" : "")} after {Count(attempts, "run")}")));
+            show($"{DescribeSize(best)}{(best.OperationCount > 0 ? $", {Count(best.OperationCount, "operation")}" : "")} after {Count(attempts, "run")}")));
     }
 
     /// <summary>Prints the result of shrinking.</summary>
-    /// <param name="shown">The explanation of the smallest run.</param>
+    /// <param name="run">The outcome of the whole shrinking, with the original run and the smallest one.</param>
+    /// <param name="shown">The failure report of the smallest run.</param>
     public void Print(Scenario scenario, ShrinkResult run, ShownFailure shown)
     {
         var shrinker = run.Shrinker;
         var (before, after) = (shrinker.Original!, shrinker.Best);
-        // Prefer the traced replay, because only that has events.
+        // shown.Run is a replay of the smallest run that has recorded the events for the story. It is null if the replay went differently.
         var smallest = shown.Run ?? after.Result;
-        // If the comparison throws, Guarded returns null, so that the rest is still printed.
+        // Shrinking can drift to another bug that breaks the same rule, so compare the smallest run with the original trial. If that trial
+        // stalled (failed for lack of progress), Stalled has its events, and Stall.Explain finds the source lines at which it was stuck. If
+        // the comparison throws, RunGuarded adds a note to the report and returns null.
         var warnings = shown.RunGuarded("comparison with the trial", () =>
             OtherBugSigns.WarningLinesFor(before, after, run.Stalled is null ? null : Stall.Explain(run.Stalled.Run),
                 Stall.Explain(smallest.Run)));
         Print("");
         Print($"{Summary(before, after)}. Shrinking took {Count(shrinker.Attempts, "run")} and {run.Elapsed.TotalSeconds:0.0} s.");
+        // CutShort is the grader's own sentence about why shrinking ended early, such as a time limit.
         if (run.CutShort is { } reason) Print(reason);
-        // The trial failed for lack of progress, but there was no time left to trace it for the comparison above.
+        // The original trial stalled, but there was no time left to record its events for the comparison above.
         if (before.Failure.Kind == FailureKind.Liveness && run.Stalled is null)
             Print("This run was not compared with the trial, so it may be stuck for another reason.");
         Print("");
         Print($"{scenario.Title}:");
+        // Conditions that last for the whole run, such as jitter, come first. The indent aligns them with the story's numbered lines.
         foreach (string line in Story.DescribeLastingDeviations(smallest.Run))
         {
             Print($"     All along, {PlainText.Line(line, LineLengthMax)}.");
         }
+        // PathFor rewrites the source paths in a line, so that they can be opened from the terminal.
         foreach (string line in Story.Of(smallest.Run)) Print(shown.Report.PathFor(PlainText.Line(line, LineLengthMax)));
         if (ShowsEvidence)
         {
@@ -76,6 +84,7 @@ internal sealed class ShrinkReport(IAnsiConsole console)
     }
 
     /// <summary>Prints where to find the run's picture, an HTML diagram.</summary>
+    /// <remarks>The sentence about the debugger assumes that the caller saves the shrunk run as the trial to debug.</remarks>
     /// <param name="path">Null if the picture could not be made.</param>
     public void PrintPicture(string? path) => Print(path is null
         ? "The picture could not be made. A debugger now runs the shrunk trial."
@@ -89,32 +98,35 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         string reason = pathFor(PlainText.Line(other.Failure.Reason));
         Print("");
         Print($"The search also found another failure ({FailureReport.KindName(other.Failure.Kind)}): {reason}");
-        Print($"  seed {Seeds.Format(other.Attempt.Seed)}, {Faults(other)}, saved in {path}:");
+        Print($"  seed {Seeds.Format(other.Attempt.Seed)}, {DescribeSize(other)}, saved in {path}:");
         Print($"  {replay}");
     }
 
-    // For example: "Smaller run: 2 faults or delays instead of 140, 3 operations instead of 60".
+    // For example: "Smaller run: 2 faults or delays instead of 140, 3 operations instead of 60". A run's Keys name everything that
+    // shrinking can remove. OperationCount counts the clients' operations among them, and DeviationCount all others, including steps.
     private static string Summary(FailingRun before, FailingRun after)
     {
         List<string> parts = [];
         parts.Add(Steps(before) > 0
             ? Count(Steps(after), "step") + InsteadOf(Steps(before), Steps(after))
-            : Faults(after) + (after.DeviationCount == 0 ? "" : InsteadOf(before.DeviationCount, after.DeviationCount)));
+            : DescribeSize(after) + (after.DeviationCount == 0 ? "" : InsteadOf(before.DeviationCount, after.DeviationCount)));
         if (after.OperationCount > 0)
         {
             parts.Add(Count(after.OperationCount, "operation") + InsteadOf(before.OperationCount, after.OperationCount));
         }
+        // Compare all keys, because the printed counts omit the faults and delays of a run with steps.
         bool isSmaller = after.Keys.Count < before.Keys.Count;
         return $"{(isSmaller ? "Smaller run" : "Nothing was left out")}: {string.Join(", ", parts)}";
     }
 
     private static string InsteadOf(int before, int after) => before == after ? "" : $" instead of {before:N0}";
 
-    private static int Steps(FailingRun finding) => finding.Keys.Count(DeviationKinds.IsStep);
+    private static int Steps(FailingRun failing) => failing.Keys.Count(DeviationKinds.IsStep);
 
-    private static string Faults(FailingRun finding) => finding.DeviationCount switch
+    // Gives the size in steps if the run has any, and otherwise in faults and delays.
+    private static string DescribeSize(FailingRun failing) => failing.DeviationCount switch
     {
-        _ when Steps(finding) > 0 => Count(Steps(finding), "step"),
+        _ when Steps(failing) > 0 => Count(Steps(failing), "step"),
         0 => "no faults or delays",
         1 => "1 fault or delay",
         var number => $"{number:N0} faults or delays",

@@ -7,11 +7,12 @@ namespace Labs.Grader.Grading;
 /// <summary>Reduces a failing trial to the few faults and operations that its failure needs, and collects the runs that a report needs to
 /// explain it.</summary>
 /// <remarks>
-/// <para>The algorithm is in <see cref="Shrinker"/>. It proposes <i>attempts</i>: reruns of the seed with a <i>schedule</i>, which lists
-/// the faults and delays that may still happen. This class runs the attempts in worker processes, under a time limit.</para>
-/// <para>It then traces the smallest failing run in a new process, and checks that the run repeats. If time remains, it also traces runs
-/// for comparison: the original trial if that <i>stalled</i> (failed for lack of progress), and a run that passes with one fault
-/// fewer.</para>
+/// <para>An <i>attempt</i> is a rerun of the seed with a <i>schedule</i>, whose <i>keys</i> name the faults, delays and operations that may
+/// still happen. There are three phases:</para>
+/// <para>1. The search. <see cref="Shrinker"/> proposes ever smaller attempts, and this class runs them in worker processes.</para>
+/// <para>2. The smallest failing run is <i>traced</i> (rerun with its events recorded) in a new process, and checked to repeat.</para>
+/// <para>3. If time remains, two runs are traced for comparison: the original trial if it <i>stalled</i> (failed for lack of progress), and
+/// a run that passes with one fault fewer.</para>
 /// </remarks>
 /// <param name="job">The compiled submission and the lab's suite.</param>
 /// <param name="jobs">The number of attempts that run at the same time, which doesn't affect the result.</param>
@@ -19,6 +20,7 @@ namespace Labs.Grader.Grading;
 /// this time.</param>
 internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, TimeSpan timeLimit)
 {
+    // How many faults FindPassing tries to leave out. Each try costs one traced run.
     private const int PassingTriesMax = 5;
 
     // The search's share of the time limit. The rest is reserved for the runs for comparison.
@@ -37,19 +39,21 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         var stopwatch = Stopwatch.StartNew();
         using var deadlines = new Deadlines(timeLimit, cancel);
         using var pool = new WorkerPool(jobs, WorkerLimits.Default);
-        // Without a list of keys, the trial draws its faults from the seed. Otherwise it replays a saved list, such as a plan of steps. A
-        // saved plan that passes with a long step cut short is normally run again at full size. A drawn trial has failed under the usual
-        // limits, so the smaller plans derived from it can skip that second run.
+        // Without keys, the trial draws its faults from the seed. With keys, it replays a saved list, such as a "plan": the steps that a
+        // randomized scenario has generated.
         bool drawsOwnFaults = failing.Schedule.Keys is null;
+        // To keep trials cheap, a step such as "repeat 3000 times" may be cut short. A saved plan must run in full before it passes,
+        // because a person may have chosen its size. Plans that are derived from a drawn trial don't need that.
         var shrinker = CreateShrinker(attempts => RunAttempts(pool, attempts, mayCutPlanShort: drawsOwnFaults, deadlines), progressed);
 
-        // This call does the whole search, but returns the result of the unshrunk trial.
+        // This call does the whole search, and leaves the smallest run in shrinker.Best. It returns the result of the unshrunk trial.
         var original = shrinker.Run(failing);
         check?.Invoke(original);
         Check(original, drawsOwnFaults ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
         string? cutShort = DescribeEarlyEnd(shrinker, deadlines.OfSearch.IsCancellationRequested, cancel.IsCancellationRequested);
 
         var traced = TraceInNewProcess(pool, shrinker.Best.Attempt);
+        // If the traced run differs from the smallest run, this repeats both to find out why. It throws if the submission is not to blame.
         bool isNondeterministic = Divergence.IsNondeterministic(
             shrinker.Best, traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
         bool hasStalled = shrinker.Original!.Failure.Kind == FailureKind.Liveness;
@@ -62,7 +66,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     {
         // The callback needs the shrinker itself, and is only called once that exists.
         Shrinker? shrinker = null;
-        shrinker = new Shrinker(run) { Progressed = finding => progressed(finding, shrinker!.Attempts) };
+        shrinker = new Shrinker(run) { Progressed = smaller => progressed(smaller, shrinker!.Attempts) };
         return shrinker;
     }
 
@@ -72,6 +76,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         // trace, so ask for exact lines.
         var requests = attempts
             .Select(attempt => TrialRequest.For(scenario, attempt) with { MayCutPlanShort = mayCutPlanShort, NeedsExactLines = true });
+        // At the deadline, RunInOrder ends the sequence without an exception. The shrinker then keeps the smallest run so far.
         foreach (var result in pool.RunInOrder(job, requests, deadlines.OfSearch))
         {
             // The first attempt is the original trial. Start the clock only after it, so that a slow start of the worker can't use up the
@@ -84,6 +89,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     // Some nondeterminism shows only in another process. Disposing of the pool ends its workers, and the pool starts new ones on demand.
     private TrialResult TraceInNewProcess(WorkerPool pool, Attempt smallest)
     {
+        // KeepFields also records the values of the fields in the student's objects, for the report.
         var request = TrialRequest.For(scenario, smallest, keepTrace: true) with { KeepFields = true };
         pool.Dispose();
         // This run is the purpose of the whole search, so it isn't canceled when the time is up.
@@ -98,6 +104,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     private PassingRun? FindPassing(WorkerPool pool, Attempt smallest, TrialResult traced, CancellationToken deadline)
     {
         var schedule = smallest.Schedule;
+        // Candidates lists what is worth leaving out, beginning with the latest fault.
         foreach (var omitted in PassingRun.Candidates(traced.Run).Take(PassingTriesMax))
         {
             var attempt = smallest with { Schedule = schedule with { Keys = [.. schedule.Keys!.Where(key => key != omitted.Key)] } };
@@ -108,7 +115,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         return null;
     }
 
-    private static string? DescribeEarlyEnd(Shrinker shrinker, bool isEnded, bool isByUser) => (isEnded, isByUser) switch
+    private static string? DescribeEarlyEnd(Shrinker shrinker, bool isCanceled, bool isByUser) => (isCanceled, isByUser) switch
     {
         (_, true) => "You stopped the search; a longer one may find a smaller run.",
         (true, _) => "The search reached its time limit; a longer --time-limit may find a smaller run.",
@@ -116,12 +123,13 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     };
 
     // Throws unless the original trial has a failure that can be shrunk.
-    private static void Check(TrialResult first, string name)
+    private static void Check(TrialResult trial, string name)
     {
-        if (AbortedTrials.IsAborted(first))
-            throw new InputException($"{name} was ended by the grader ({FailureReport.KindName(first.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
-        if (first.Verdict == Verdict.Passed) throw new InputException($"{name} passes; choose one that a report lists as failed");
-        if (first.Run.Failure is null) throw new InputException($"{name} is inconclusive: {first.Run.Inconclusive}");
+        // Aborted means that the worker process died, or was killed at a limit of time or memory.
+        if (AbortedTrials.IsAborted(trial))
+            throw new InputException($"{name} was ended by the grader ({FailureReport.KindName(trial.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
+        if (trial.Verdict == Verdict.Passed) throw new InputException($"{name} passes; choose one that a report lists as failed");
+        if (trial.Run.Failure is null) throw new InputException($"{name} is inconclusive: {trial.Run.Inconclusive}");
     }
 
     // OfSearch expires first, and OfAll at the full time limit. Both are also canceled if the user stops the command.
@@ -171,7 +179,9 @@ internal sealed record ShrinkResult(
     /// <param name="place">Supplies the paths and the suggested commands that suit the report's reader.</param>
     public ShownFailure Show(Scenario scenario, ReportDestination place)
     {
+        // The origin tells the report how to repeat the run, which the seed alone no longer does.
         var origin = new RunOrigin(Shrinker.Best.Attempt) { ShrunkFrom = Shrinker.Original!.Result.Run.TraceHash, Passing = Passing };
+        // WithoutEvents makes a plain report from the result. OfReplay adds the explanation from the traced run, if that run is the same.
         return ShownFailure.OfReplay(scenario, FailureReport.WithoutEvents(scenario, Shrinker.Best.Result), Traced, place, origin);
     }
 }

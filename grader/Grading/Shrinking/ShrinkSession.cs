@@ -9,7 +9,10 @@ internal sealed class ShrinkSession(LabCatalog catalog, LoadedSubmission submiss
 {
     public ShrunkFiles Files { get; } = new(catalog, scenario, submission.Commands);
 
-    /// <summary>Calls <see cref="ShrinkRun.Run"/>, and shows its progress.</summary>
+    /// <summary>Reruns a trial with ever fewer faults to find the smallest run that still fails, and shows the progress.</summary>
+    /// <param name="failing">The input that repeats the failing trial.</param>
+    /// <param name="jobs">The number of runs at the same time.</param>
+    /// <param name="check">An extra check of the original trial's result, which may throw to reject it.</param>
     public ShrinkResult Shrink(Attempt failing, int jobs, TimeSpan timeLimit, CancellationToken cancel, Action<TrialResult>? check = null)
     {
         var run = new ShrinkRun(submission.Job, scenario, jobs, timeLimit);
@@ -23,7 +26,7 @@ internal sealed class ShrinkSession(LabCatalog catalog, LoadedSubmission submiss
         // The seed alone would replay the unshrunk trial, so the report must offer the command that replays the saved file.
         var shown = shrunk.Show(scenario, submission.InTerminal(catalog).WithCommand(Files.CommandFor(smallest, path)));
         report.Print(scenario, shrunk, shown);
-        Files.Save(smallest, path, shown.Run);
+        Files.Save(smallest, path, traced: shown.Run);
         return shown;
     }
 }

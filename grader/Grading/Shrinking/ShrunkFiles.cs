@@ -5,7 +5,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Names and writes the files in which shrunk runs are saved, so that a student can replay them.</summary>
+/// <summary>Names and writes the files in which shrunk (minimized) failing runs are saved, so that a student can replay them.</summary>
 /// <remarks>There are two formats. A <i>schedule</i> is a JSON file that lists the faults and delays of a run. A <i>plan</i> is an editable
 /// text file that lists the steps which a <i>search</i> (a randomized scenario) has generated. A search is saved as a plan unless the
 /// file's name ends in <c>.json</c>. Any other scenario is saved as a schedule.</remarks>
@@ -22,6 +22,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
         string extension = scenario.IsSearch ? PlanFile.Extension : ScheduleExtension;
         string full = Path.Combine(folder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
         string relative = Path.GetRelativePath(catalog.WorkingFolder, full);
+        // A UserPath has one form for messages and one for the file system. Show the relative path if it stays in the working folder.
         return new UserPath(relative.StartsWith("..", StringComparison.Ordinal) ? full : relative, full);
     }
 
@@ -46,8 +47,8 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
             return;
         }
 
-        // The plan's header has the command that runs it, and an instructor may hand the plan out later. If a submission's folder was
-        // given, its path and the plan's own path may name the author, so leave both out.
+        // The plan's header has the command that runs it, and an instructor may hand the plan out later. replay.Submission is the folder
+        // that the user has named, if any. That folder and the plan's own path may then reveal the author, so leave both out.
         string command = replay.Submission is null ? replay.ReplayPlan(path.Shown) : (replay with { Submission = null }).ReplayPlan("FILE");
         string text = new PlanFile(replay.Lab, scenario.Name, finding.Attempt).Write(
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",

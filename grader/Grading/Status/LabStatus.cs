@@ -7,10 +7,11 @@ namespace Labs.Grader.Grading;
 /// <summary>Writes one lab's section of <c>labs status</c>: the student's points, a line for each part, and the command to run
 /// next.</summary>
 /// <remarks>
-/// <para>Nothing is compiled or run. Everything comes from results that <c>labs grade</c>, <c>labs watch</c> and <c>dotnet test</c> have
-/// stored, which <see cref="PartStatus"/> merges for each part.</para>
-/// <para>The course decides which <i>models</i> (fakes of earlier labs) a grade uses by default (<c>Lab.WithModel</c>). A student may
-/// choose others, and the status and the suggested command then say so.</para>
+/// <para>Nothing is compiled or run. For each <i>part</i> (a stage of the lab: A, B, ...), a <see cref="PartStatus"/> has up to three
+/// stored results, from the oldest to the latest: <c>Grade</c> from <c>labs grade</c>, <c>Watched</c> from <c>labs watch</c>, and
+/// <c>Tested</c> from <c>dotnet test</c>. Only a grade and a pass of all trials in <c>watch</c> give points.</para>
+/// <para>A <i>model</i> is a fake that replaces the student's solution of an earlier lab. <c>Lab.WithModel</c> lists the models that the
+/// course uses by default. A student may choose others, and the status and the suggested command then say so.</para>
 /// </remarks>
 internal sealed class LabStatus
 {
@@ -28,6 +29,7 @@ internal sealed class LabStatus
         // results, drop that grade, so that its 0 points don't remain the lab's headline.
         bool hasLaterResults = _parts.Any(status => status.Watched is not null || status.Tested is not null);
         if (hasLaterResults) _parts = [.. _parts.Select(status => status.WithoutGradeOfSkeleton())];
+        // Skeleton.IsBegun compares the student's files with the starter code. It returns null if the lab is not from a handout.
         IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true || hasLaterResults || Grades.Any();
     }
 
@@ -52,6 +54,7 @@ internal sealed class LabStatus
         {
             var part = status.Part;
             string models = DescribeModels(status.Tested?.Models ?? status.Models);
+            // Hidden points belong to the instructor's scenarios that the student's copy of the lab lacks. MaxScore doesn't include them.
             string hidden = part.HiddenPoints > 0 ? $" ({Terminal.Quantity.Count(part.HiddenPoints, "hidden point")})" : "";
             yield return $"  {part.Name}  {part.Title.PadRight(width)}  {description.Of(status)}{models}{hidden}".TrimEnd();
         }
@@ -63,6 +66,7 @@ internal sealed class LabStatus
     private string Total()
     {
         if (!Grades.Any() && Score == 0) return "not graded yet";
+        // GradedPoints is the most that a part's Score could have been. It is 0 if the part is not graded, or is optional.
         var graded = _parts.Where(status => status.GradedPoints > 0).ToList();
         int points = graded.Sum(status => status.GradedPoints);
         bool isAllGraded = points >= MaxScore || Grades.Count() == _parts.Length;
@@ -73,6 +77,7 @@ internal sealed class LabStatus
 
     private string PassedInTests()
     {
+        // IsDone means that the current sources have passed all scenarios, with as many trials as in a grade.
         var passed = _parts.Where(status => status.Tested is { IsDone: true }).ToList();
         return passed.Count == 0 ? "" : $"; {NamesOf(passed)} passed in dotnet test";
     }
@@ -90,28 +95,34 @@ internal sealed class LabStatus
     // null if no part shows a result of dotnet test.
     private string? NextInDotnetTest()
     {
-        if (_parts.Select(status => status.Tested).OfType<TestedPart>().LastOrDefault() is not { } last) return null;
-        var unfinished = Array.Find(_parts, status => last.RequiredParts.Contains(status.Part.Name) && !status.HasPassed());
+        if (_parts.Select(status => status.Tested).OfType<TestedPart>().LastOrDefault() is not { } tested) return null;
+        // Each result lists all of the lab's required parts, which are those that give points.
+        var unfinished = Array.Find(_parts, status => tested.RequiredParts.Contains(status.Part.Name) && !status.HasPassed());
         return unfinished is null
-            ? CommandsWithModels(last.Models).Grade()
-            : new TestCommandLine(_lab, last.Models).ForPart(unfinished.Part.Name);
+            ? CommandsWithModels(tested.Models).Grade()
+            : new TestCommandLine(_lab, tested.Models).ForPart(unfinished.Part.Name);
     }
 
-    // Suggests watch if watch has found a failure, or if the first part that lost points was graded with the current sources, so that its
-    // failure still stands. Otherwise returns null.
+    // Suggests watch in two cases, and otherwise returns null:
+    // - watch has found a failure or unwritten code;
+    // - the first part that lost points was graded with the current sources, so its failure still stands.
     private string? NextAfterFailure()
     {
         var failed = Array.Find(_parts, status => status.Watched?.Outcome is WatchOutcome.Failed or WatchOutcome.Unwritten);
+        // ExistingModels drops the stored models that an update of the lab has removed.
         if (failed?.Watched is { } watched) return CommandsWithModels(_staleness.ExistingModels(watched.Models)).Watch();
         var firstWithLostPoints = Array.Find(_parts, status => status.Grade is { } graded && graded.Score < graded.MaxScore);
         if (firstWithLostPoints?.Grade is not { } grade || !_staleness.HasSameSources(grade)) return null;
         return $"{CommandsWithModels(_staleness.ExistingModels(grade.Models)).Watch()} --part {firstWithLostPoints.Part.Name}";
     }
 
-    // Suggests a grade with the student's chosen models until that gives all points. Then it suggests the grade that counts, with the
-    // course's default models. Once that also gives all points, it suggests new seeds, to look for rare bugs.
+    // Leads the student through three stages:
+    // 1. A grade with the models that the student has chosen, if any, until it gives all points.
+    // 2. The grade that counts, with the course's default models, until it gives all points.
+    // 3. New seeds, to look for rare bugs. "search" does this if the lab has randomized scenarios, whose names begin with "Search_".
     private string NextWithoutFailure()
     {
+        // Points are stale if the sources or the lab have changed since, or if they were earned with too few trials.
         bool hasAllPoints = Score == MaxScore && !_parts.Any(status => status.HasStalePoints());
         string[]? chosenModels = _parts.Select(status => status.Models).FirstOrDefault(models => !AreCourseDefault(models));
         if (chosenModels is not null && !hasAllPoints) return CommandsWithModels(chosenModels).Grade();
@@ -123,7 +134,7 @@ internal sealed class LabStatus
 
     private SuggestedCommands CommandsWithModels(IReadOnlyList<string> models)
     {
-        var commands = new SuggestedCommands(Name, null, []);
+        var commands = new SuggestedCommands(Name, Submission: null, WithReference: []);
         return AreCourseDefault(models) ? commands : commands.WithModels(_lab, models);
     }
 

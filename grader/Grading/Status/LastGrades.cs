@@ -12,11 +12,12 @@ namespace Labs.Grader.Grading;
 internal sealed class LastGrades(LabCatalog catalog)
 {
     /// <summary>Stores the result of each part whose scenarios were all graded. A file that can't be written is not an error.</summary>
-    /// <remarks>A pass with a non-default seed or with fewer trials may simply have missed a bug. So a part is not stored if one of its
-    /// scenarios has such a <i>weak pass</i>, but is known to fail with the same sources.</remarks>
+    /// <remarks>A <i>weak pass</i>, which used a non-default seed or fewer trials than usual, may simply have missed a bug. So a part is
+    /// not stored if one of its scenarios has a weak pass, but is known to fail with the same sources.</remarks>
     public void Store(BuiltSuite built, LabResult result)
     {
         var suite = built.Suite;
+        // result.Tests has one entry for each scenario that was graded.
         foreach (var part in result.Tests.GroupBy(test => test.Part))
         {
             Scenario[] scenarios = [.. suite.Scenarios.Where(scenario => scenario.Part == part.Key)];
@@ -24,6 +25,8 @@ internal sealed class LastGrades(LabCatalog catalog)
             var weakPasses = part.Where(test => IsWeakPass(test, suite, result)).Select(test => test.Name);
             if (weakPasses.Intersect(KnownFailures(suite.Lab, part.Key, result)).Any()) continue;
             string path = PathOf(result.Lab, part.Key);
+            // Narrow the result to this part. Hidden points belong to the instructor's scenarios that the student's copy of the lab lacks.
+            // Coverage says how much of the lab the result covers.
             int hidden = suite.Lab.Parts.First(listed => listed.Name == part.Key).HiddenPoints;
             var partResult = result with { Tests = [.. part], HiddenPoints = hidden, Coverage = built.CoverageOf(scenarios) };
             try
@@ -58,11 +61,12 @@ internal sealed class LastGrades(LabCatalog catalog)
     {
         bool isSeedChosen = result.BaseSeed != Seeds.OfLab(result.Lab);
         bool hasFewTrials = test.Trials < suite.Find(test.Name)?.Trials;
+        // NeedsWork means that the scenario has not passed, unless it is an optional one whose code is not written yet.
         return !test.NeedsWork && (isSeedChosen || hasFewTrials);
     }
 
-    // Lists the scenarios that are known to fail with the same sources and releases as this result, from the stored results of the last
-    // grade, of watch, and of dotnet test.
+    // Lists the scenarios that stored results show to fail with the same sources as this result, and the same releases of Labs and of the
+    // course.
     private List<string> KnownFailures(Lab lab, string part, LabResult result)
     {
         List<string> failed = [];
@@ -70,10 +74,13 @@ internal sealed class LastGrades(LabCatalog catalog)
             failed.AddRange(grade.Tests.Where(test => test.NeedsWork).Select(test => test.Name));
 
         var records = new WatchRecords(catalog, lab.Name);
+        // A record of watch names the scenario that failed. The name is empty after a pass.
         if (records.Find(part) is { Scenario.Length: > 0 } watched
             && (watched.SourceHash, watched.Release) == (result.SubmissionHash, records.Release))
             failed.Add(watched.Scenario);
 
+        // This is the result of dotnet test. Change is null if the sources and the lab are still the same. Both runs must also have
+        // replaced the same earlier labs with fakes (Models).
         if (TestedPart.Find(catalog, lab, part) is { Change: null } tested && tested.Models.ToHashSet().SetEquals(result.Models))
             failed.AddRange(tested.Failed);
         return failed;

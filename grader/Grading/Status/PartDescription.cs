@@ -3,9 +3,13 @@ using Labs.Reporting;
 namespace Labs.Grader.Grading;
 
 /// <summary>Puts a part's stored results into words, for its line in <c>labs status</c>.</summary>
-/// <remarks>The text describes the latest result: that of <c>dotnet test</c> if there is one, or else that of <c>labs watch</c>, or else
-/// the grade. Only a grade and a pass of all trials in <c>watch</c> give points. Any other result is preceded by the last known points, as
-/// in "5 of 10 in the last grade; then not written yet in watch".</remarks>
+/// <remarks>
+/// <para>The text describes the latest result: that of <c>dotnet test</c> (<c>Tested</c>) if there is one, or else that of
+/// <c>labs watch</c> (<c>Watched</c>), or else the grade.</para>
+/// <para>Only a grade and a pass of all trials in <c>watch</c> (<c>WatchedPass</c>) give points. Any other result is preceded by the last
+/// known points, as in "5 of 10 in the last grade; then not written yet in watch". A part that is worth no points is called
+/// optional.</para>
+/// </remarks>
 /// <param name="staleness">Supplies the remark for a result that may be out of date, such as "sources changed since".</param>
 internal sealed class PartDescription(Staleness staleness)
 {
@@ -47,7 +51,9 @@ internal sealed class PartDescription(Staleness staleness)
     // Returns null if the points say it all.
     private static string? RemarkOnScenarios(LabResult grade)
     {
+        // Tests has one entry for each scenario. A scenario counts as unwritten if its first failure comes from missing code.
         if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return "not written yet";
+        // NeedsWork is true for a scenario that has not passed, unless it is both optional and unwritten.
         int failed = grade.Tests.Count(test => test.NeedsWork);
         if (failed > 0) return $"{failed} of {grade.Tests.Count} scenarios failed";
         return grade.MaxScore == 0 ? "passed" : null;

@@ -10,9 +10,10 @@ namespace Labs.Grader.Grading;
 /// <para>The stored results have no timestamps. Their order follows from which files exist: a grade deletes the other two results
 /// (<see cref="LastGrades.Store"/>), and <c>watch</c> usually deletes the result of <c>dotnet test</c> (<see cref="WatchRecords.Store"/>).
 /// So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
-/// <para><see cref="Read"/> applies the results in that order, and ignores any that adds no information. For example, <c>watch</c> first
-/// runs one trial of each scenario, and only then all trials of a grade. A pass of that single trial says nothing new about sources that
-/// were already graded.</para>
+/// <para><c>watch</c> first runs one trial of each scenario, and only then all trials of a grade. Its outcomes <c>OneTrial</c> and
+/// <c>AllTrials</c> mean that these stages have passed. Its other outcomes are failures.</para>
+/// <para><see cref="Read"/> applies the results from the oldest to the latest, and ignores any that adds no information. For example,
+/// <c>OneTrial</c> says nothing new about sources that were already graded.</para>
 /// <para>A result is <i>stale</i> if the sources or the lab have changed since. A stale result keeps its points.</para>
 /// </remarks>
 internal sealed record PartStatus(LabPart Part, Staleness Staleness)
@@ -38,14 +39,15 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     /// <summary>The maximum that <see cref="Score"/> could have reached; 0 if the part was not graded.</summary>
     public int GradedPoints => Grade?.MaxScore ?? WatchedPass?.Points ?? 0;
 
-    /// <summary>The earlier labs that were replaced by models (fakes) in <c>watch</c>, or else in the grade, or else by the course's
-    /// default.</summary>
+    /// <summary>The earlier labs whose solutions were replaced by models (fakes).</summary>
+    /// <remarks>The list comes from <see cref="Watched"/>, or else from <see cref="Grade"/>, or else is the course's default.</remarks>
     public string[] Models => Staleness.ExistingModels(Watched?.Models ?? Grade?.Models);
 
     public static PartStatus Read(LabCatalog catalog, Lab lab, LabPart part, Staleness staleness)
     {
         var graded = new PartStatus(part, staleness) { Grade = new LastGrades(catalog).Find(lab.Name, part.Name) };
         var records = new WatchRecords(catalog, lab.Name);
+        // watch keeps up to two records: its latest result, and an earlier pass of all trials that this result has replaced.
         return graded
             .AfterWatch(records.FindEarlierPass(part.Name))
             .AfterWatch(records.Find(part.Name))
@@ -86,8 +88,10 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     private PartStatus AfterTests(TestedPart? tested) =>
         tested is not null && AddsInformation(tested) ? this with { Tested = tested } : this;
 
-    // For any outcome but AllTrials. The record adds information if it is about other sources than the result that gave the points, or if
-    // it is a failure and that result shows none. After a pass in watch, another release also counts as a difference.
+    // Compares a record whose outcome is not AllTrials with the result that gave the points. The record adds information if:
+    // - there is no such result; or
+    // - the record is about other sources (or, compared with WatchedPass, about another release of Labs or of the course); or
+    // - the record is a failure, and that result shows none.
     private bool AddsInformation(WatchRecord watched)
     {
         bool hasFailed = watched.Outcome is not WatchOutcome.OneTrial;
@@ -97,15 +101,17 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
         return hasFailed && !gradeShowsFailure;
     }
 
-    // A failure of the current sources always adds information. Any other result does so only if the previous result is missing, is stale,
-    // or passed with too few trials. To improve on a current grade with too few trials, dotnet test must have passed them all.
+    // A failure of the current sources always adds information. Any other result of dotnet test does so only if the previous result is
+    // missing, is stale, or passed with fewer trials than a full grade.
     private bool AddsInformation(TestedPart tested)
     {
+        // Change is null if neither the sources nor the lab have changed since dotnet test ran.
         bool failsWithCurrentSources = tested is { Outcome.HasFailed: true, Change: null };
         if (failsWithCurrentSources) return true;
         if (Watched is not null) return Watched.Outcome == WatchOutcome.OneTrial || Staleness.IsStale(Watched);
         if (Grade is null || Staleness.IsStale(Grade)) return true;
         bool hasPassedFewTrials = Grade.Score == Grade.MaxScore && Staleness.HasFewTrials(Grade);
+        // To improve on such a grade, the current sources must have passed all trials in dotnet test (IsDone).
         return hasPassedFewTrials && tested.IsDone;
     }
 }

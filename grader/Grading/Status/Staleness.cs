@@ -14,6 +14,7 @@ namespace Labs.Grader.Grading;
 /// </remarks>
 internal sealed class Staleness(LabCatalog catalog, Lab lab)
 {
+    // Only supplies Release: the current releases of Labs and of the course, in the form in which "labs watch" stores them.
     private readonly WatchRecords _watchRecords = new(catalog, lab.Name);
     private readonly Dictionary<string, string> _hashesByModels = [];
 
@@ -45,21 +46,23 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
     /// <summary>Whether a grade was made from the current sources.</summary>
     public bool HasSameSources(LabResult grade) => grade.SubmissionHash == CurrentSourceHash(ExistingModels(grade.Models));
 
-    /// <summary>Whether Labs, the course, or the points of a graded scenario have changed since a grade.</summary>
+    /// <summary>Whether Labs (<c>Framework</c>), the course, or the points of a graded scenario have changed since a grade.</summary>
     public bool IsBeforeUpdate(LabResult grade) =>
         grade.Framework != Release.Current
         || grade.CourseRelease != CourseRelease.Of(catalog.Root)
         || grade.Tests.Any(test => CurrentScenarioOf(test)?.Points != test.Points);
 
     /// <summary>Returns a stored result's models, without any that an update of the lab has removed.</summary>
-    /// <param name="stored">The stored models; null for the course's default.</param>
+    /// <param name="stored">The stored models; null for the course's default, which is <c>Lab.WithModel</c>.</param>
     public string[] ExistingModels(IReadOnlyList<string>? stored) => [.. lab.Models.Intersect(stored ?? lab.WithModel)];
 
+    // Hashes the student's own working copy, as a grade does. The hash is empty if the files can't be read.
     private string CurrentSourceHash(IReadOnlyList<string> models)
     {
         string key = string.Join(' ', models);
         if (!_hashesByModels.ContainsKey(key))
-            _hashesByModels[key] = SourcesToCompile.HashOf(new SubmissionChoice(catalog, null, []) { WithModel = models }, lab);
+            _hashesByModels[key] =
+                SourcesToCompile.HashOf(new SubmissionChoice(catalog, Given: null, WithReference: []) { WithModel = models }, lab);
         return _hashesByModels[key];
     }
 

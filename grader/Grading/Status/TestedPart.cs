@@ -6,6 +6,7 @@ namespace Labs.Grader.Grading;
 /// <summary>The stored result of <c>dotnet test</c> for one part of a lab, compared with the current sources for <c>labs
 /// status</c>.</summary>
 /// <remarks>Storing a grade deletes this result, so it is newer than the part's last stored grade.</remarks>
+/// <param name="Outcome">How many of the part's scenarios have passed and failed.</param>
 /// <param name="Models">The earlier labs that were replaced by models (fakes) in that run.</param>
 /// <param name="Change">What has changed since that run, in words for the student; null if the result is still current.</param>
 internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? Change)
@@ -41,7 +42,8 @@ internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? 
         return Outcome is { HasFewTrials: true, HasFailed: false } ? $"{found}, with fewer trials than a grade" : found;
     }
 
-    // "now" is null if a file can't be read, which counts as a change.
+    // SourceHash covers the student's files, and LabHash the lab's tests, its lab.json and the release of Labs. "now" is null if a file
+    // can't be read, which counts as a change.
     private static string? ChangeBetween(TestedSources tested, TestedSources? now)
     {
         if (now is null || now.SourceHash != tested.SourceHash) return "sources changed since";

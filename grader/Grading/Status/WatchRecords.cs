@@ -7,9 +7,10 @@ namespace Labs.Grader.Grading;
 /// <summary>Stores what <c>labs watch</c> has found in each part of a lab since its last grade, so that <c>labs status</c> can show
 /// it.</summary>
 /// <remarks>
-/// <para><c>watch</c> runs one trial of each scenario before it runs all trials of a grade. The latest result of part A is in
-/// <c>.labs/LAB/watch-A.json</c>. Only a pass of all trials gives points, and the next save would overwrite them. So when a later result
-/// replaces such a pass, the pass moves to <c>watch-A.passed.json</c>, and stays there until all trials pass again.</para>
+/// <para>Whenever the student saves a file, <c>watch</c> runs one trial of each scenario, and then all trials of a grade. The latest result
+/// of part A is in <c>.labs/LAB/watch-A.json</c>.</para>
+/// <para>Only a pass of all trials gives points, and these must survive the next edit. So when a later result replaces such a pass, the
+/// pass moves to <c>watch-A.passed.json</c>, and stays there until all trials pass again.</para>
 /// <para>A file that can't be read or written counts as missing.</para>
 /// </remarks>
 internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
@@ -28,8 +29,8 @@ internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
         var previous = Find(part);
         // A pass of one trial must not replace a record of the same sources, which may be a pass of all trials or a rare failure.
         if (outcome == WatchOutcome.OneTrial && HasSameSourcesAndRelease(previous, sourceHash)) return;
-        // PartStatus treats a stored result of dotnet test as the latest, so delete that result. But a pass of only one trial doesn't
-        // replace a result that is still current.
+        // labs status treats a stored result of dotnet test as the latest, so delete that result. But after a pass of just one trial,
+        // delete it only if the sources or the lab have changed since (Change is not null).
         if (outcome != WatchOutcome.OneTrial || TestedPart.Find(catalog, catalog.LabOf(lab), part) is { Change: not null })
             new Testing.LastTestRuns(catalog.Root, lab).Forget(part);
         var record = new WatchRecord(Schema, Release, sourceHash, outcome, scenario, points, Models);

@@ -17,21 +17,23 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
     // Editors may save several files in a row, or replace a file in several steps.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(50);
 
-    // The submission's files and folders, as of the last Remember. The student's own tests are listed afresh at every poll.
+    // The submission's files and folders, as of the last TakeSnapshot. The student's own tests are listed afresh at every poll.
     private HashSet<string> _sourcePaths = [];
-    private (long Sources, long MyTests) _remembered;
+    private (long Sources, long MyTests) _snapshot;
 
     /// <summary>The fingerprints of the sources and of the student's own tests, as of the last <see cref="TakeSnapshot"/>.</summary>
-    public (long Sources, long MyTests) Fingerprints => _remembered;
+    public (long Sources, long MyTests) Fingerprints => _snapshot;
 
     /// <summary>Whether something was saved since <see cref="TakeSnapshot"/>.</summary>
-    public bool HasChanges => ReadState() != _remembered;
+    public bool HasChanges => ReadFingerprints() != _snapshot;
 
     /// <summary>Remembers the current state of the files, to detect later changes.</summary>
     public void TakeSnapshot()
     {
         try
         {
+            // LabsBelow lists the earlier labs whose sources are compiled with this one. Read and ReadBelow load a lab's sources, of which
+            // only the paths are needed here.
             var earlierLabs = choice.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab).Sources);
             _sourcePaths = [.. earlierLabs.Append(choice.Read(lab)).SelectMany(PathsOf)];
         }
@@ -42,7 +44,7 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
             if (_sourcePaths.Count == 0) _sourcePaths = [choice.Folder, Path.Combine(choice.Folder, lab.Name, "src")];
         }
 
-        _remembered = ReadState();
+        _snapshot = ReadFingerprints();
     }
 
     /// <summary>Blocks until something has changed since <see cref="TakeSnapshot"/>, and the files have then stopped changing.</summary>
@@ -52,19 +54,19 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
         (long, long) before;
         do
         {
-            before = ReadState();
+            before = ReadFingerprints();
             Sleep(SettleTime, cancel);
         }
-        while (before != ReadState());
+        while (before != ReadFingerprints());
     }
 
     // Lists the files, and also their folders, to notice when a file is added, renamed or deleted. Direct subfolders are included too,
     // because a new folder has no files yet through which it would be listed.
     private IEnumerable<string> PathsOf(SubmissionSources sources)
     {
-        // The submission is a single file, such as an archive.
+        // Root is the folder to which the sources' paths are relative. It is null if the submission doesn't have the layout of labs/. If
+        // the submission is then a single file, such as an archive, watch that file. Otherwise watch all C# files in its folder.
         if (sources.Root is null && File.Exists(choice.Folder)) return [choice.Folder];
-        // The sources' paths exist on the disk only if the folder has the layout of labs/. Otherwise Root is null, so watch all C# files.
         string[] files = sources.Root is { } root
             ? [.. sources.Files.Select(file => Path.Combine(root, file.Path))]
             : Directory.GetFiles(choice.Folder, "*.cs", SearchOption.AllDirectories);
@@ -72,7 +74,7 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
         return [.. files, .. folders, .. folders.Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories)];
     }
 
-    private (long Sources, long MyTests) ReadState() => (FingerprintOf(_sourcePaths), FingerprintOf(MyTestFiles()));
+    private (long Sources, long MyTests) ReadFingerprints() => (FingerprintOf(_sourcePaths), FingerprintOf(MyTestFiles()));
 
     private static long FingerprintOf(IEnumerable<string> paths)
     {
@@ -82,6 +84,7 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
         return state.ToHashCode();
     }
 
+    // Lists the student's own tests in labs/LAB/my-tests: C# files, and plans (text files with the steps of a trial).
     private string[] MyTestFiles()
     {
         string folder = MyTestsBuild.FolderOf(choice.Catalog, lab.Name);
