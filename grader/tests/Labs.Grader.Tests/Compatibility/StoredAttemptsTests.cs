@@ -15,7 +15,11 @@ public sealed class StoredAttemptsTests
     {
         using var folder = Unpacked();
         string gradebook = folder.Read("results/gradebook.csv");
-        var records = (folder.Read("results/attempts.csv"), folder.Read("results/times.csv"));
+        // The sample lists Ben's later attempt before his first one. A resume corrects that order, and changes nothing else.
+        string[] attempts = folder.Read("results/attempts.csv").Split('\n');
+        Assert.That(attempts[4..6], Has.All.StartWith("\"ben_12\""));
+        Array.Reverse(attempts, index: 4, length: 2);
+        var records = (string.Join('\n', attempts), folder.Read("results/times.csv"));
 
         for (int resumes = 0; resumes < 2; resumes++)
         {
