@@ -40,6 +40,7 @@ public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, 
         };
         // The stamp is unknown if the client never learned the outcome (IsUncertain). Stamp 0 means that the key was never put.
         string stamp = operation.IsUncertain || operation.Version == 0 ? "" : $" with stamp {operation.Version}";
-        return $"{client?.Invoke(operation.Client) ?? $"client {operation.Client}"} {action}{stamp}, {OperationText.DescribeTimes(operation, time)}";
+        string caller = client?.Invoke(operation.Client) ?? $"client {operation.Client}";
+        return $"{caller} {action}{stamp}, {OperationText.DescribeTimes(operation, time)}";
     }
 }

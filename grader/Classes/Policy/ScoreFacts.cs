@@ -78,7 +78,7 @@ internal static class ScoreFacts
         foreach (string other in authorship.OtherSubmissionsOf(student).Except([name]))
             yield return new($"{name} counts, and {other} doesn't", ReviewReasons.Version);
 
-        foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsDraft))
+        foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsUnsubmitted))
             yield return new($"it is only a draft in Moodle ({draft.Place})", ReviewReasons.Version);
     }
 

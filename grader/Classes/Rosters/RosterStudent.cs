@@ -33,7 +33,7 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     public bool IsFromMoodle => LateMark is not null;
 
     /// <summary>Whether the student has uploaded files to Moodle, but has left them as a draft.</summary>
-    public bool IsDraft { get; init; }
+    public bool IsUnsubmitted { get; init; }
 
     /// <summary>Whether the platform's file says that the student needn't do the lab.</summary>
     public bool IsExcused { get; init; }

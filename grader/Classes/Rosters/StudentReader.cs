@@ -45,7 +45,7 @@ internal sealed class StudentReader
             HandedInAt = time,
             UnreadTimes = time is null ? UnreadTimesOf(row) : [],
             LateMark = time is null ? null : row.Status.LateRemark,
-            IsDraft = row.Status.IsDraft,
+            IsUnsubmitted = row.Status.IsUnsubmitted,
             // GradeSheet.IsExcused also accepts 'N/A', which only means that the lab is not assigned to the student.
             IsExcused = GradeSheet.IsExcused(scoreCell) && !GradeSheet.IsUnassigned(scoreCell),
             IsUnassigned = GradeSheet.IsUnassigned(scoreCell),

@@ -65,7 +65,8 @@ internal sealed class NodeHistory
 
     /// <summary>A sentence that says what the table shows.</summary>
     public string Caption =>
-        $"The table shows everything that {_wording.NameWithGroupSize(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
+        $"The table shows everything that {_wording.NameWithGroupSize(Node)} has done since it started"
+        + (_hidesSaves ? ", except its saves." : ".")
         + RepeatsNote;
 
     /// <summary>Whether an event can be observed from outside a node: an input, an output, a crash or a pause.</summary>

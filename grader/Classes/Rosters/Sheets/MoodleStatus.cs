@@ -22,7 +22,7 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
     private const int DateStartMax = 100;
 
     /// <summary>Whether the student has uploaded files only as a draft, without submitting them.</summary>
-    public bool IsDraft => Parts.Any(RosterWords.IsUnsent);
+    public bool IsUnsubmitted => Parts.Any(RosterWords.IsUnsent);
 
     /// <summary>The remark that says how late the work is, such as '2 days late'; empty if the status has no such remark, and null if the
     /// table has no status column.</summary>
@@ -63,7 +63,7 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
     /// <param name="hasSubmissionTime">Whether the row says when the student submitted. If it doesn't, the work is missing.</param>
     public IEnumerable<string> LastingRemarksIn(int column, bool hasSubmissionTime)
     {
-        bool isHandedIn = hasSubmissionTime && !IsDraft;
+        bool isHandedIn = hasSubmissionTime && !IsUnsubmitted;
         var parts = row[column].Split(Separator).Select(RosterCell.Text);
         return parts.Where(part => RosterCell.HasYear(part) || (isHandedIn && HasNumber(part)));
     }

@@ -152,7 +152,7 @@ public sealed class CourseRulesTests
             Member("ana", "2026-10-17 10:00"), Member("ben", "2026-10-15 10:00", "Reds"), Member("cy", group: "Reds"), Member("di"), Member("eve"),
             Member("flo", "2026-10-16 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
             Member("gus", "2026-10-15 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
-            Member("hal", "2026-10-15 10:00") with { IsDraft = true }, Member("ida") with { IsExcused = true },
+            Member("hal", "2026-10-15 10:00") with { IsUnsubmitted = true }, Member("ida") with { IsExcused = true },
         ];
         var sample = new SampleGradebook(members, [Ana, Work("ben"), Work("flo"), Work("gus"), Work("hal")], Due);
 
