@@ -12,6 +12,7 @@ namespace Labs.Grader.Submissions;
 /// analyze scenarios without MSBuild.</summary>
 internal static class SuiteCompilation
 {
+    // One arbitrary type from each assembly that tests may use. The type serves only to locate the grader's copy of that assembly.
     private static readonly Type[] TypeOfEachReference =
         [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(NUnitAttribute), typeof(ClassicAssert)];
 

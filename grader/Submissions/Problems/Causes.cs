@@ -9,12 +9,13 @@ internal static class Causes
     private const int PlacesMax = 10;
 
     /// <summary>Returns the first violation of each cause, annotated with the lines of the others.</summary>
+    /// <remarks>Violations have the same cause if their message and their advice (<see cref="SourceProblem.Fix"/>) are equal.</remarks>
     /// <param name="violations">The violations, sorted by file and line.</param>
     public static IReadOnlyList<SourceProblem> MergeByCause(IEnumerable<SourceProblem> violations) =>
         [.. violations.GroupBy(found => (found.Message, found.Fix, IsBannedUse(found) ? null : found.Location)).Select(Merge)];
 
-    // A banned API or language feature is one mistake, however often it is used. For the other rules, the location is part of the grouping
-    // key: two tasks that aren't awaited are two mistakes.
+    // A banned API or language feature is one mistake, however often it is used. For the other rules, the location must be equal too: two
+    // tasks that aren't awaited are two mistakes.
     private static bool IsBannedUse(SourceProblem found) => found.Rule == BanList.Rule || found.Rule == Rules.ForbiddenConstruct.Id;
 
     /// <summary>Returns the first of the given problems, with the lines of the others in <see cref="SourceProblem.Also"/>, as in

@@ -9,8 +9,8 @@ namespace Labs.Grader.Submissions;
 /// likely follow-up errors, and shows each mistake once, with advice from <see cref="CompileHints"/>.</remarks>
 internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnostic> diagnostics)
 {
-    private const int ShownMax = 10;
-    private const int SearchedMax = 20;
+    private const int MistakesMax = 10;
+    private const int SearchedErrorsMax = 20;
     private const string ConflictMarkerId = "CS8300";
 
     private readonly Diagnostic[] _errors =
@@ -29,13 +29,14 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
 
     /// <summary>Whether one of the first few error messages mentions the name in quotes, as in <c>'LogEntry'</c>.</summary>
     public bool MentionsName(string name) =>
-        _errors.Take(SearchedMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
+        _errors.Take(SearchedErrorsMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
 
     /// <summary>Returns the complete message for the user.</summary>
     /// <param name="what">What the heading calls the sources, such as "the submission".</param>
     /// <param name="showsCode">False for secret sources, such as a reference solution, to leave out code excerpts and help.</param>
-    /// <param name="linkedFile">An error about a file that the student's project links from elsewhere, and that was not compiled. If any
-    /// name is unknown, this error is shown instead of the compiler's errors.</param>
+    /// <param name="linkedFile">The problem to report if the student's project file links a source file from outside <c>src</c>, which the
+    /// grader doesn't compile; null if there is no such link. It replaces the compiler's errors if any of them is about an unknown
+    /// name.</param>
     /// <param name="isScenario">Whether the sources are a student's own scenarios, which get some additional hints.</param>
     public string Describe(string what, bool showsCode = true, SourceProblem? linkedFile = null, bool isScenario = false)
     {
@@ -45,29 +46,32 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
 
         var hints = new CompileHints(compilation, isScenario);
         var mistakes = Mistakes();
-        var shown = mistakes.Take(ShownMax).ToList();
+        var shown = mistakes.Take(MistakesMax).ToList();
+        // Only the first error of a mistake is explained. Merge adds the line numbers of its other errors, as in "also: in lines 12, 30".
         var problems = shown.Select(errors => Causes.Merge([hints.Explain(errors[0]), .. errors.Skip(1).Select(PlaceOf)]))
             .Select(problem => showsCode ? problem : problem with { Excerpt = null, Help = "" });
         List<string> lines = [heading, .. ProblemText.Lines(problems, ProblemText.Error)];
         // If all mistakes were shown, the remaining errors are those that were hidden as likely follow-ups.
         int more = _errors.Length - shown.Sum(errors => errors.Length);
-        if (more > 0) lines.Add($"\n... and {Count(more, "more error")}{(mistakes.Count > ShownMax ? "" : ", which may have the same cause")}");
+        if (more > 0)
+            lines.Add($"\n... and {Count(more, "more error")}{(mistakes.Count > MistakesMax ? "" : ", which may have the same cause")}");
         if (EncodingNote is not null) lines.Add(EncodingNote);
         return string.Join('\n', lines);
 
         static SourceProblem PlaceOf(Diagnostic error) => new(SourceLocation.Of(error), error.Id, "");
     }
 
-    // The student's own build can include code that the grader's build lacks: linked files, and the output of source generators. The
-    // compiler's errors would not reveal that cause, so these problems replace them. The list is empty if neither cause applies.
+    // The student's own build can include code that the grader's build lacks: linked files, and the output of source generators such as
+    // [GeneratedRegex]. The compiler's errors would not reveal that cause, so these problems replace them. The list is empty if neither
+    // cause applies.
     private IReadOnlyList<SourceProblem> MissingCode(SourceProblem? linkedFile)
     {
         if (linkedFile is not null && Array.Exists(_errors, UnknownName.Is)) return [linkedFile];
         return Causes.MergeByCause(GeneratorUses.FindIn(compilation).Select(SourceRules.ProblemOf));
     }
 
-    // Groups the errors, with one array per mistake. Merge conflicts, syntax errors and double definitions all confuse the compiler, so
-    // only the first kind that occurs is reported. For the latter two kinds, only one error per file is kept.
+    // Groups the errors, with one array per mistake. Merge conflicts, syntax errors and double definitions confuse the compiler, which then
+    // reports errors in correct code. So the kinds are tried in order, and the first kind that occurs hides all other errors.
     private List<Diagnostic[]> Mistakes()
     {
         if (MergeConflicts() is [_, ..] conflicts) return conflicts;
@@ -90,15 +94,17 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     // Duplicate types come first, because a duplicate type also makes its members look duplicated.
     private IEnumerable<Diagnostic> DoubleDefinitions() => _errors.Where(DoubleDefinition.Is).OrderByDescending(DoubleDefinition.IsOfType);
 
-    // If a 'using' names an unknown namespace, other unknown names probably come from that namespace, so hide them. Errors about the same
-    // unknown name have the same message, and count as one mistake. Any other error is a mistake of its own.
+    // Errors about the same unknown name have the same message, and count as one mistake. Any other error is a mistake of its own.
     private List<Diagnostic[]> OtherMistakes()
     {
         bool lacksNamespace = Array.Exists(_errors, UnknownName.IsInUsing);
         var causes = _errors.Where(error => !IsConsequence(error)).OrderByDescending(IsShownFirst);
         return Group(causes, error => UnknownName.Is(error) ? error.GetMessage() : error);
 
+        // If a 'using' names an unknown namespace, the other unknown names probably come from that namespace, so they are hidden.
         bool IsConsequence(Diagnostic error) => lacksNamespace && UnknownName.Is(error) && !UnknownName.IsInUsing(error);
+
+        // Statements outside any class and a bad 'using' tend to cause other errors, so they lead the list.
         static bool IsShownFirst(Diagnostic error) => CompileHints.IsOutsideClasses(error) || UnknownName.IsInUsing(error);
     }
 

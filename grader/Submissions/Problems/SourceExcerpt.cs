@@ -10,7 +10,9 @@ namespace Labs.Grader.Submissions;
 /// <param name="Marked">The underlined part; empty if the error is about something missing, such as a semicolon.</param>
 internal sealed record SourceExcerpt(string Before, string Marked, string After)
 {
+    // The excerpt's width, with its ellipses. With the line number that is printed in front, it fits into 80 columns.
     private const int WidthMax = 68;
+
     private const int BeforeMax = 32;
     private const string Ellipsis = "...";
 
@@ -32,8 +34,8 @@ internal sealed record SourceExcerpt(string Before, string Marked, string After)
         var line = text.Lines.GetLineFromPosition(span.Start);
         int start = Math.Min(span.Start, line.End), end = Math.Min(span.End, line.End), codeStart = line.Start;
         while (codeStart < start && char.IsWhiteSpace(text[codeStart])) codeStart++;
-        // All numbers are offsets in the file. The excerpt shows [from, to), and marks [start, end). It begins with the line's code, unless
-        // the mark would then not fit. In that case, at most BeforeMax characters are kept before the mark.
+        // All numbers are offsets in the file. The excerpt shows [from, to), and marks [start, end). It normally begins at codeStart, after
+        // the indentation. If the mark would then not fit, the excerpt begins at most BeforeMax characters before the mark.
         int from = end - codeStart > WidthMax - Ellipsis.Length ? Math.Max(codeStart, start - BeforeMax) : codeStart;
         string head = from > codeStart ? Ellipsis : "";
         // The offset at which the width is used up. If the line goes on beyond it, leave room for a closing ellipsis.

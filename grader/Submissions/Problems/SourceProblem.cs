@@ -24,11 +24,13 @@ internal sealed record SourceProblem(SourceLocation Location, string Rule, strin
     public string Fix => Note.Length == 0 ? Help : $"{Help}. {Note}";
 
     /// <summary>Creates a problem from an analyzer's diagnostic, by splitting its message into the complaint and the advice.</summary>
-    /// <param name="message">Has the form "what is wrong: what to do instead". A warning uses a semicolon in place of the colon.</param>
+    /// <param name="message">Has the form "what is wrong: what to do instead". The message of a warning has a semicolon in place of the
+    /// colon. A message without its separator is kept whole.</param>
     public static SourceProblem OfRule(SourceLocation location, string rule, string message)
     {
         string[] parts = message.Split(Rules.IsWarning(rule) ? "; " : ": ", 2);
         if (parts is not [var problem, var fix]) return new SourceProblem(location, rule, message);
+        // The message about a banned API comes from Roslyn's own analyzer. BanList rewords it, and splits its advice into Help and Note.
         return rule == BanList.Rule
             ? BanList.Explain(location, problem, fix)
             : new SourceProblem(location, rule, problem) { Help = fix.TrimEnd('.') };

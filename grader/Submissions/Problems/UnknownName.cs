@@ -5,12 +5,15 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Explains a compile error about an unknown name, by guessing what the student meant.</summary>
-/// <remarks>The guesses are tried in this order: a missing <c>using</c>, a well-known NuGet package (which labs can't use), and a typo. If
-/// none fits, the student gets general advice. A name's <i>owner</i> is the type or namespace in which the name was looked up, such as the
-/// type of <c>log</c> in <c>log.Apend()</c>.</remarks>
+/// <remarks>
+/// <para>The guesses are tried in this order: a missing <c>using</c>, a well-known NuGet package (which labs can't use), and a typo. If
+/// none fits, the student gets general advice.</para>
+/// <para>A name's <i>owner</i> is the type or namespace in which the name was looked up, such as the type of <c>log</c> in
+/// <c>log.Apend()</c>. A name that stands alone has no owner.</para>
+/// </remarks>
 internal static class UnknownName
 {
-    private const int NameMax = 100;
+    private const int NameLengthMax = 100;
     private const string NoPackages = "NuGet packages can't be used, because the grader ignores your project file.";
 
     // Names from popular packages that students know from other projects, and what to use in a lab instead.
@@ -37,7 +40,7 @@ internal static class UnknownName
     /// <param name="node">The syntax at the error's location.</param>
     public static SourceProblem Explain(SourceProblem problem, SyntaxNode node, SemanticModel model)
     {
-        if (LastNameIn(node) is not { Identifier.ValueText: { Length: <= NameMax } name } written) return problem;
+        if (LastNameIn(node) is not { Identifier.ValueText: { Length: <= NameLengthMax } name } written) return problem;
         var owner = OwnerOf(written, model);
         bool isInUsing = node.FirstAncestorOrSelf<UsingDirectiveSyntax>() is not null;
         problem = problem with
@@ -50,12 +53,15 @@ internal static class UnknownName
             },
         };
         // A 'using' can supply a type whose name stands alone, or, if the owner is a type, an extension method.
-        if (!isInUsing && owner is not INamespaceSymbol && NamespaceOf(name, owner is not null, model.Compilation) is { } space)
+        if (!isInUsing && owner is not INamespaceSymbol
+            && NamespaceToImport(name, isExtension: owner is not null, model.Compilation) is { } space)
             return problem with { Help = $"add 'using {space};' at the top of the file" };
+        // Any part of the dotted name can reveal a package. If no entry matches, Find returns a default tuple, whose Help is null.
         string[] words = WholeName(written).ToString().Split(['.', ':', '<', ' ']);
         if (owner is not ITypeSymbol && Array.Find(Replacements, one => one.Names.Intersect(words).Any()).Help is { } instead)
             return problem with { Note = NoPackages, Help = instead };
-        // Look for a typo among the names in scope that have a similar length. The margin is just enough for a forgotten "Async" suffix.
+        // Look for a typo among the names in scope. FindNearest also accepts any name that contains the written one, so offer it only names
+        // of a similar length. The margin is just enough for a forgotten "Async" suffix.
         var known = model.LookupSymbols(written.SpanStart, owner, includeReducedExtensionMethods: owner is ITypeSymbol)
             .Where(symbol => !isInUsing || symbol is INamespaceOrTypeSymbol).Select(symbol => symbol.Name)
             .Where(other => other != name && Math.Abs(other.Length - name.Length) <= "Async".Length).Order(StringComparer.Ordinal);
@@ -63,6 +69,7 @@ internal static class UnknownName
         return WithGeneralHelp(problem, owner, isInUsing, words[0]);
     }
 
+    // firstWord is the start of the dotted name, such as 'Labs' in 'Labs.Testing.Expect'. A solution may use only some of Labs' namespaces.
     private static SourceProblem WithGeneralHelp(SourceProblem problem, ISymbol? owner, bool isInUsing, string firstWord)
     {
         if (owner is ITypeSymbol) return problem with { Help = "check the spelling, or declare it in that type" };
@@ -100,9 +107,10 @@ internal static class UnknownName
         return left is null ? null : model.GetSymbolInfo(left).Symbol as INamespaceOrTypeSymbol ?? model.GetTypeInfo(left).Type;
     }
 
-    // Finds a namespace to import for a type or extension method of this name; null if there is none. Banned namespaces are skipped. The
-    // student's and the course's namespaces are preferred to System.*, and then shorter names to longer ones.
-    private static string? NamespaceOf(string name, bool isExtension, Compilation compilation)
+    // Finds a namespace to import for a type or extension method of this name; null if there is none. Namespaces that the ban list forbids
+    // in student code are skipped. The student's and the course's namespaces are preferred to System.*, and then shorter names to longer
+    // ones.
+    private static string? NamespaceToImport(string name, bool isExtension, Compilation compilation)
     {
         var bans = BanList.Read();
         return AllowedIn(compilation.GlobalNamespace)

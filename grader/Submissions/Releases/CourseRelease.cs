@@ -19,8 +19,8 @@ internal static class CourseRelease
     public static string Name(int number, string id) => $"{number} ({id})";
 
     /// <summary>Returns the name of a repository's release. Without a manifest, that is just the number.</summary>
-    /// <returns>Null if the file is missing or invalid. That must not prevent grading; the <c>handout</c> and <c>update</c> commands report
-    /// such errors.</returns>
+    /// <returns>Null if the repository has neither a manifest nor release notes, or if the file that is read is invalid. That must not
+    /// prevent grading; the <c>handout</c> and <c>update</c> commands report such errors.</returns>
     public static string? Of(string root)
     {
         var (manifest, notes) = (Path.Combine(root, ManifestName), Path.Combine(root, ReleaseNotes.FilePath));
@@ -28,6 +28,7 @@ internal static class CourseRelease
         {
             if (!File.Exists(manifest))
                 return File.Exists(notes) ? $"{ReleaseNotes.Parse(TextDecoder.Decode(InputFile.Read(notes)).Text).Latest}" : null;
+            // Only two of the manifest's properties matter here: { "release": 3, "id": "5f0c2a9e", ... }.
             using var document = JsonDocument.Parse(InputFile.ReadText(manifest));
             return document.RootElement.GetProperty("id").GetString() is { Length: <= 64 } id && id.All(char.IsAsciiHexDigit)
                 ? Name(document.RootElement.GetProperty("release").GetInt32(), id)

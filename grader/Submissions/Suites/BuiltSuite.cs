@@ -6,8 +6,12 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>A lab's tests (its <i>suite</i>), loaded into this process, together with the files that they came from.</summary>
-/// <remarks>A grade records the hash of the suite's sources, to detect later whether the tests have changed. So changing which files
-/// <see cref="ReadSources"/> includes can make existing grades look as if they came from another suite.</remarks>
+/// <remarks>
+/// <para>A lab is divided into parts (A, B, ...), and each scenario belongs to one part. An instructor may add <i>hidden</i> scenarios. The
+/// students' copy of the suite lacks those, and knows only their total points in each part.</para>
+/// <para>A grade records the hash of the suite's sources, to detect later whether the tests have changed. So changing which files
+/// <see cref="ReadSources"/> includes can make existing grades look as if they came from another suite.</para>
+/// </remarks>
 /// <param name="Sources">The files that define the suite, with paths relative to the lab's folder.</param>
 internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<SourceFile> Sources)
 {
@@ -17,6 +21,7 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     /// <summary>The name of the course release that the suite belongs to; null if it is unknown.</summary>
     public string? CourseRelease { get; init; }
 
+    /// <summary>The hash of all sources, which a grade records.</summary>
     public string SourceHash => field ??= Grader.SourceHash.Of(Sources);
 
     /// <summary>The hashes that early releases of Labs, which treated line ends differently, may have stored for the same
@@ -27,7 +32,8 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     /// change.</summary>
     public string CodeHash => field ??= Grader.SourceHash.Of(Sources.Where(source => source.Path != Lab.FileName));
 
-    /// <summary>The instructor's hidden plans: saved steps of randomly generated trials, which run as additional scenarios.</summary>
+    /// <summary>The instructor's hidden <i>plans</i>: files with the steps of one randomly generated trial, each of which runs as an
+    /// additional scenario.</summary>
     public IReadOnlyList<MyPlan> Plans => [.. Suite.Scenarios.Select(scenario => scenario.Plan).OfType<MyPlan>()];
 
     /// <summary>Describes how much of the lab a grade of the given scenarios covers.</summary>
@@ -35,11 +41,11 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     public GradedScope? CoverageOf(IReadOnlyList<Scenario> graded)
     {
         string[] incompleteParts = [.. Suite.Scenarios.Except(graded).Select(scenario => scenario.Part)];
-        // The students' copy of a suite lacks the instructor's hidden scenarios, but knows their points. Those points count for the lab,
-        // and for each part that is graded in full.
+        // Both sums include the points of the hidden scenarios that this copy of the suite lacks. HiddenPointsBeside counts those of a part
+        // only if all of that part's visible scenarios are graded.
         int pointsOfLab = Suite.Scenarios.Sum(scenario => scenario.Points) + Suite.Lab.Parts.Sum(part => part.HiddenPoints);
-        int points = graded.Sum(scenario => scenario.Points) + Suite.HiddenPointsBeside(graded);
-        if (incompleteParts.Length == 0 || points == pointsOfLab) return null;
+        int gradedPoints = graded.Sum(scenario => scenario.Points) + Suite.HiddenPointsBeside(graded);
+        if (incompleteParts.Length == 0 || gradedPoints == pointsOfLab) return null;
         string[] parts = [.. Suite.Lab.Parts.Select(part => part.Name).Intersect(graded.Select(scenario => scenario.Part))];
         // Parts are named only if each of them was graded in full. An empty list stands for "some scenarios".
         bool hasWholeParts = !parts.Intersect(incompleteParts).Any();
@@ -58,7 +64,7 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         };
     }
 
-    /// <summary>Loads an already built suite, and the assemblies with the lab's interfaces.</summary>
+    /// <summary>Loads an already built suite and its contracts, without checking that the build is current or compatible.</summary>
     public static Suite Load(SuiteFiles files) => Suite.Load(LoadAssembly(files), files.Lab);
 
     /// <summary>Loads a suite's description of how to run its service as real processes; null if the lab has no such service.</summary>
@@ -72,7 +78,8 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         var context = AssemblyLoadContext.Default;
         lock (LoadLock)
         {
-            // Two suites may each bring their own build of the same contract assembly, but a process can load only one, so the first wins.
+            // A contract is an assembly with a lab's interfaces. Two suites may each bring their own build of the same contract, but the
+            // default context can load only one, so the first wins.
             var loaded = context.Assemblies.Select(assembly => assembly.GetName().Name).ToHashSet();
             foreach (string contract in files.Contracts.Where(path => !loaded.Contains(Path.GetFileNameWithoutExtension(path))))
                 context.LoadFromAssemblyPath(contract);

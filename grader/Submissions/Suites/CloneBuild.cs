@@ -30,7 +30,8 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
     /// <summary>Hashes a file in the same way as MSBuild's <c>GetFileHash</c> task, which computes the hashes in the stamp.</summary>
     public static string HashOf(string path) => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
 
-    // Only this setting of lab.json is compared, so that a change of points doesn't cause a rebuild. A missing stamp has no first line.
+    // Only this setting of lab.json is compared, so that a change of points doesn't cause a rebuild. MSBuild copies the list from lab.json
+    // as text, including any trailing comma. firstLine is null if there is no stamp.
     private bool BuildsOnSameLabs(string? firstLine) =>
         firstLine?.TrimEnd(',') == $"buildsOn={string.Join(',', catalog.LabOf(lab).BuildsOn)}";
 
@@ -41,8 +42,9 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
         return hashesAndPaths.ToLookup(words => Path.GetFullPath(words[^1], tests), words => words[0]);
     }
 
-    // Checks both the files that exist now, to notice an added file, and the files in the stamp, to notice a deleted one. The stamp lists
-    // the files of all labs, so those that this suite can't use are ignored.
+    // Checks both the files that exist now (FilesOf), to notice an added file, and the files in the stamp, to notice a deleted one. The
+    // stamp lists the files of all labs. Only those below the search roots count, which are the folders with this suite's sources and with
+    // those of its dependencies.
     private bool HasSameInputs(ILookup<string, string> stampedHashes)
     {
         string[] roots = [.. SuiteInputs.SearchRoots(catalog.LabsFolder, lab).Select(root => root + Path.DirectorySeparatorChar)];
@@ -52,6 +54,7 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
         return inputs.All(path => File.Exists(path) && stampedHashes[path].Contains(HashOf(path)));
     }
 
+    // The build settings that all suites share.
     private IEnumerable<string> MSBuildFiles() => new[] { clone, Path.Combine(clone, "labs") }
         .SelectMany(folder => Folders.FilesIn(folder, "*"))
         .Where(path => Path.GetExtension(path) is ".props" or ".targets");

@@ -5,8 +5,13 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Tells users which parts of a lab their course has dropped, and warns if a remaining part depends on a dropped one.</summary>
-/// <remarks>An instructor drops a part by removing it from <c>parts</c> in the lab's <c>lab.json</c>. That leaves a <i>gap</i> if students
-/// still have to solve the dropped part in order to pass another part, either of the same lab or of a lab that builds on it.</remarks>
+/// <remarks>
+/// <para>A lab is divided into parts (A, B, ...). An instructor drops a part by removing it from <c>parts</c> in the lab's <c>lab.json</c>.
+/// Its scenarios stay in the compiled suite, which is how <see cref="Suite.DroppedParts"/> detects it.</para>
+/// <para>That leaves a <i>gap</i> if students still have to solve the dropped part in order to pass another part. A part lists its
+/// prerequisites under <c>needs</c> in <c>lab.json</c>. By default, it needs the earlier parts of its own lab and all parts of the labs
+/// that its lab builds on, except for optional parts.</para>
+/// </remarks>
 internal static partial class DroppedParts
 {
     /// <summary>Returns the lines that name the dropped parts and any gaps that they leave.</summary>
@@ -24,15 +29,16 @@ internal static partial class DroppedParts
         let lab = name == suite.Lab.Name ? suite.Lab : catalog.LabOf(name)
         let needs = lab.Parts.SelectMany(part => suite.DroppedPartsNeededBy(lab, part), (part, needed) => (part.Name, needed)).ToList()
         where needs.Count > 0
+        // NameOf formats a list of letters, as in "part C" or "parts C and D".
         let users = GradedScope.NameOf([.. needs.Select(need => need.Name).Distinct()])
         let missing = GradedScope.NameOf([.. needs.Select(need => need.needed).Distinct()])
         select $"Students need the dropped {missing} of {suite.Lab.Name} for {users} of {name}. Restore {missing}, drop {users}, "
             + $"or change \"needs\" of {users} in labs/{name}/{Lab.FileName}.";
 
     /// <summary>Reads a lab's <c>lab.json</c>, and leaves out the scenarios of dropped parts.</summary>
-    /// <remarks>Only the compiled suite knows which part a scenario belongs to, and loading the suite may need a slow build. So it is
-    /// loaded only if there is a sign of a dropped part: a Markdown page of the lab has a heading for a part that <c>lab.json</c> doesn't
-    /// list. In the students' repository this doesn't happen, because dropped parts are already removed from both files.</remarks>
+    /// <remarks>Only the compiled suite knows which part a scenario belongs to, and loading the suite may need a slow build. So the suite
+    /// is loaded only if there is a sign of a dropped part: a Markdown page of the lab has a heading for a part that <c>lab.json</c>
+    /// doesn't list. The students' repository never has that sign, because dropped parts are already removed from its pages.</remarks>
     public static Lab ReadLab(LabCatalog catalog, string name)
     {
         var lab = catalog.LabOf(name);
@@ -46,8 +52,8 @@ internal static partial class DroppedParts
     public static string? PartOfHeading(string line) =>
         Heading().Match(line) is { Success: true } match ? match.Groups["part"].Value : null;
 
-    // An instructor's clone also contains labs that the course doesn't hand out. Gaps in those don't matter, so use the course's list of
-    // labs, if it has one.
+    // An instructor's repository (the one with solutions) also contains labs that the course doesn't hand out. Gaps in those don't matter,
+    // so use the list of labs in labs/course.json, if there is one.
     private static IEnumerable<string> LabsOfCourse(LabCatalog catalog, Suite suite)
     {
         var listed = catalog.HasSolutions ? CourseSettings.Load(catalog.Course).Labs : null;

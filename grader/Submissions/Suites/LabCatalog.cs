@@ -34,7 +34,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>Whether the labs are those that came with the tool, because it runs outside a repository.</summary>
     public bool IsBuiltIn => BuiltIn is not null;
 
-    /// <summary>The folder that contains <c>labs/</c>.</summary>
+    /// <summary>The folder that contains <c>labs/</c>; the same as <see cref="Root"/> unless the labs are built in.</summary>
     public string Course => BuiltIn ?? Root;
 
     public string LabsFolder => Path.Combine(Course, "labs");
@@ -70,8 +70,9 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public Lab LabOf(string name) => Lab.Load(Path.Combine(LabsFolder, name, Lab.FileName));
 
     /// <summary>Lists the labs that a lab builds on, in the order of its <c>lab.json</c>.</summary>
-    /// <remarks>If a model (a fake in the suite) replaces such a lab by default, the course may omit that lab altogether. The caller must
-    /// then name it in <paramref name="except"/>.</remarks>
+    /// <remarks>A suite can replace the student's solution of an earlier lab with a fake, called a <i>model</i>.
+    /// <see cref="Lab.WithModel"/> lists the labs that are replaced by default. A course may omit such a lab altogether, and this method
+    /// then throws unless the lab is in <paramref name="except"/>.</remarks>
     /// <param name="except">The labs to leave out, such as those that a model replaces.</param>
     /// <exception cref="LabException">One of the listed labs is missing.</exception>
     public IReadOnlyList<Lab> LabsBelow(Lab lab, IEnumerable<string>? except = null) =>
@@ -87,6 +88,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
         if (context.Variable(RootVariable) is { Length: > 0 } given)
         {
             string named = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, context.Folder));
+            // Treat symbolic links as the working directory's path does, so that relative paths between the two take no detour.
             return new LabCatalog(RealPath.ResolveLike(context.Folder, named));
         }
 
@@ -94,8 +96,8 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
         return Repository.RootAbove(context.Folder) is { } root ? new(root) : new(context.Folder, Installation.Folder);
     }
 
-    // Returns null if there is no such folder. It refuses to choose among several, because a stray copy of the solutions may contain bugs,
-    // which would cost students points.
+    // Returns the only folder of solutions, or null if there is none. Several are an error, because picking a stray copy that contains bugs
+    // would cost students points.
     private static string? SingleSolutions(string[] solutions) => solutions switch
     {
         [] => null,
@@ -104,12 +106,12 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
             $"there are several folders with reference solutions: {string.Join(", ", solutions.Order(StringComparer.Ordinal))}; move the copies elsewhere"),
     };
 
-    /// <summary>Loads the suite of a lab, and prints its warnings the first time.</summary>
+    /// <summary>Loads the suite of a lab, building it first if necessary, and prints its warnings the first time.</summary>
     /// <exception cref="InputException">There is no such lab.</exception>
     public BuiltSuite LoadSuite(string lab)
     {
         var built = BuiltSuite.Load(this, Require(lab));
-        // This is a student's repository. The warnings are about the lab itself, which students can't change.
+        // A released course without solutions is a student's repository. The warnings are for the lab's author, so students don't get them.
         if (built.CourseRelease is not null && !HasSolutions) return built;
         bool isFirstTime = _warnedLabs.TryAdd(lab, true);
         foreach (string warning in isFirstTime ? built.Suite.Warnings : []) Progress.WriteLine(warning);

@@ -3,12 +3,12 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A folder or file directly in <c>labs/</c>, seen as a node of the dependency graph that tells which sources a lab's test suite
-/// needs.</summary>
+/// <summary>A folder or file directly in <c>labs/</c>, which can list its dependencies, so that the grader can tell which sources a lab's
+/// test suite needs.</summary>
 /// <remarks>
-/// <para>An entry is either a lab or code that labs share. A lab depends on the labs that its <c>lab.json</c> says it builds on. In
-/// addition, any entry depends on the entries that its project files include, as in
-/// <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>.</para>
+/// <para>An entry is either a lab or code that labs share. An entry depends on the entries that its project files include, as in
+/// <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>. A lab also depends on the labs under <c>buildsOn</c> in its
+/// <c>lab.json</c>.</para>
 /// <para>Project files are not evaluated with MSBuild. A regular expression finds the includes, and only those that begin with <c>..</c>,
 /// so a path that begins with an MSBuild property is missed.</para>
 /// </remarks>
@@ -29,14 +29,16 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
     public IReadOnlyList<string> NeededNames()
     {
         List<string> names = [Name];
+        // The list is also the queue: each round appends the dependencies that have not been seen yet.
         for (int next = 0; next < names.Count; next++)
             names.AddRange([.. Sibling(names[next]).DirectlyNeeded().Except(names).Order(StringComparer.Ordinal)]);
         return names;
     }
 
-    /// <summary>Lists the labs among this entry's dependencies that are replaced by a model by default.</summary>
-    /// <remarks>A <i>model</i> is a fake in a suite that stands in for the student's solution of an earlier lab. A lab is not listed if
-    /// this lab, or any lab that it depends on, builds on it without a model.</remarks>
+    /// <summary>Lists the labs among this entry's dependencies whose solutions are not needed, because a model replaces them.</summary>
+    /// <remarks>A <i>model</i> is a fake in a suite that stands in for the student's solution of an earlier lab. Each <c>lab.json</c> lists
+    /// the labs that it replaces under <c>withModel</c>; options that override this for one run are ignored here. Suppose that lab C builds
+    /// on A and B, and replaces A. If B also builds on A, but doesn't replace it, then A is still needed, and is not listed.</remarks>
     public IReadOnlyList<string> ReplacedByModels()
     {
         Lab[] labs = [.. NeededNames().Select(Sibling).Where(entry => entry.IsLab).Select(entry => Lab.Load(entry.LabFile))];
@@ -47,8 +49,9 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
     /// <summary>Lists the paths that hold this entry's code for suites: a lab's contract and tests, or all of a shared entry.</summary>
     public IEnumerable<string> SourceRoots() => IsLab ? [ContractFolder, Path.Combine(FullPath, "tests")] : [FullPath];
 
-    /// <summary>Lists the paths in this lab that suites still need if a model replaces it: its contract, and whatever else the projects of
-    /// <paramref name="users"/> include from it.</summary>
+    /// <summary>Lists the paths in this lab that suites still need if a model replaces it: its contract, and whatever else other entries
+    /// include from it.</summary>
+    /// <param name="users">The entries whose project files are searched for such includes.</param>
     public IEnumerable<string> SourceRootsIfReplaced(IEnumerable<LabsEntry> users) => users
         .SelectMany(user => user.IncludedPaths())
         .Select(WithoutWildcard)
@@ -64,6 +67,8 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
         return included.Concat(IsLab ? Lab.Load(LabFile).BuildsOn : []);
     }
 
+    // Lists the full paths that this entry's project files include. SourcesAt lists the source files below a folder, or a single file
+    // itself, and nothing for a missing path.
     private IEnumerable<string> IncludedPaths() =>
         from project in SourceRoots().SelectMany(SuiteInputs.SourcesAt)
         where project.EndsWith(".csproj", StringComparison.Ordinal)

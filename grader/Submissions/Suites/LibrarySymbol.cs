@@ -16,6 +16,7 @@ namespace Labs.Grader.Submissions;
 /// argument of an attribute, which is matched by name alone.</param>
 internal sealed record LibrarySymbol(string Library, string Type, string Member = "", string Signature = "")
 {
+    // The callbacks with which the Decode methods turn a binary signature into text. They need no generic context.
     private static MetadataNames Names => MetadataNames.Instance;
 
     /// <summary>Lists the types and members of certain libraries that an assembly refers to.</summary>
@@ -26,6 +27,8 @@ internal sealed record LibrarySymbol(string Library, string Type, string Member 
         using var file = new PEReader(File.OpenRead(assembly));
         var reader = file.GetMetadataReader();
         Dictionary<EntityHandle, LibrarySymbol> used = [];
+        // An assembly's metadata has a table of the external types that it uses, and a table of the external members. The types must be
+        // read first, because a member's row names only its declaring type (Parent), and not the library.
         foreach (var type in reader.TypeReferences)
         {
             if (AssemblyOf(reader, type) is { } library && isLibrary(library))
@@ -37,23 +40,23 @@ internal sealed record LibrarySymbol(string Library, string Type, string Member 
             var member = reader.GetMemberReference(handle);
             if (!used.TryGetValue(WithoutTypeArguments(reader, member.Parent), out var owner)) continue;
             string signature = member.GetKind() == MemberReferenceKind.Field
-                ? member.DecodeFieldSignature(Names, null)
-                : MetadataNames.Of(member.DecodeMethodSignature(Names, null));
+                ? member.DecodeFieldSignature(Names, genericContext: null)
+                : MetadataNames.Of(member.DecodeMethodSignature(Names, genericContext: null));
             used[handle] = owner with { Member = reader.GetString(member.Name), Signature = signature };
         }
 
         // A named argument, as in [Example(Size = 3)], needs the property's setter. But it creates no member reference, so it must be found
         // in the attribute's data.
-        List<LibrarySymbol> names = [.. used.Values];
+        List<LibrarySymbol> symbols = [.. used.Values];
         foreach (var handle in reader.CustomAttributes)
         {
             var attribute = reader.GetCustomAttribute(handle);
             if (!used.TryGetValue(attribute.Constructor, out var constructor)) continue;
             foreach (var property in attribute.DecodeValue(Names).NamedArguments)
-                names.Add(constructor with { Member = $"set_{property.Name}", Signature = "" });
+                symbols.Add(constructor with { Member = $"set_{property.Name}", Signature = "" });
         }
 
-        return names;
+        return symbols;
     }
 
     /// <summary>Lists the public and protected types and members of the library at the given path.</summary>
@@ -62,30 +65,30 @@ internal sealed record LibrarySymbol(string Library, string Type, string Member 
         using var file = new PEReader(File.OpenRead(library));
         var reader = file.GetMetadataReader();
         string assembly = reader.GetString(reader.GetAssemblyDefinition().Name);
-        HashSet<LibrarySymbol> offered = [];
+        HashSet<LibrarySymbol> defined = [];
         foreach (var handle in reader.TypeDefinitions)
         {
             var type = reader.GetTypeDefinition(handle);
             if (!IsVisible(reader, type)) continue;
             var owner = new LibrarySymbol(assembly, MetadataNames.Of(reader, handle));
-            offered.Add(owner);
+            defined.Add(owner);
             foreach (var method in type.GetMethods().Select(reader.GetMethodDefinition))
             {
                 // Family means protected. All lower values are private or restricted to the assembly.
                 if ((method.Attributes & MethodAttributes.MemberAccessMask) < MethodAttributes.Family) continue;
                 var nameOnly = owner with { Member = reader.GetString(method.Name) };
-                // Also offer the method without its signature, to match the setters that UsedBy derives from attributes.
-                offered.UnionWith([nameOnly, nameOnly with { Signature = MetadataNames.Of(method.DecodeSignature(Names, null)) }]);
+                // Also list the method without its signature, to match the setters that UsedBy derives from attributes.
+                defined.UnionWith([nameOnly, nameOnly with { Signature = MetadataNames.Of(method.DecodeSignature(Names, null)) }]);
             }
 
             foreach (var field in type.GetFields().Select(reader.GetFieldDefinition))
             {
                 if ((field.Attributes & FieldAttributes.FieldAccessMask) < FieldAttributes.Family) continue;
-                offered.Add(owner with { Member = reader.GetString(field.Name), Signature = field.DecodeSignature(Names, null) });
+                defined.Add(owner with { Member = reader.GetString(field.Name), Signature = field.DecodeSignature(Names, null) });
             }
         }
 
-        return offered;
+        return defined;
     }
 
     /// <inheritdoc/>

@@ -5,30 +5,35 @@ namespace Labs.Grader.Submissions;
 /// <summary>Provides a build of a lab's test suite that matches its current sources, and runs MSBuild only if no such build
 /// exists.</summary>
 /// <remarks>
-/// <para>Where an existing build may come from depends on the <see cref="CourseKind"/>. In a clone of Labs, it is the project's output
-/// folder. In a course that uses the packages, it is the prebuilt suite of the handout (the students' repository) or of the installed tool,
-/// or a saved copy of an earlier build.</para>
+/// <para>Where an existing build may come from depends on the <see cref="CourseKind"/>:</para>
+/// <list type="bullet">
+/// <item><c>Clone</c> (of the Labs repository): the project's output folder, if its sources and the framework's API are unchanged.</item>
+/// <item><c>Packages</c> (Labs comes from NuGet): any build with the same hash of the sources. The handout (the students' repository) and
+/// the installed tool may contain prebuilt suites, and earlier builds are saved.</item>
+/// <item><c>Prebuilt</c>: the project's output folder, unchecked.</item>
+/// </list>
 /// <para>Several commands may run at the same time. A file lock lets only one of them build. And because a build overwrites the output
 /// folder, commands get an immutable copy of the output (<see cref="SuiteCopies"/>).</para>
 /// </remarks>
 internal sealed class SuiteBuild
 {
+    // How long to wait for another command's build. This command's own build has no time limit.
     private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);
 
     private readonly LabCatalog _catalog;
     private readonly string _lab;
     private readonly bool _withHidden;
-    private readonly SuiteBuildSetup _supply;
+    private readonly SuiteBuildSetup _setup;
     private readonly SuiteProject _project;
     private readonly SuiteCopies _copies;
 
-    /// <param name="withHidden">Whether to include the hidden scenarios.</param>
+    /// <param name="withHidden">Whether to include the instructor's hidden scenarios; false to build the students' suite.</param>
     public SuiteBuild(LabCatalog catalog, string lab, bool withHidden = true)
     {
         (_catalog, _lab, _withHidden) = (catalog, lab, withHidden);
-        _supply = SuiteBuildSetup.Of(catalog);
-        _project = new SuiteProject(catalog, lab, _supply, withHidden);
-        _copies = new SuiteCopies(Path.Combine(_supply.BuildsFolder, lab), _supply.Version, _project.FilesIn);
+        _setup = SuiteBuildSetup.Of(catalog);
+        _project = new SuiteProject(catalog, lab, _setup, withHidden);
+        _copies = new SuiteCopies(Path.Combine(_setup.BuildsFolder, lab), _setup.Version, _project.FilesIn);
     }
 
     /// <summary>Whether the operating system locks the file of a loaded assembly. If so, a handout's prebuilt suite is copied before use,
@@ -50,6 +55,7 @@ internal sealed class SuiteBuild
 
         catalog.Progress.WriteLine($"Building the suites of {outdated.Count} labs.");
         var hashes = outdated.ToDictionary(suite => suite, suite => suite.HashSources());
+        // All projects are built alike, so it doesn't matter which one starts MSBuild.
         if (!outdated[0]._project.TryBuildWith(outdated.Skip(1).Select(suite => suite._project))) return;
         foreach (var (suite, hash) in hashes)
         {
@@ -79,7 +85,7 @@ internal sealed class SuiteBuild
     // There is one lock for all labs, because different suites reference the same contract (api) projects, and so write the same files.
     private IDisposable TakeBuildLock()
     {
-        return FileLock.TryTake(Path.Combine(_supply.BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, cancel: _catalog.Cancel)
+        return FileLock.TryTake(Path.Combine(_setup.BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, cancel: _catalog.Cancel)
             ?? throw new GraderException($"another command has been building a suite for {BuildTimeMax.TotalMinutes} minutes; end it, and try again");
 
         void SayWaiting() => _catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
@@ -89,11 +95,14 @@ internal sealed class SuiteBuild
     private SuiteFiles? KeepIfCurrent(SuiteFiles files, string hashBefore)
     {
         if (HashSources() != hashBefore) return null;
-        return _supply.Kind == CourseKind.Packages ? _copies.KeepBySources(files, hashBefore) : _copies.KeepByAssemblies(files);
+        // With packages, the sources determine the build, so the copy is filed under their hash. In a clone, the build also depends on the
+        // framework, so the copy is filed under the hash of the built assemblies.
+        return _setup.Kind == CourseKind.Packages ? _copies.KeepBySources(files, hashBefore) : _copies.KeepByAssemblies(files);
     }
 
-    // Returns null if the suite must be built. A build that is reused may be copied first, so this can write files.
-    private SuiteFiles? TryReuse() => _supply.Kind switch
+    // Returns null if the suite must be built. A build that is reused may be copied first, so this can write files. FilesIn returns null
+    // for a folder that lacks the suite's assembly.
+    private SuiteFiles? TryReuse() => _setup.Kind switch
     {
         CourseKind.Clone => TryReuseInClone(),
         CourseKind.Packages => TryReuseWithPackages(),
@@ -104,7 +113,7 @@ internal sealed class SuiteBuild
 
     private SuiteFiles? TryReuseInClone()
     {
-        if (!new CloneBuild(_catalog, _lab, _supply.Root).IsCurrent(_project.OutputFolder)) return null;
+        if (!new CloneBuild(_catalog, _lab, _setup.Root).IsCurrent(_project.OutputFolder)) return null;
         return _project.FilesIn(_project.OutputFolder) is { } files ? _copies.KeepByAssemblies(files) : null;
     }
 
@@ -112,12 +121,15 @@ internal sealed class SuiteBuild
     private SuiteFiles? TryReuseWithPackages()
     {
         string hash = HashSources();
+        // If the labs are built in, the course is the installed tool's own folder. There is then no handout to update, so no copy is
+        // needed.
         if (TryFindPrebuilt(_catalog.Course, hash) is { } fromHandout)
             return LocksLoadedFiles && !_catalog.IsBuiltIn ? _copies.KeepByAssemblies(fromHandout) : fromHandout;
         var fromTool = Installation.IsPackage ? TryFindPrebuilt(Installation.Folder, hash) : null;
         return fromTool ?? _copies.FindBySources(hash);
     }
 
+    // The stamp file beside a prebuilt suite holds the hash of the sources from which the suite was built.
     private SuiteFiles? TryFindPrebuilt(string course, string sourcesHash)
     {
         string folder = Path.Combine(course, CourseLayout.Suites, _lab);

@@ -20,6 +20,7 @@ internal sealed record SuiteBuildSetup(CourseKind Kind, string Root, string Vers
         if (version?.Split('-')[0] is { } release && Release.IsNewerThanCurrent(release))
             throw new InputException($"{catalog.Course} needs Labs {release}, but this is {Release.Current}; run its ./lab instead");
         if (version is not null || Installation.IsPackage) return new(CourseKind.Packages, catalog.Root, version ?? Release.Current);
+        // The grader was built from source. The repository around the course is a clone of Labs if it has the framework's sources.
         return Repository.RootAbove(catalog.Course) is { } clone && Directory.Exists(Path.Combine(clone, "framework"))
             ? new(CourseKind.Clone, clone, Release.Current)
             : new(CourseKind.Prebuilt, catalog.Root, Release.Current);

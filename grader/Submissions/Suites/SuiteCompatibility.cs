@@ -6,8 +6,14 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Refuses a built test suite that is not binary compatible with the libraries of the running release of Labs.</summary>
 /// <remarks>An installed tool may be newer than the course whose prebuilt suites it runs, and may lack a method that such a suite calls.
-/// .NET would notice this only in the middle of a trial, and a correct solution would lose its points. So before a suite runs, the types
-/// and members that it refers to are compared with those that the libraries define.</remarks>
+/// .NET would notice this only in the middle of a trial, and a correct solution would lose its points. So there are two checks before a
+/// suite runs:
+/// <list type="number">
+/// <item>The libraries must define each type and member that the suite refers to. A <see cref="LibrarySymbol"/> matches only a public or
+/// protected definition with the same library, name and signature.</item>
+/// <item>The suite's subclasses must still fit their base classes.</item>
+/// </list>
+/// </remarks>
 internal static class SuiteCompatibility
 {
     private const int NamesInMessageMax = 3;
@@ -16,7 +22,7 @@ internal static class SuiteCompatibility
         BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
     // A cache of the types and members that each library defines, by the library's name.
-    private static readonly ConcurrentDictionary<string, HashSet<LibrarySymbol>> Offered = new();
+    private static readonly ConcurrentDictionary<string, HashSet<LibrarySymbol>> Definitions = new();
 
     /// <summary>Lists the types and members of Labs' libraries that a suite and its contracts use.</summary>
     /// <remarks>The contracts are the labs' API assemblies. Their names also begin with <c>Labs.</c>, but they are built and shipped with
@@ -34,24 +40,26 @@ internal static class SuiteCompatibility
     /// <exception cref="InputException">The suite needs something that this release lacks.</exception>
     public static void Check(LabCatalog catalog, string lab, SuiteFiles files, Func<Assembly> load)
     {
-        var missing = SymbolsUsedBy(files).Where(name => !Offered.GetOrAdd(name.Library, OfferedBy).Contains(name)).ToList();
-        string? problem = missing.Count > 0 ? $"uses {List(missing.Select(name => $"{name}"))}" : ProblemOfSubclasses(load());
+        var missing = SymbolsUsedBy(files).Where(symbol => !Definitions.GetOrAdd(symbol.Library, ReadLibrary).Contains(symbol)).ToList();
+        // The problem is a clause that continues "because it ..." in the message below.
+        string? problem = missing.Count > 0 ? $"uses {List(missing.Select(name => $"{name}"))}" : FindSubclassProblem(load());
         if (problem is null) return;
         throw new InputException(
             $"the built suite of {lab} doesn't fit Labs {Release.Current}, because it {problem}. No solution is at fault, and nothing was "
             + $"run. Go to {catalog.Course} and run its ./lab instead, or upgrade that course to this release");
     }
 
-    private static HashSet<LibrarySymbol> OfferedBy(string library)
+    // A library that this release lacks defines nothing, so every use of it is reported as missing.
+    private static HashSet<LibrarySymbol> ReadLibrary(string library)
     {
         string path = Path.Combine(AppContext.BaseDirectory, $"{library}.dll");
         return File.Exists(path) ? LibrarySymbol.DefinedBy(path) : [];
     }
 
-    // Finds two problems that the references don't show, because metadata names neither the method that an override replaces, nor the
-    // abstract methods that a subclass must implement. If a base method is gone, its override is silently never called. If a base class has
-    // a new abstract method, the subclass fails to load. Returns a clause for the error message, or null if all is well.
-    private static string? ProblemOfSubclasses(Assembly suite)
+    // Returns a clause for the error message, or null if all is well. Two changes of a base class don't show in a suite's references:
+    // - A virtual method is gone. Its override is then silently never called.
+    // - An abstract method is new. The subclass then fails to load.
+    private static string? FindSubclassProblem(Assembly suite)
     {
         try
         {
@@ -69,6 +77,7 @@ internal static class SuiteCompatibility
     private static bool OverridesNothing(MethodInfo method) =>
         method.IsVirtual && !method.Attributes.HasFlag(MethodAttributes.NewSlot) && method.GetBaseDefinition() == method;
 
+    // Names the first few missing types or members, and ends the clause for the error message.
     private static string List(IEnumerable<string> missing)
     {
         string[] names = [.. missing.Distinct()];

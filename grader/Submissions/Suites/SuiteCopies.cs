@@ -7,6 +7,7 @@ namespace Labs.Grader.Submissions;
 /// <remarks>Each copy is a folder named after a hash and the release of Labs. The hash is either that of the sources, so that the copy can
 /// be found again without building, or that of the built assemblies.</remarks>
 /// <param name="folder">The folder that holds the copies, such as <c>.labs/suites/raft</c>.</param>
+/// <param name="release">The version of Labs with which the suite is built.</param>
 /// <param name="filesIn">Lists the files of the build in a folder; returns null if the folder has no build.</param>
 internal sealed class SuiteCopies(string folder, string release, Func<string, SuiteFiles?> filesIn)
 {
