@@ -9,10 +9,12 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Runs the load test of <c>labs run</c>, which tries a submission outside the simulator: its servers run as real processes, while
 /// clients send requests and faults are injected.</summary>
-/// <remarks><see cref="LoadRun"/> produces the load, and the clients' operations (the <i>history</i>) are recorded in a file. This class
-/// prints the measurements, and then checks the history against the service's specification. A test fails if the history is illegal, or if
-/// the run itself fails, for example because operations stay unanswered. Every <c>int</c> that a method returns is an
-/// <see cref="ExitStatus"/>.</remarks>
+/// <remarks>
+/// <para><see cref="LoadRun"/> produces the load, and the clients' operations (the <i>history</i>) are recorded in a file. This class
+/// prints the measurements, and then checks the history against the service's specification (its <i>model</i>). A test fails if the history
+/// is illegal, or if the run itself fails, for example because operations stay unanswered.</para>
+/// <para>Every <c>int</c> that a method returns is an <see cref="ExitStatus"/>, in which <c>PointsLost</c> simply means "failed".</para>
+/// </remarks>
 internal sealed class LoadTest(CommandContext context, LoadPlan plan)
 {
     /// <summary>Runs one load test.</summary>
@@ -29,8 +31,8 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
         var results = new List<(string Mode, LoadResult Result)>();
         foreach (string mode in modes)
         {
-            using var disks = DiskFolder.Open(null, request.Suite.Suite.Lab.Name, request.Servers);
-            // Required lists all modes, so that the very first test refuses a submission that lacks any of them.
+            using var disks = DiskFolder.Open(given: null, request.Suite.Suite.Lab.Name, request.Servers);
+            // A test refuses a submission that lacks any Required mode. So the user learns of a missing mode before the first load.
             var (status, result) = RunAndCheck(request with { Reads = mode, Required = modes }, disks, json: null);
             if (status != ExitStatus.Passed) return status;
             results.Add((mode, result));
@@ -57,11 +59,11 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
         // The load starts only after the service has answered a first operation. If it never did, Time is zero and Failure says why.
         bool hasStarted = result.Time != TimeSpan.Zero;
         if (hasStarted) report.Print(result);
-        int verdict = hasStarted ? CheckHistory(request, history) : ExitStatus.Undecided;
-        if (json is not null) OutputFile.Write(json, stream => LoadResultFile.Write(stream, request, plan, result, verdict));
+        int historyStatus = hasStarted ? CheckHistory(request, history) : ExitStatus.Undecided;
+        if (json is not null) OutputFile.Write(json, stream => LoadResultFile.Write(stream, request, plan, result, historyStatus));
         if (!hasStarted) return (Fail(result), result);
 
-        int status = result.Failure is null ? verdict : Fail(result);
+        int status = result.Failure is null ? historyStatus : Fail(result);
         if (status == ExitStatus.PointsLost) PrintNextSteps(request, disks, history);
         return (status, result);
     }
@@ -70,26 +72,26 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
     {
         if (plan.History is null)
         {
-            // Without --history, the file is in the folder of the disks. If that is temporary, it must not be deleted.
+            // Without --history, the file is in the disks' folder, which may be temporary. Keep prevents that folder from being deleted.
             path = disks.Keep(path);
             context.Print($"The history is in {path}.");
         }
 
-        // Only histories that are checked for linearizability can be drawn.
+        // Only histories that are checked for linearizability can be drawn. Both of these kinds of service use that check.
         if (request.Deployment is ServiceDeployment or { Model: SequentialModel })
             context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
         // Suggest commands that run simulated scenarios with the same kinds of faults.
         foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) context.Print(line);
     }
 
-    // The history of a long load test can be too large to read. The measurements are still valid then, so the result is "undecided" instead
-    // of an error.
+    // Prints the verdict on the history. The history of a long load test can be too large to read. The measurements are still valid then,
+    // so the result is "undecided" instead of an error.
     private int CheckHistory(RunRequest request, UserPath path)
     {
         try
         {
             var history = HistoryText.Read(path, context.Cancel);
-            return HistoryModel.Of(request.Deployment).Check(history, null, TimeLimits.History, context);
+            return HistoryModel.Of(request.Deployment).Check(history, html: null, TimeLimits.History, context);
         }
         catch (InputException error)
         {
@@ -108,7 +110,9 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
     // Runs the load with a live progress display. The history file is complete and closed when this method returns.
     private LoadResult RecordLoad(RunRequest request, DiskFolder disks, LoadReport report, UserPath path)
     {
-        using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };
+        // PrintLine has three overloads: for a fault from which the service has recovered, for a membership change, and for plain text.
+        using var record =
+            new LoadRecord(File.Create(path), request.Deployment.Model, recovered: report.PrintLine) { Changed = report.PrintLine };
         return report.RunWithProgress(
             record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(context.Cancel));
     }

@@ -28,6 +28,7 @@ internal sealed class MergeCommand(CommandContext context)
         var path = Context.PathOf(parsed.GetRequiredValue(_json));
         OutputFile.Check(path);
         LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
+        // Merge refuses a shard that is missing, repeated or from another grading. WrapFormatErrors turns that into a message for the user.
         var merged = InputException.WrapFormatErrors("the results can't be merged: ", () => ResultShards.Merge(shards));
         // A result stores evidence, such as a timeline, only for its first few bugs. A shard can't know which those are, and stores
         // evidence for later bugs too, so the surplus is removed here.

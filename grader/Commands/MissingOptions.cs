@@ -9,11 +9,12 @@ namespace Labs.Grader.Commands;
 /// <para>A wrong guess about a time zone, the teams or a column of the roster would change many scores without anybody noticing. So the
 /// batch refuses to run instead. To spare the instructor several failed attempts, all problems are collected first. A doubt about a single
 /// student doesn't stop the batch, and becomes an <see cref="OpenQuestion"/>.</para>
-/// <para>Each <c>About...</c> method describes one problem and the options that would solve it. Those that return a nullable result also
-/// detect the problem, and return null if it is absent. <see cref="MissingOptionsError"/> prints all problems in one message, which ends
-/// with a corrected command line to paste. "The command" in the texts below means that line.</para>
-/// <para>The <i>roster</i> is the table of students, and the <i>grade file</i> is a table of grades from a platform such as Canvas.
-/// Students are read from both.</para>
+/// <para>Each <c>About...</c> method returns one problem with the options that would solve it, or null if the problem is absent.
+/// <see cref="MissingOptionsError"/> prints all problems in one message, which ends with a corrected command line to paste. "The command"
+/// in the texts below means that line.</para>
+/// <para>Students are read from two kinds of <i>source</i>, each a CSV file or a workbook. The <i>roster</i> is the table of students. The
+/// <i>grade file</i> comes from a platform such as Canvas, and has a column for each assignment; Labs fills in this lab's. Labs reads only
+/// one sheet of a workbook, and only the columns whose headings it knows or <c>--roster-column FIELD=HEADING</c> explains.</para>
 /// </remarks>
 /// <param name="rows">All submissions of the class, with the course's rules applied. They are only needed to tell who was late.</param>
 internal sealed class MissingOptions(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
@@ -37,18 +38,21 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     /// <remarks>The order matters: the message offers alternative commands only for the first problem that has several answers.</remarks>
     public IReadOnlyList<MissingOption> Find()
     {
-        MissingOption[] sheets = [.. settings.Roster.Sources.Where(source => _unread.SheetsMatter(source, LacksTimes)).Select(AboutSheets)];
-        // If an unknown column seems to hold the missing times, AboutTimes proposes it, so AboutColumns must not propose to ignore it.
-        // Until those times are read, any student may be late, so any other unknown column could hold an extension that matters.
+        MissingOption[] sheetProblems =
+            [.. settings.Roster.Sources.Where(source => _unread.SheetsMatter(source, mayAnyoneBeLate: LacksTimes)).Select(AboutSheets)];
+        // An unknown column that contains dates probably holds the missing submission times. AboutTimes proposes to read them from there.
         var timesColumn = LacksTimes ? _unread.FindColumnOfTimes() : null;
+        // Get one example cell from each of the other unknown columns that could change a score. Until timesColumn is read, any student may
+        // be late, so any of these columns could hold an extension that matters.
         var cells = _unread.ColumnsThatMatter(mayAnyoneBeLate: timesColumn is not null).Where(cell => cell.Column != timesColumn).ToList();
         MissingOption?[] all =
         [
             AboutGradeColumn(),
-            .. sheets,
+            .. sheetProblems,
             AboutTeams(),
             AboutZone(),
-            LacksTimes ? AboutTimes(timesColumn, mayBeInOtherSheet: sheets.Length > 0) : null,
+            LacksTimes ? AboutTimes(timesColumn, mayBeInOtherSheet: sheetProblems.Length > 0) : null,
+            // "Columns" describes the header of one table, so comparing it picks the cells that come from this source.
             .. settings.Roster.Sources.Select(source => AboutColumns(source, cells.FindAll(cell => cell.Column.Columns == source.Columns))),
         ];
         return [.. all.OfType<MissingOption>()];
@@ -63,11 +67,12 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 
     private static MissingOption AboutSheets(RosterSource source)
     {
+        // "read" is the name of the sheet that was read, and "unread" has the names of the others.
         var (file, columns, read, unread) = source;
         string problem = $"Labs reads only one sheet of {file}. Besides '{read}', it has {Quoted(unread)}, where there may be extensions, "
             + "times or teams. Copy any that count for this lab into";
 
-        // The option --roster-sheet doesn't apply to a grade file, whose first sheet gets the scores.
+        // TakesScores marks the grade file. --roster-sheet doesn't apply to that file, so the only answer is to ignore the other sheets.
         StoredOption[] ignoring = [.. unread.Select(RosterOptions.HeadingOfSheet).Select(IgnoreOption)];
         if (columns.Options.TakesScores) return new($"{problem} '{read}', and have the other sheets ignored.", [ignoring]);
 
@@ -80,6 +85,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 
     private MissingOption AboutTimes(UnknownColumn? timesColumn, bool mayBeInOtherSheet)
     {
+        // A Deadline formats itself as whole sentences: "The lab was due ... Each day late costs ...".
         string problem = $"{rules.Deadline} But no submission has a known time.";
         if (timesColumn is not null)
         {
@@ -114,9 +120,11 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private MissingOption? AboutGradeColumn()
     {
         var columns = settings.Roster.GradeFileColumns;
-        // Ask only if the grade file has columns for assignments, but Labs can't tell which is this lab's, and --grade-column is absent.
+        // There is nothing to ask if there is no grade file, if this lab's column (Assignment) has been found, if --grade-column is given,
+        // or if the file has no assignments to choose from.
         if (columns is not { Assignment: null, Options.GradeColumn: null, Sheet: { Assignments: [_, ..] } sheet }) return null;
 
+        // The heading may have changed since the last run, for example with the maximum points, so it is not compared literally.
         var lastFilled = BatchInputs.FilledColumnIn(Results) is { } heading
             ? GradeColumn.FindByOldHeading(sheet.Assignments, heading)
             : null;
@@ -124,6 +132,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         string history = lastFilled is null ? "" : $" The last run filled '{PlainText.Line(lastFilled.Heading)}'.";
         // False sorts before true, so the column that the last run filled is offered first.
         var lastFilledFirst = sheet.Assignments.OrderBy(column => column != lastFilled);
+        // NameAmong gives the assignment's name, or its number if several assignments have that name.
         return new(
             $"It is not stated which assignment of the grade file gets the scores for {labs.Title}, and an import overwrites that "
                 + $"assignment's grades. Name it with --grade-column.{history}",
@@ -138,6 +147,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private MissingOption? AboutZone()
     {
         if (rules.Deadline is not { HasPenalty: true, Due: { Zone: null } due }) return null;
+        // Clock is the due date and time as written. If the zone has no name, its offset from UTC at that time is used.
         string zone = Zones.NameOfMachineZone(due.Clock);
         string where = File.Exists(GivenDeadline) ? $" in {GivenDeadline}" : "";
         return new(
@@ -153,8 +163,9 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 /// line, and is empty if the instructor must edit a file instead. The first is used when the message offers no alternatives.</param>
 internal sealed record MissingOption(string Problem, IReadOnlyList<StoredOption[]> Answers)
 {
-    /// <summary>The name of <c>--roster-column</c>. It can be repeated, and new values replace all earlier ones, so a proposed command that
-    /// adds a value must repeat the earlier values.</summary>
+    /// <summary>The name of the repeatable option <c>--roster-column</c>.</summary>
+    /// <remarks>New values replace all those that the results folder remembers, so a command that adds a value must repeat the
+    /// others.</remarks>
     public const string RosterColumn = "roster-column";
 
     /// <summary>The name of <c>--forget</c>, whose value names an option to switch off.</summary>

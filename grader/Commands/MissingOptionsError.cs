@@ -6,12 +6,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Builds the error message with which <c>labs batch</c> refuses to grade while options that affect the scores are missing (see
-/// <see cref="MissingOptions"/>). It ends with the user's command, completed and ready to paste.</summary>
-/// <remarks>Each <see cref="MissingOption"/> offers one or more <i>answers</i>: sets of options that would resolve it. If there are
-/// several, such as <c>--teams yes</c> and <c>--teams no</c>, the message has one command per answer, so that the instructor can't paste a
-/// default without looking. Only the first such choice is spelled out, because there would be too many combinations. All other problems get
-/// their first answer.</remarks>
+/// <summary>Builds the error message with which <c>labs batch</c> refuses to grade while options that affect the scores are
+/// missing.</summary>
+/// <remarks>
+/// <para>The message lists the problems, and ends with the user's command, completed and ready to paste. Each problem (a
+/// <see cref="MissingOption"/>) offers one or more <i>answers</i>: sets of options that would resolve it.</para>
+/// <para>If there are several, such as <c>--teams yes</c> and <c>--teams no</c>, the message has one command per answer, so that the
+/// instructor can't paste a default without looking. Only the first such problem is spelled out, because there would be too many
+/// combinations. All other problems get their first answer.</para>
+/// <para>The results folder remembers the last run's options, and <c>--forget NAME</c> switches one off. The name of a
+/// <see cref="StoredOption"/> has no leading dashes, but that of a parsed option does.</para>
+/// </remarks>
 /// <param name="typed">The command line as the user typed it, without the options that the results folder remembers.</param>
 /// <param name="rosterColumns">The current values of <c>--roster-column</c>, including remembered ones.</param>
 internal sealed class MissingOptionsError(ParseResult typed, IEnumerable<string> rosterColumns)
@@ -34,6 +39,7 @@ internal sealed class MissingOptionsError(ParseResult typed, IEnumerable<string>
         return new InputException(string.Join('\n', lines));
     }
 
+    // PlainText.Line escapes line breaks and other unsafe characters. int.MaxValue keeps it from shortening the text.
     private static string Quote(string word) => ShellWord.Quote(PlainText.Line(word, most: int.MaxValue));
 
     // A value that begins with a dash would be parsed as another option if it followed a space, so such a value is attached with '='.
@@ -58,6 +64,7 @@ internal sealed class MissingOptionsError(ParseResult typed, IEnumerable<string>
         var replaced = added.Select(answer => answer.Name).Except([MissingOption.Forget]).Concat(forgotten).ToList();
         var given = typed.CommandResult.Children.ToList();
         var arguments = given.OfType<ArgumentResult>().SelectMany(argument => argument.Tokens).Select(token => Quote(token.Value));
+        // An Implicit option is a default that the parser has filled in, and was not typed.
         var kept = given.OfType<OptionResult>().Where(option => !option.Implicit && !replaced.Contains(option.Option.Name.TrimStart('-')));
         var answered = added.Select(answer => Write($"--{answer.Name}", answer.Value));
         return string.Join(' ', ["labs", typed.CommandResult.Command.Name, .. arguments, .. kept.SelectMany(WordsOf), .. answered]);

@@ -11,15 +11,20 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs mutants LAB</c>, with which a lab's author tests the lab's test suite by running it on solutions whose
 /// correct grade is known (mutation testing).</summary>
 /// <remarks>
-/// <para>A <i>mutant</i> is the reference solution with a deliberate bug, and must lose points; it is then <i>dead</i>. A <i>variant</i> is
-/// another correct solution, and must pass. A <i>stub</i> skips the work of one part of the lab, and must lose the points for that work.
-/// The type <see cref="Mutant"/> represents all of these, even the correct solutions.</para>
-/// <para>This class selects the solutions, which <see cref="MutantBank"/> loads from the lab's files, and <see cref="MutantsRun"/> runs
-/// them.</para>
+/// <para>The type <see cref="Mutant"/> represents all these kinds of solution, even the correct ones:</para>
+/// <list type="bullet">
+/// <item>A <i>mutant</i> is the reference solution with a deliberate bug. It must lose points, and is then <i>dead</i>.</item>
+/// <item>A <i>variant</i> is another correct solution, and must pass.</item>
+/// <item>A <i>stub</i> skips the work of one part of the lab (A, B, ...), and must lose the points for that work.</item>
+/// <item>A solution that does next to nothing must get no points.</item>
+/// </list>
+/// <para>Most are files with edits of the reference solution, below a header that says how the solution must fail. <see cref="MutantBank"/>
+/// loads them, this class selects among them, and <see cref="MutantsRun"/> runs the selection and judges the results.</para>
 /// </remarks>
 internal sealed class MutantsCommand(CommandContext context)
     : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
 {
+    // The largest values that the options accept.
     private const int TrialsMax = 100_000;
     private const int BestMax = 1024;
 
@@ -127,16 +132,17 @@ internal sealed class MutantsCommand(CommandContext context)
             return true;
         }
 
-        var plan = Plan(parsed, suite.Suite, stopsAtDeath: mode == Mode.Generated || parsed.GetValue(_untilDead));
+        var plan = PlanTrials(parsed, suite.Suite, stopsAtDeath: mode == Mode.Generated || parsed.GetValue(_untilDead));
         var tested = WithoutUntestedStubs(selected, suite.Suite, plan, report);
         var run = new MutantsRun(Catalog, suite, plan, report, Context.Cancel)
         {
+            // The earlier labs whose code the suite replaces with its own fakes: those named by --with-model, or else the lab's default.
             Models = ModelChoice.Choose(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []),
             Jobs = Inputs.JobsIn(parsed, _jobs),
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory),
             MatrixFile = PathOf(parsed, _json),
         };
-        // The report lists the parts that have no stub. That list would be wrong for a sample or a single stub.
+        // Given allVariants, the run warns about each part that has no stub. That warning would be wrong for a sample or a single stub.
         bool hasAllVariants = parsed.GetValue(_variants) && parsed.GetValue(_sample) is null;
         return mode switch
         {
@@ -153,9 +159,9 @@ internal sealed class MutantsCommand(CommandContext context)
         return areVariants ? Mode.Variants : Mode.Mutants;
     }
 
-    // Loads the solutions that the options name, and filters them. isWriteOnly means that --write was given, so nothing will run. The order
-    // matters: the lists of known survivors must be checked against all generated mutants, and the sample is taken last, so that no filter
-    // makes it smaller than requested.
+    // Loads the solutions that the options name, and filters them. isWriteOnly means that --write was given, so nothing will run.
+    // Keep the order of the filters. WithoutKnownSurvivors needs all generated mutants. The sample is taken last, so that no later filter
+    // here makes it smaller than requested.
     private IReadOnlyList<Mutant> Select(ParseResult parsed, Suite suite, MutantBank bank, MutantsReport report, bool isWriteOnly)
     {
         var all = Load(parsed, bank, isWriteOnly);
@@ -166,8 +172,8 @@ internal sealed class MutantsCommand(CommandContext context)
         return parsed.GetValue(_sample) is { } count ? MutantSample.Pick(matching, count, parsed.GetValue(_sampleKey) ?? "") : matching;
     }
 
-    // With stopsAtDeath, each mutant runs only until it has lost points.
-    private MutantPlan Plan(ParseResult parsed, Suite suite, bool stopsAtDeath) => new(
+    // Says which scenarios and trials to run on each solution. With stopsAtDeath, each mutant runs only until it has lost points.
+    private MutantPlan PlanTrials(ParseResult parsed, Suite suite, bool stopsAtDeath) => new(
         ScenarioChoice.Choose(suite, parsed.GetValue(_part), parsed.GetValue(_scenario)),
         parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Lab.Name),
         parsed.GetValue(_trials),
@@ -188,8 +194,8 @@ internal sealed class MutantsCommand(CommandContext context)
     private static bool IsStubOfDroppedPart(Mutant mutant, Suite suite) =>
         mutant.Stub is { } stub && suite.DroppedParts.Contains(stub.Part);
 
-    // --part and --scenario may exclude all the scenarios that a stub must fail. Such a stub is left out, because running it would prove
-    // nothing.
+    // A stub's header says which scenarios it must fail (MustLose), and --part or --scenario may exclude them all. Such a stub is left out,
+    // because running it would prove nothing. Solutions that are not stubs are always kept.
     private static List<Mutant> WithoutUntestedStubs(IReadOnlyList<Mutant> mutants, Suite suite, MutantPlan plan, MutantsReport report)
     {
         string[] chosen = [.. plan.Scenarios.Select(scenario => scenario.Name)];
@@ -207,13 +213,14 @@ internal sealed class MutantsCommand(CommandContext context)
             ? chosen
             : throw new InputException($"no mutant expects '{kind}'; {DidYouMean.Hint(kind, mutants.SelectMany(mutant => mutant.Expect).Distinct())}");
 
-    // Skips the generated mutants that the lab's author has listed as undetected, because they are either still correct programs or known
-    // gaps of the suite.
+    // A known survivor is a generated mutant that the suite doesn't detect, and that the lab's author has accepted. One file lists those
+    // that are still correct programs, and another lists the known gaps of the suite.
     private static IReadOnlyList<Mutant> WithoutKnownSurvivors(MutantBank bank, IReadOnlyList<Mutant> mutants, MutantsReport report)
     {
         List<Mutant> skipped = [];
         foreach (var list in SurvivorList.All)
         {
+            // Find throws if the file names a mutant that is not in "mutants", because it takes that entry to be stale.
             var listed = list.Find(bank.Folder, mutants);
             skipped.AddRange(listed);
             if (listed.Count > 0) report.PrintSkipped(list, listed.Count);

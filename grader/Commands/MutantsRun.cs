@@ -38,8 +38,8 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     public bool TestMutants(IReadOnlyList<Mutant> mutants, MutantBank bank)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, Models);
-        var matrix = RunTrials(compiler.CompileAll(mutants, "mutant", cancel), compiler.CompileReference(bank), "mutant");
-        // With --until-dead, a mutant stops at its first loss of points, so it is unknown what the other scenarios would detect.
+        var matrix = RunTrials(compiler.CompileAll(mutants, kind: "mutant", cancel), compiler.CompileReference(bank), noun: "mutant");
+        // Only a full run shows which scenarios detect which mutants. With StopsAtDeath (--until-dead), a mutant stops at its first kill.
         if (!plan.StopsAtDeath)
         {
             report.PrintMatrix(matrix);
@@ -50,33 +50,35 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     }
 
     /// <summary>Tests generated mutants, and leaves out those that don't compile.</summary>
-    /// <param name="listsIdleScenarios">Whether to print the scenarios that have detected no mutant.</param>
+    /// <param name="listsIdleScenarios">Whether to print the scenarios that have killed no mutant. A generated mutant stops at its first
+    /// kill, so such a scenario may just have had no chance.</param>
     public bool TestGenerated(IReadOnlyList<Mutant> mutants, MutantBank bank, bool listsIdleScenarios)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, Models);
         var compiled = compiler.CompileValid(mutants, cancel);
         report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
-        var matrix = RunTrials(compiled, compiler.CompileReference(bank), "mutant");
+        var matrix = RunTrials(compiled, compiler.CompileReference(bank), noun: "mutant");
         if (listsIdleScenarios) report.PrintIdle(matrix);
         return ConcludeMutants(matrix);
     }
 
-    /// <summary>Tests variants, and incomplete solutions that must lose points (see <see cref="VariantVerdict"/>).</summary>
-    /// <remarks>Unlike mutants, these solutions must not use the APIs that are banned in students' code.</remarks>
-    /// <param name="allVariants">All such solutions of the lab, to warn about each part of the lab that has no <i>stub</i>, a solution that
-    /// skips the part's work; null if only some were selected.</param>
+    /// <summary>Tests variants, which must pass, and incomplete solutions, which must lose points.</summary>
+    /// <remarks>A <i>stub</i> skips the work of one part of the lab, and must lose the points for that work. A solution that does next to
+    /// nothing must get no points. Unlike mutants, none of these may use the APIs that are banned in students' code.</remarks>
+    /// <param name="allVariants">All such solutions of the lab, to warn about each part that has no stub; null if only some were
+    /// selected.</param>
     public bool TestVariants(IReadOnlyList<Mutant> variants, IReadOnlyList<Mutant>? allVariants)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: true, Models);
-        var matrix = RunTrials(compiler.CompileAll(variants, "solution", cancel), reference: null, "solution");
+        var matrix = RunTrials(compiler.CompileAll(variants, kind: "solution", cancel), reference: null, noun: "solution");
         if (allVariants is not null) report.PrintPartsWithoutStub(plan.Scenarios, allVariants);
         report.PrintVariants(matrix, Title, _stopwatch.Elapsed);
         Save(matrix);
         return matrix.Results.All(result => VariantVerdict.Of(result).IsRight);
     }
 
-    // A kill doesn't count if the reference solution also fails the mutant's first failed trial of that scenario. "reference" is null to
-    // skip that check. "noun" is what the output calls a solution.
+    // When a mutant fails a scenario, the first failed trial is repeated on the reference solution. If that fails too, the fault is in the
+    // reference or the suite, and the kill doesn't count. A null "reference" skips this check. "noun" is the output's word for a solution.
     private KillMatrix RunTrials(CompiledMutant[] compiled, WorkerJob? reference, string noun)
     {
         MutantResult[] results = [];
@@ -94,14 +96,15 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     {
         report.PrintSummary(matrix, Title, _stopwatch.Elapsed);
         Save(matrix);
-        // Each mutant must be killed by some scenario, and at least at the rate that its file demands. The reference solution must not
-        // fail.
+        // IsDead: some scenario has killed the mutant. TooRare: a scenario in which fewer trials failed than the mutant's file demands.
+        // ReferenceFailures: the scenarios in which the reference solution has failed as well.
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
     }
 
     private void Save(KillMatrix matrix)
     {
         if (MatrixFile is not null)
-            OutputFile.Write(MatrixFile, stream => KillMatrixFile.Write(stream, _lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
+            OutputFile.Write(
+                MatrixFile, stream => KillMatrixFile.Write(stream, _lab.Name, plan.BaseSeed, matrix, isComplete: !plan.StopsAtDeath));
     }
 }

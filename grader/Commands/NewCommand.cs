@@ -23,14 +23,15 @@ internal sealed class NewCommand(CommandContext context) : LabsCommand(
     protected override int Run(ParseResult parsed)
     {
         var lab = LabName.Parse(parsed.GetRequiredValue(_name));
-        // Outside a repository, the catalog lists the labs that came with the tool, which must never be changed. So make the current folder
-        // a course of its own, and write the lab there by clearing BuiltIn below.
+        // Outside a repository, the catalog lists the read-only labs that came with the tool (BuiltIn), and its Root is the current folder.
+        // Set that folder up as a new course. BuiltIn is cleared below, so that the lab is written into that course.
         if (Catalog.IsBuiltIn)
         {
             NewCourse.Write(Catalog.Root);
             Context.Print($"{Catalog.Root} is now a course that uses the packages of Labs, with these files of its first lab:");
         }
 
+        // The kind names a folder of templates. Scaffold also adds the lab to labs/README.md and to the .sln file.
         string kind = parsed.GetValue(_protocol) ? "protocol" : "service";
         foreach (string path in new Scaffold(Catalog with { BuiltIn = null }).Write(lab, kind)) Context.Print($"  {path}");
         Context.Print($"""

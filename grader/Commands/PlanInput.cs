@@ -27,8 +27,8 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
         if (!scenario.IsSearch) throw new InputException($"{path}: {scenario.Name} is not a search; name a scenario that begins with Search_");
         if (plan.Attempt.Servers > scenario.PlanServersMax)
             throw new InputException($"{path}: {scenario.Name} has at most {scenario.PlanServersMax} servers; change the line 'servers'");
-        // A plan in the lab's hidden folder is an instructor's test. Grading runs it on every student's code, and so tolerates message
-        // types that a submission doesn't have. Do the same here, to get the same run.
+        // A plan in the lab's hidden folder is an instructor's test, which grading runs on every student's code. Students name their
+        // message types differently, so ForAnySolution lets a type that the submission lacks stand for any request. Grading does the same.
         bool isHidden = path.Full.Replace('\\', '/').Contains($"/{plan.Lab}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
         return new PlanInput(path, isHidden ? plan.ForAnySolution() : plan, scenario);
     }
@@ -37,6 +37,7 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
     /// <exception cref="InputException">There is such a step.</exception>
     public void Check(TrialResult result)
     {
+        // WrongStep is the number of that step, or 0. Lines maps a step's number to its line, and Inconclusive has the parser's message.
         if (result.Run.Search is { WrongStep: > 0 and int step })
             throw new InputException($"{Path}, line {Plan.Lines.GetValueOrDefault(step)}: {result.Run.Inconclusive}");
     }

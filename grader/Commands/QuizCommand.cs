@@ -14,11 +14,12 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs quiz LAB [DIR]</c>, which tests whether students understand their own code by asking about its simulated
 /// runs.</summary>
 /// <remarks>
-/// <para>Without <c>DIR</c>, a student practises in the terminal. With <c>DIR</c>, the submissions of a whole class, an instructor gets a
-/// printable <i>sheet</i> of questions and an answer key for each student. The class is read in the same way as for <c>labs batch</c>. In
-/// both modes, the questions come from runs of the lab's <i>searches</i>, the scenarios that choose their steps at random.</para>
-/// <para><c>Authorship.Questions</c> are not quiz questions. They are the cases in which the instructor must decide which submission counts
-/// for which student.</para>
+/// <para>The questions come from runs of the lab's <i>searches</i>, the scenarios that choose their steps at random. Without <c>DIR</c>, a
+/// student practises in the terminal. With <c>DIR</c>, the <i>download</i> with a whole class's submissions, an instructor gets a printable
+/// <i>sheet</i> of questions and an answer key for each student.</para>
+/// <para>The download is imported as for <c>labs batch</c>, which matches submissions to students. If it is unclear whose a submission is,
+/// the case is <i>unresolved</i>, and no sheet is made from that submission. The instructor settles such cases in a CSV file in the output
+/// folder, and runs the command again with <c>--resume</c>.</para>
 /// </remarks>
 internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     context, "quiz", "Asks questions about runs of your solution, or writes a sheet of questions and a key for each student of a class.")
@@ -60,6 +61,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         if (download is not null && Inputs.FirstGiven(parsed, _seed, SubmissionOption) is { } forPractice)
             throw new InputException($"{forPractice.Name} is for practice, and can't be combined with a class; remove it");
         var suite = OpenLab(parsed);
+        // The choice says which submission to run, and which earlier labs are replaced by the reference solution or by a fake (a "model").
         var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
         string? parts = parsed.GetValue(_part);
@@ -82,14 +84,15 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         return right == questions.Count ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    // Writes the sheets and keys for a class. "choice" names no submission here. It only says which earlier labs are replaced by a
-    // reference solution or by a fake (a "model").
+    // Writes the sheets and keys for a class. "choice" names no submission here, so only its replacements of earlier labs matter.
     private int Write(ParseResult parsed, UserPath download, BuiltSuite suite, SubmissionChoice choice, Scenario[] searches)
     {
         var lab = suite.Suite.Lab;
         var path = PathOf(parsed, _out) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), seed: null, lab.Name, Context.Error)
             ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets");
+        // The import expects the results folder of a batch, for the instructor's decisions and for copies of the students' files. The
+        // quiz's folder takes that role.
         var results = new ResultsFolder(path);
         var import = Import(parsed, download, results, choice, lab);
         var quiz = new ClassQuiz
@@ -102,10 +105,11 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
         };
         var folder = new QuizFolder(path, lab);
+        // Open refuses an existing quiz without --resume. It also deletes the sheets and keys of students who are not in this set.
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
         foreach (string line in import.Facts().Concat(import.Warnings())) Context.Print(PlainText.Lines(line));
         ReportUnresolvedCases(import, results);
-        // Reading the class has only planned the copies of the students' files. Make them before anything is compiled.
+        // The import has only planned to copy the students' files out of the download. The quiz compiles those copies, so make them now.
         import.Listing.Unpacker.WriteCopies();
 
         if (ProcessSandbox.WarningFor(ProcessSandbox.Probe()) is { } warning) Context.Print(warning);
@@ -114,6 +118,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         var printing = new Lock();
         Context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
         quiz.Write(folder, Inputs.JobsIn(parsed, _jobs), OnStudentDone, Context.Cancel);
+        // Failed lists failures of the grader itself. A submission that doesn't compile, for example, gets a sheet without questions.
         foreach (var (student, reason) in quiz.Failed)
             Context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
         int kept = done - made - quiz.Failed.Count;
@@ -121,7 +126,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
             + (kept > 0 ? $", and kept {kept:N0}." : ".")
             + (made + kept > 0 ? $" Print {path.Combine(QuizFolder.PrintName)}, and keep {path.Combine("keys")} to yourself." : ""));
         if (!quiz.Failed.IsEmpty) return ExitStatus.GraderFailed;
-        // PointsLost (status 1) tells a script that some submissions still need the instructor's decision.
+        // Authorship.Questions are the unresolved cases, not quiz questions. PointsLost (status 1) tells a script that some remain.
         return import.Authorship.Questions.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
 
         // Called from any thread. The sheet is null if --resume has kept the existing sheet, or if the grader failed.
@@ -140,9 +145,10 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
 
     private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice choice, Lab lab)
     {
+        // This also reads the roster. LabNames lets it tell which lab a column such as 'Extension (raft)' is about.
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), new LabNames(lab.Name, choice.Catalog.Labs()));
-        string[] replaced = [.. choice.WithReference, .. choice.ModelsOf(lab)];
-        settings = settings.WithLab(choice.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
+        string[] replacedLabs = [.. choice.WithReference, .. choice.ModelsOf(lab)];
+        settings = settings.WithLab(choice.Catalog, lab, replacedLabs) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
     }
 
@@ -151,6 +157,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     {
         var cases = import.Authorship.Questions;
         if (cases.Count == 0) return;
+        // ToCsv keeps the rows that the instructor has filled in, and returns null if the file needs no change.
         if (import.Settings.Decisions.ToCsv(cases) is { } decisions) results.Write(Decisions.FileName, decisions);
         Context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
         foreach (var unresolved in cases) Context.Print($"  {PlainText.Line(unresolved.Problem)}.");

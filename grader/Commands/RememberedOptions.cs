@@ -13,9 +13,13 @@ namespace Labs.Grader.Commands;
 /// <para>The options are in the folder's <c>options.csv</c>, with one row (a <see cref="StoredOption"/>) for each value. Arguments are
 /// stored as if they were options: for <c>labs batch</c>, the lab is <c>LAB</c>, and the download with the submissions is
 /// <c>DIR</c>.</para>
-/// <para>A command first calls <see cref="AddRemembered"/>, or <see cref="PrintDropped"/> if it uses the command line as typed, and later
-/// <see cref="Save"/>. Completing appends the remembered options to the command line and parses it again, so a stored value passes the same
-/// checks as a typed one. The file is read only once, when this object is created.</para>
+/// <para>The file is read only once, when this object is created. A command then takes two steps:</para>
+/// <list type="number">
+/// <item><see cref="AddRemembered"/> appends the remembered options to the typed command line and parses it again, so that a stored value
+/// passes the same checks as a typed one. The result is the <i>completed</i> command line. A command that uses only the typed options calls
+/// <see cref="PrintDropped"/> instead.</item>
+/// <item><see cref="Save"/> stores the command line that was used.</item>
+/// </list>
 /// </remarks>
 /// <param name="symbols">The arguments and options that the folder remembers. All others apply to a single run.</param>
 /// <param name="paths">The subset of <paramref name="symbols"/> whose values are always paths.</param>
@@ -30,12 +34,13 @@ internal sealed class RememberedOptions(CommandContext context, UserPath folder,
         ["grade-column"] = "grade-file",
     };
 
+    // The options that the notices leave out if IsQuiet is set.
     private static readonly string[] WithoutEffectOnScores = ["feedback", "require-isolation"];
 
     private readonly StoredOption[] _remembered = [.. StoredOption.ReadAll(folder, symbols.Select(NameOf))];
 
-    /// <summary>An option whose value is either literal text or a file name; null for none. The value is stored as a path if such a file
-    /// exists.</summary>
+    /// <summary>An option whose value is either literal text or a file name, such as <c>--deadline</c>; null for none.</summary>
+    /// <remarks>The value is stored as a path if such a file exists.</remarks>
     public Option? TextOrFile { get; init; }
 
     /// <summary>An option whose remembered path needn't exist, because the command creates it; null for none.</summary>
@@ -61,13 +66,15 @@ internal sealed class RememberedOptions(CommandContext context, UserPath folder,
     /// <remarks>For example, a folder remembers <c>--roster</c> and <c>--deadline</c>. A command line with a new deadline keeps the roster,
     /// and one with <c>--forget roster</c> keeps the deadline. Giving a repeatable option replaces all of its remembered values.</remarks>
     /// <param name="parsed">The command line as the user typed it.</param>
-    /// <param name="arguments">The words to use instead of the typed arguments. Remembered arguments are not added automatically.</param>
+    /// <param name="arguments">The words that follow the command's name in the new command line. Neither typed nor remembered arguments are
+    /// added automatically.</param>
     /// <param name="forget">The names of the options to switch off, with or without dashes.</param>
     /// <exception cref="InputException">A name to forget is unknown, a remembered value is invalid, or a remembered file no longer
     /// exists.</exception>
     public ParseResult AddRemembered(ParseResult parsed, IEnumerable<string> arguments, IEnumerable<string> forget)
     {
         string[] forgotten = ValidateNamesToForget(forget);
+        // Take all typed options, including those that are never remembered, because the command line is rebuilt from them.
         StoredOption[] given = [.. ValuesIn(parsed, parsed.CommandResult.Command.Options)];
         StoredOption[] kept = [.. Remembered.Where(option => IsKept(option.Name, given, forgotten))];
         if (kept.FirstOrDefault(IsFileGone) is { } missing)
@@ -88,11 +95,12 @@ internal sealed class RememberedOptions(CommandContext context, UserPath folder,
         shown => $"This run has only the options that you gave it. These options of the last run don't apply: {shown}.");
 
     /// <summary>Stores the arguments and options of a completed command line in the folder, for the next run.</summary>
-    /// <remarks>Several processes that each grade a share of the class (<i>shards</i>) may use the same folder. A shard that changes no
-    /// option must not undo another shard's change, so unchanged options are not written back. An empty list is always written.</remarks>
+    /// <remarks>The file is left alone if it had the same options when it was read. Several processes that each grade a share of the class
+    /// may use one folder, and a process that changes nothing must not undo another's change. An empty list is always written.</remarks>
     public void Save(ParseResult completed)
     {
         StoredOption[] options = [.. ValuesIn(completed, symbols).OrderBy(option => option.Name, StringComparer.Ordinal)];
+        // CellsIn gives an option's CSV row, with any path relative to the folder. The file is sorted by name, too.
         bool isUnchanged = options.SelectMany(row => row.CellsIn(folder))
             .SequenceEqual(_remembered.SelectMany(row => row.CellsIn(folder)));
         if (!isUnchanged || options.Length == 0) StoredOption.WriteAll(folder, options);

@@ -12,11 +12,16 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs replay</c>, which runs one trial again and prints its events, so that a student can see how it
 /// failed.</summary>
 /// <remarks>
-/// <para>The trial is named by <c>--scenario</c> and <c>--seed</c>, or by a file, or else is the failure that was shown last. There are two
-/// kinds of file. A <i>schedule</i> lists the faults and delays that may happen. A <i>plan</i> lists the steps of a randomized scenario (a
-/// <i>search</i>) as editable text.</para>
-/// <para>The trial runs twice: as in a grade, for the verdict, and with tracing, for the events. The runs can differ, for example if the
-/// student's logging has side effects, and the command then doesn't exit as passed.</para>
+/// <para>The trial comes from one of these sources:</para>
+/// <list type="bullet">
+/// <item><c>--scenario</c> and <c>--seed</c>.</item>
+/// <item><c>--schedule</c>: a file that lists the only faults and delays that may happen. It comes from <i>shrinking</i>, which removes
+/// those that a failure doesn't need.</item>
+/// <item><c>--plan</c>: a file with the steps of a randomized scenario (a <i>search</i>), as editable text.</item>
+/// <item>Without any of these, the failure that a command showed last.</item>
+/// </list>
+/// <para>The trial runs twice: as in a grade, for the verdict (<c>graded</c>), and with tracing, for the events (<c>traced</c>). The runs
+/// can differ, for example if the student's logging has side effects, and the exit status then reports a failure.</para>
 /// </remarks>
 internal sealed class ReplayCommand(CommandContext context) : LabsCommand(context, "replay", "Repeats one trial and shows its events.")
 {
@@ -58,8 +63,12 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         _field, _last, _verbose,
     ];
 
-    protected override void Validate(CommandResult result) => Inputs.RequireTrial(result, _lab, [_schedule, _plan], _scenario, _seed);
+    // Runs during parsing. Rejects a command line that names a trial only in part, such as a seed without a scenario.
+    protected override void Validate(CommandResult result) =>
+        Inputs.RequireTrial(result, _lab, files: [_schedule, _plan], _scenario, _seed);
 
+    // An event's optional JSON fields in the --trace file. The writer keeps only non-zero integers and non-empty strings, and silently
+    // drops values of any other type.
     private static (string Name, object? Value)[] TraceFileFields(TraceEvent happened, LoadedSubmission submission) =>
     [
         ("id", happened.Id), ("cause", happened.Cause), ("call", happened.Call), ("incarnation", happened.Incarnation),
@@ -70,6 +79,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     protected override int Run(ParseResult parsed)
     {
+        // OutputOf also checks that the file can be written, so that a bad path fails before the trial runs.
         var trace = OutputOf(parsed, _trace);
         var html = OutputOf(parsed, _html);
         var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.Read(Catalog, parsed.GetValue(_lab)) : null;
@@ -77,20 +87,23 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var scenarios = new ScenarioLoader(Catalog, suite, Context.Cancel);
         var trial = ChooseTrial(parsed, scenarios, last);
         var scenario = scenarios.Find(trial.Name);
+        // The last failure is replayed on the same code as before, unless an option such as --submission chooses other code. This must
+        // follow Find, which may load the student's own tests.
         var submission = scenarios.LoadSubmission(ChoiceOf(parsed).WithDefaultsFrom(last, Context.Print));
 
         var (graded, traced) = RunTwice(trial, scenario, submission);
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
         // Tells the report how to show source paths, and which command to suggest for repeating this run.
-        var place = submission.InTerminal(Catalog).WithCommand(ReplayCommandFor(parsed, trial, scenario, submission.Commands));
-        var report = new ReplayReport(Screen.Open(Context), events, place)
+        var destination = submission.InTerminal(Catalog).WithCommand(ReplayCommandFor(parsed, trial, scenario, submission.Commands));
+        var report = new ReplayReport(Screen.Open(Context), events, destination)
         {
             IsVerbose = parsed.GetValue(_verbose),
             Rules = suite.Suite.Rules,
             IsOnScreen = Context.WindowWidth is not null,
         };
-        var shown = ShownFailure.OfRun(scenario, traced, place, new RunOrigin(trial.Attempt));
+        // Despite its name, a ShownFailure also explains and draws a run that has passed.
+        var shown = ShownFailure.OfRun(scenario, traced, destination, new RunOrigin(trial.Attempt));
         report.Print(scenario, graded, traced, shown, parsed.GetValue(_field));
         string? caveat = CaveatAbout(parsed, trial, scenario, graded);
         PrintDifferences(report, trial, graded, caveat);
@@ -109,8 +122,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     {
         if (last is not null)
         {
-            // If Keys is null, the schedule allows all faults, as in an ordinary trial. Otherwise it allows only the listed ones, which may
-            // be none.
+            // A shrunk trial has Keys, which list the faults and delays that are still allowed, possibly none. Null allows all of them.
             bool isShrunk = last.Attempt.Schedule.Keys is not null;
             return new ChosenTrial(last.Scenario, last.Attempt.Seed, isShrunk ? last.Attempt : null) { IsLastShrunk = isShrunk };
         }
@@ -128,11 +140,14 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     private (TrialResult Graded, TrialResult Traced) RunTwice(ChosenTrial trial, Scenario scenario, LoadedSubmission submission)
     {
-        var request = trial.Attempt is null ? new TrialRequest(scenario.Name, 0, trial.Seed) : TrialRequest.For(scenario, trial.Attempt);
+        var request = trial.Attempt is null
+            ? new TrialRequest(scenario.Name, Number: 0, trial.Seed)
+            : TrialRequest.For(scenario, trial.Attempt);
         // Schedule.Everything leaves the run as it is, but makes it record its faults and delays. KeepFields records the values of the
         // fields in the student's objects.
         var asTraced = request with { KeepTrace = true, KeepFields = true, Schedule = request.Schedule ?? Schedule.Everything };
         var (graded, traced) = TrialReplay.Run(submission.Job, request, asTraced, Context.Cancel);
+        // Throws if the search couldn't parse one of the plan's steps, which only a run can reveal.
         trial.Plan?.Check(graded);
         return (graded, traced);
     }
@@ -145,14 +160,16 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
             : commands.ReplayTrial(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
     }
 
-    // Returns a warning if the trial may run differently today than in the release that recorded it; otherwise null.
+    // Returns a warning if the trial was recorded by another release of Labs or of the course, and may run differently today; otherwise
+    // null.
     private string? CaveatAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
     {
         string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
-        var recorded = new ReplayCaveats(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
-        return recorded.CaveatAfterRun(graded, CourseRelease.Of(Catalog.Root));
+        var caveats = new ReplayCaveats(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
+        return caveats.CaveatAfterRun(graded, CourseRelease.Of(Catalog.Root));
     }
 
+    // Says how the run differs from its file: the plan's steps that were never reached, or whether the schedule's failure came back.
     private static void PrintDifferences(ReplayReport report, ChosenTrial trial, TrialResult graded, string? caveat)
     {
         if (trial.Plan is not null) report.PrintUnreached(graded);

@@ -43,6 +43,7 @@ internal sealed class RulesCommand(CommandContext context)
         var readme = new RuleTables(Path.Combine(Catalog.LabsFolder, built.Suite.Lab.Name), built.Suite);
         if (parsed.GetValue(_write)) readme.Write();
 
+        // The evidence that a rule is enforced is a mutant whose file names that rule. This only reads the mutants' files.
         var evidence = new RuleEvidence(Catalog, built, parsed.GetValue(_seed));
         foreach (string warning in evidence.Warnings) Context.Error.WriteLine($"Warning: {warning}");
         var problems = FindProblems(built, readme, evidence);
@@ -53,8 +54,8 @@ internal sealed class RulesCommand(CommandContext context)
         {
             // No scenario gets more trials than in a grade, so the default of TrialsMax means no further limit.
             int trials = parsed.GetValue(_trials) ?? TrialsMax;
-            bool areAllBroken = evidence.Run(rule => chosenIds.Length == 0 || chosenIds.Contains(rule.Id), trials, threads);
-            if (!areAllBroken) return ExitStatus.PointsLost;
+            bool hasSeenAllViolations = evidence.Run(rule => chosenIds.Length == 0 || chosenIds.Contains(rule.Id), trials, threads);
+            if (!hasSeenAllViolations) return ExitStatus.PointsLost;
         }
 
         return problems.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
@@ -71,13 +72,16 @@ internal sealed class RulesCommand(CommandContext context)
 
     private List<string> FindProblems(BuiltSuite built, RuleTables readme, RuleEvidence evidence) =>
     [
+        // Differences between the README's tables and the suite's rules.
         .. readme.Problems(),
+        // Rules that no mutant names, and mutants that name an unknown rule.
         .. evidence.Problems(),
-        // Students can't read hidden scenarios, so every check and time limit in them must come from a rule that the README states.
+        // Hidden scenarios are not given to students, so every check and time limit in them must come from a rule in the README.
         .. LooseChecks.FindInHidden(built),
         .. UnstatedTimeLimits.FindInHidden(built),
-        // Properties of a protocol that apply in no trial of a grade, and so test nothing. This may run the reference solution.
-        .. UnusedProperties.FindIn(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel),
+        // A property is a rule of a protocol, such as "every value that is broadcast is delivered". It tests nothing if no trial triggers
+        // its condition. To find out, this runs the reference solution, but only if the suite has properties.
+        .. UnusedProperties.FindIn(built.Suite, () => TrustedSolution.Load(Catalog, built, folder: null, models: []), Context.Cancel),
     ];
 
     private void PrintFindings(Suite suite, List<string> problems)
@@ -87,6 +91,7 @@ internal sealed class RulesCommand(CommandContext context)
         problems.ForEach(Context.Print);
         if (problems.Count == 0)
             Context.Print($"{suite.Lab.Name}: the README states all {Count(rules.Count, "rule")}{ClauseOnMutants(rules)}.");
+        // OnlyStaged holds the author's reason why no search can check the rule.
         foreach (var rule in rules.Where(rule => rule.OnlyStaged is not null))
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
     }

@@ -23,7 +23,7 @@ internal sealed partial class RunCommand
         "DIR",
         "For a lab whose workers process files: run a job on copies of this folder's text files, and kill some workers while it runs");
 
-    private readonly Option<int?> _workers = Inputs.Count("--workers", "The number of workers for --input (default: 4)", 32);
+    private readonly Option<int?> _workers = Inputs.Count("--workers", "The number of workers for --input (default: 4)", max: 32);
     private readonly Option<string?> _output = Inputs.Value("--output", "DIR", "Put the output of --input into this folder");
 
     private int RunJob(ParseResult parsed, BuiltSuite suite, UserPath input)
@@ -34,6 +34,7 @@ internal sealed partial class RunCommand
         if (Inputs.FirstGiven(parsed, forbidden) is { } other)
             throw new InputException($"{other.Name} can't be used with --input");
 
+        // A temporary folder, which is deleted on return. Files whose names the workers couldn't use are not copied, but listed in Skipped.
         using var folder = JobFolder.Create(input);
         // The correct output, as text by file name. Input and output share one folder, so their names must not collide.
         var expected = deployment.Compute(folder.Inputs);

@@ -11,12 +11,17 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs run LAB</c>, which runs a submission outside the simulator, as real processes with real time and
 /// disks.</summary>
 /// <remarks>
-/// <para>This class validates the options, compiles the submission, and starts a mode. How to run a particular lab's servers and clients is
-/// described by the suite's <see cref="Deployment"/>.</para>
-/// <para>The first mode that applies is used: a batch job on files (<c>--input</c>, in <c>RunCommand.Jobs.cs</c>); one of the suite's
-/// scenarios (<c>--scenario</c>); a comparison of load tests (several <c>--reads</c>); a load test (any of <see cref="LoadTestOptions"/>);
-/// or else a prompt at which the user types operations. Each mode refuses the options that don't apply to it, so add a new option to the
-/// lists that the modes check.</para>
+/// <para>This class validates the options, compiles the submission, and starts a mode. The suite's <see cref="Deployment"/> describes how
+/// to run the lab's servers and clients, and which faults they must survive. The first mode that applies is used:</para>
+/// <list type="number">
+/// <item><c>--input</c>: a batch job on files (in <c>RunCommand.Jobs.cs</c>, with its options).</item>
+/// <item><c>--scenario</c>: one of the suite's scenarios.</item>
+/// <item>Several <c>--reads</c>: a load test for each way of answering reads, and a comparison.</item>
+/// <item>Any of <see cref="LoadTestOptions"/>: a load test.</item>
+/// <item>Otherwise, a prompt at which the user types operations.</item>
+/// </list>
+/// <para>Each mode refuses the options that don't apply to it. So besides <see cref="Symbols"/>, a new option usually belongs in
+/// <see cref="LoadTestOptions"/> or <see cref="ServiceOptions"/>.</para>
 /// </remarks>
 internal sealed partial class RunCommand(CommandContext context)
     : LabsCommand(context, "run", "Runs a submission as real processes, with a prompt or with a load test.")
@@ -29,12 +34,13 @@ internal sealed partial class RunCommand(CommandContext context)
 
     private static readonly TimeSpan DurationDefault = TimeSpan.FromSeconds(10);
 
-    private readonly Option<int?> _servers = Inputs.Count("--servers", "The number of servers (default: 3, or what the lab needs)", 9);
+    private readonly Option<int?> _servers = Inputs.Count("--servers", "The number of servers (default: 3, or what the lab needs)", max: 9);
     private readonly Option<string?> _data = Inputs.Value("--data", "DIR", "Keep the servers' disks in this folder for the next run");
     private readonly Option<int?> _clients =
-        Inputs.Count("--clients", "Run a load test with this number of clients instead of the prompt (default: 10)", 100);
+        Inputs.Count("--clients", "Run a load test with this number of clients instead of the prompt (default: 10)", max: 100);
 
-    private readonly Option<TimeSpan?> _duration = Inputs.Duration("--duration", "The duration of the load test, such as 60s or 5m (default: 10s)");
+    private readonly Option<TimeSpan?> _duration =
+        Inputs.Duration("--duration", "The duration of the load test, such as 60s or 5m (default: 10s)");
     private readonly Option<string?> _faults = Inputs.Value(
         "--faults", "kill,pause,cut,members", "Inject faults of these kinds into the servers during the load test");
 
@@ -48,7 +54,7 @@ internal sealed partial class RunCommand(CommandContext context)
     private readonly Option<ulong?> _seed = Inputs.Seed("The seed from which the scenario draws its faults; 'random' draws one");
 
     private readonly Option<int?> _gets =
-        Inputs.Count("--gets", "The percentage of gets among the operations of the load test (default: about half)", 100, min: 0);
+        Inputs.Count("--gets", "The percentage of gets among the operations of the load test (default: about half)", max: 100, min: 0);
 
     private readonly Option<string?> _reads = Inputs.Value(
         "--reads",
@@ -86,6 +92,7 @@ internal sealed partial class RunCommand(CommandContext context)
     private int RunPrompt(ParseResult parsed, ServiceChoice service)
     {
         var choice = ChoiceWithoutModels(parsed);
+        // The folder for the servers' disks is locked against other runs. Without --data, it is temporary.
         using var disks = DiskFolder.Open(PathOf(parsed, _data), service.Lab, service.Servers);
         using var prompt = new Prompt(Compile(service, choice, PromptClients, mayChangeMembers: true), disks, Context);
         return prompt.Run();
@@ -96,13 +103,13 @@ internal sealed partial class RunCommand(CommandContext context)
         var plan = LoadPlanOf(parsed, service.Lab, service.Deployment);
         var choice = ChoiceWithoutModels(parsed);
         using var disks = DiskFolder.Open(PathOf(parsed, _data), service.Lab, service.Servers);
-        // Number counts the runs on these disks, including this one. Data from earlier runs would make correct answers look wrong, unless
-        // the test can avoid that data by using fresh keys.
+        // Number counts the runs on these disks, including this one. Data from earlier runs would make correct answers look wrong. A load
+        // test normally avoids that data by using fresh keys, but can't do so for a service whose HasOnlyNewKeys is false.
         if (disks.Number > 1 && service.Deployment is ServiceDeployment { HasOnlyNewKeys: false })
             throw new InputException($"the answers of {service.Lab} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
 
-        // Spares are extra servers that can join the group later. There is one for each server, and their numbers follow the servers'.
-        // Clients try the spares too, so a load test gets spares only if it changes the membership, or if an earlier run may have done so.
+        // Spares are extra servers that can join the group later: with 3 servers, they have the numbers 3 to 5. Clients try the spares too,
+        // so a load test gets spares only if it changes the membership, or if an earlier run on these disks may have done so.
         bool hasDisksOfSpares = Enumerable.Range(service.Servers, service.Servers).Select(Deployment.ServerAddress).Any(disks.Has);
         bool mayChangeMembers = plan.Faults.Contains(FaultKind.Members) || hasDisksOfSpares;
         var request = Compile(service, choice, parsed.GetValue(_clients) ?? LoadClientsDefault, mayChangeMembers);
@@ -114,18 +121,23 @@ internal sealed partial class RunCommand(CommandContext context)
     private RunRequest Compile(ServiceChoice service, SubmissionChoice choice, int clients, bool mayChangeMembers)
     {
         var submission = LoadedSubmission.Load(service.Suite, choice, Context.Cancel, isSimulated: false);
+        // Deployment.Faults has the faults that the lab supports. Members stands for changes of the membership.
         bool hasSpares = mayChangeMembers && service.Deployment.Faults.ContainsKey(FaultKind.Members);
         return new RunRequest(service.Suite, service.Deployment, submission, service.Servers, clients)
         {
             Spares = hasSpares ? service.Servers : 0,
             Reads = service.ReadModes.FirstOrDefault(),
+            // The run refuses a submission that doesn't implement all of these modes.
             Required = service.ReadModes,
         };
     }
 
-    // A course may replace earlier labs by fakes (models) by default. A real run never uses them, and an empty list overrides that default.
+    // Says which code to compile. By default, a course may replace earlier labs with fakes (models). A real run never uses those, and the
+    // empty list overrides that default.
     private SubmissionChoice ChoiceWithoutModels(ParseResult parsed) => ChoiceOf(parsed) with { WithModel = [] };
 
+    // The scenario itself still runs in the simulator, but its operations and faults are forwarded to the real processes. So the seed
+    // repeats the scenario's choices, but not the timing. Virtual time keeps pace with real time.
     private int RunScenario(ParseResult parsed, BuiltSuite suite, Deployment deployment, string name)
     {
         if (Inputs.FirstGiven(parsed, ServiceOptions) is { } other)
@@ -134,11 +146,11 @@ internal sealed partial class RunCommand(CommandContext context)
         if (!deployment.Scenarios.Contains(scenario.Name))
             throw new InputException(OnlySimulatedMessage(suite.Suite.Lab.Name, scenario.Name, deployment));
         var choice = ChoiceWithoutModels(parsed);
-        using var disks = DiskFolder.Open(null, suite.Suite.Lab.Name, scenario.Servers);
+        using var disks = DiskFolder.Open(given: null, suite.Suite.Lab.Name, scenario.Servers);
         var request = new RunRequest(
             suite, deployment, LoadedSubmission.Load(suite, choice, Context.Cancel), scenario.Servers, ScenarioClients);
-        // The two empty callbacks ignore new leaders and finished operations.
-        using var service = new RunningService(request, disks, Context.Print, _ => { }, (_, _) => { }, Context.Cancel);
+        // This starts all processes and waits until they are ready. "ended" would receive the finished operations of a load test.
+        using var service = new RunningService(request, disks, Context.Print, printLeader: _ => { }, ended: (_, _) => { }, Context.Cancel);
         ulong seed = parsed.GetValue(_seed) ?? 1;
         var result = new RealRun(deployment, service).Run(scenario, seed, Context.Cancel);
         Context.Cancel.ThrowIfCancellationRequested();
@@ -182,6 +194,7 @@ internal sealed partial class RunCommand(CommandContext context)
         {
             int at = Array.FindIndex(all, kind => SimulatedFaults.Name(kind) == name);
             if (at < 0) throw new InputException($"unknown fault '{name}'; {DidYouMean.Hint(name, all.Select(SimulatedFaults.Name))}");
+            // Throws if the lab's service doesn't have to survive this fault.
             SimulatedFaults.Check(lab, deployment, all[at]);
             faults.Add(all[at]);
         }

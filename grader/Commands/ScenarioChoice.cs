@@ -6,8 +6,9 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Resolves the options <c>--part</c> and <c>--scenario</c> to scenarios of a lab's suite.</summary>
-/// <remarks>Users copy names from reports, which print <c>Leader_crashes</c> as <c>Leader crashes</c>. So both forms match, and case is
-/// ignored. A renamed scenario is also found by its former names, but only if no current name matches.</remarks>
+/// <remarks>Users copy names from reports, which print the <c>Name</c> <c>Leader_crashes</c> as the <c>Title</c> <c>Leader crashes</c>. So
+/// both forms match, and case is ignored. A renamed scenario is also found by its former names, but only if no current name matches. A
+/// scenario's <c>Names</c> are its current and former names.</remarks>
 internal static class ScenarioChoice
 {
     /// <summary>Selects the scenarios that are in one of the given parts and match one of the patterns, in the suite's order.</summary>
@@ -31,8 +32,9 @@ internal static class ScenarioChoice
         throw new InputException($"part {string.Join(", ", letters)} of {suite.Lab.Name} has no scenario yet");
     }
 
-    /// <summary>Like <see cref="Choose"/>, for a command that also has <c>--mine</c>. If the student has written tests of their own, a
-    /// pattern may have been meant for those, so the error suggests that option.</summary>
+    /// <summary>Selects like <see cref="Choose"/>, for a command whose option <c>--mine</c> runs the student's own tests.</summary>
+    /// <remarks>If the student has a folder of such tests, a pattern may have been meant for those, so the error suggests that
+    /// option.</remarks>
     public static IReadOnlyList<Scenario> ChooseOfLab(LabCatalog catalog, Suite suite, string? parts, string[]? patterns)
     {
         try

@@ -38,7 +38,8 @@ internal sealed class ScenarioLoader(LabCatalog catalog, BuiltSuite suite, Cance
     {
         try
         {
-            using var compiler = CompilerClient.For(new SubmissionChoice(catalog, null, []));
+            // The student's tests are in this repository, so the compiler is set up for the default submission.
+            using var compiler = CompilerClient.For(new SubmissionChoice(catalog, Given: null, WithReference: []));
             return _ownTests ??= MyTestsBuild.Load(compiler, catalog, suite, cancel);
         }
         catch (InputException error)
