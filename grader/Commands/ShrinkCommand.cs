@@ -11,8 +11,14 @@ namespace Labs.Grader.Commands;
 /// way.</summary>
 /// <remarks>
 /// <para><see cref="ShrinkSession"/> repeats the trial with fewer and fewer of its faults, delays and steps. The smallest run is then
-/// printed, drawn, and saved in a file for <c>labs replay</c>. The trial comes from <c>--scenario</c> and <c>--seed</c>, or from a
-/// <i>plan</i> (a file with the steps of a randomized scenario), or else is the failure that was shown last.</para>
+/// printed, drawn, and saved in a file for <c>labs replay</c>.</para>
+/// <para>The user names the failing trial in one of three ways:</para>
+/// <list type="bullet">
+/// <item><c>--plan FILE</c>. A <i>plan</i> lists the steps of one trial of a randomized scenario, which the help calls a
+/// <i>search</i>.</item>
+/// <item><c>--scenario</c> and <c>--seed</c>.</item>
+/// <item>None of these options. The command then takes the <i>last failure</i>, which an earlier command has shown and saved.</item>
+/// </list>
 /// <para>The exit status says whether shrinking worked, so it is "passed" although the trial fails.</para>
 /// </remarks>
 internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
@@ -37,22 +43,28 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     protected override Symbol[] Symbols =>
         [_lab, _scenario, _seed, _plan, _release, SubmissionOption, ReferenceOption, ModelOption, _out, _jobs, _timeLimit, _html];
 
-    protected override void Validate(CommandResult result) => Inputs.RequireTrial(result, _lab, [_plan], _scenario, _seed);
+    // Runs during parsing. It rejects a trial that is named only in part, so Run can rely on GetRequiredValue.
+    protected override void Validate(CommandResult result) => Inputs.RequireTrial(result, _lab, files: [_plan], _scenario, _seed);
 
     protected override int Run(ParseResult parsed)
     {
+        // At most one of "last" and "plan" is not null. If both are null, --scenario and --seed name the trial.
         var last = Inputs.FirstGiven(parsed, _scenario, _plan) is null ? LastFailure.Read(Catalog, parsed.GetValue(_lab)) : null;
         var scenarios = new ScenarioLoader(Catalog, Catalog.LoadSuite(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
+        // A plan has its own scenario and seed, so Read throws if --scenario or --seed is given too.
         var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed);
         string name = plan?.Plan.Scenario ?? last?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
+        // Find also compiles the student's own tests if the name is not one of the lab's. It must therefore precede LoadSubmission.
         var scenario = scenarios.Find(name);
-        // Some scenarios, such as an instructor's hidden plans, only replay a file. Their steps come from that file and not from a seed.
+        // Some scenarios of a suite only replay a plan file. No seed generates their steps, so the user must name the file itself.
         if (scenario.Plan is { } savedPlan)
             throw new InputException($"{name} is a plan; write --plan {ShellWord.Quote(savedPlan.Path)}");
         ulong seed = plan?.Plan.Attempt.Seed ?? last?.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
-        // The run to start from. For a plain seed, that is the ordinary trial with all of its faults.
+        // An Attempt holds the inputs that determine a run. Schedule.Everything allows all of the seed's faults, as in an ordinary trial.
         var failing = plan?.Plan.Attempt ?? last?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
+        // OutputOf and OutputFile.Check throw if a file can't be written, so that a bad path fails before the slow shrinking.
         var (html, outPath) = (OutputOf(parsed, _html), OutputOf(parsed, _out));
+        // Shrink the last failure on the same code that it ran on, unless the options choose other code.
         var submission = scenarios.LoadSubmission(ChoiceOf(parsed).WithDefaultsFrom(last, Context.Print));
         var report = new ShrinkReport(Screen.Open(Context));
         var session = new ShrinkSession(Catalog, submission, scenario, report);
@@ -61,20 +73,22 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
 
         // If another release recorded the trial, its seed may give a different run today. Warn about that, and exit as undecided.
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
-        string? caveat = new ReplayCaveats(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
+        string? caveat = new ReplayCaveats(scenario, recordedName: name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
         if (caveat is not null) Context.Print($"{caveat}\n");
 
         var timeLimit = parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink;
-        // A plan's steps are parsed only when it runs, so the callback checks the first run for an invalid step.
-        var shrunk = session.Shrink(failing, Inputs.JobsIn(parsed, _jobs), timeLimit, Context.Cancel, first => plan?.Check(first));
+        // Shrink throws if the trial passes. The callback gets the result of the unshrunk trial, and throws if the plan has an invalid
+        // step. That can't be checked earlier, because the steps are parsed only as they run.
+        var shrunk = session.Shrink(failing, Inputs.JobsIn(parsed, _jobs), timeLimit, Context.Cancel, original => plan?.Check(original));
         var shown = session.PrintAndSave(shrunk, path);
         var picture = Draw(shown, html);
-        report.PrintPicture(picture?.Shown);
+        report.PrintPicture(picture?.Printed);
         // Make the shrunk run the "last failure", which a debugger and later commands use by default.
-        shown.SaveForDebugger(picture?.Kept);
+        shown.SaveForDebugger(picture?.Stored);
+        // Best is the smallest failing run, and CommandFor gives the command that replays its file.
         report.PrintSaved(path.Shown, session.Files.CommandFor(shrunk.Shrinker.Best, path));
 
-        // A run that failed in a different way during shrinking may show a second bug, so save it too.
+        // A run that failed in a different way during shrinking may show a second bug, so save it too: as x.other.json beside x.json.
         if (shrunk.Shrinker.OtherFailure is { } other)
         {
             var otherPath = session.Files.Beside(path);
@@ -82,17 +96,18 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
             report.PrintOther(other, otherPath.Shown, session.Files.CommandFor(other, otherPath), shown.Report.PathFor);
         }
 
-        // Report Ctrl-C only here, so that the smallest run found until then has been saved.
+        // Ctrl-C only ends the shrinking early. Throw for it now, after the smallest run so far has been saved.
         Context.Cancel.ThrowIfCancellationRequested();
         return caveat is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 
-    // Writes the HTML diagram of the run to --html, or else to its default place in the repository. Returns its path as it is printed
-    // (Shown) and as it is stored with the trial (Kept); null if there is no diagram.
-    private static (string Shown, string Kept)? Draw(ShownFailure shown, UserPath? html)
+    // Writes the picture (an HTML diagram of the run) to --html, or else to its default place in the repository. Returns its path in two
+    // forms: to print, and to store with the last failure. Returns null if there is no picture.
+    private static (string Printed, string Stored)? Draw(ShownFailure shown, UserPath? html)
     {
         if (html is null)
         {
+            // SavePicture also sets Report.Picture, to the path as the user should see it.
             string? drawn = shown.SavePicture();
             return drawn is null ? null : (shown.Report.Picture!, drawn);
         }

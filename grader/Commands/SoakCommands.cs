@@ -8,14 +8,19 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Defines four commands with which a lab's author checks a suite against a correct solution.</summary>
 /// <remarks>
-/// <para><c>labs soak</c> runs many trials, to show that the suite doesn't fail correct code by bad luck. <c>labs phantoms</c> shrinks the
-/// failures of mutants (solutions with a deliberate bug), and checks that correct code passes the shrunk runs. <c>labs record</c> saves a
-/// hash of each trial's events, and <c>labs compare</c> shows whether a later change has altered any of those trials.</para>
+/// <list type="bullet">
+/// <item><c>labs soak</c> runs many trials, to show that the suite doesn't fail correct code by bad luck.</item>
+/// <item><c>labs phantoms</c> shrinks the failures of mutants (solutions with a deliberate bug), by removing faults as long as the run
+/// still fails. Correct code must pass each shrunk run, or else shrinking could blame a student for a bug that isn't there.</item>
+/// <item><c>labs record</c> saves a hash of each trial's events.</item>
+/// <item><c>labs compare</c> shows whether a later change has altered any of the recorded trials.</item>
+/// </list>
 /// <para>Unlike grading, these commands run the solution on threads of this process, without a sandbox. They are not for students'
 /// code.</para>
 /// </remarks>
 internal sealed class SoakCommands(CommandContext context)
 {
+    // The largest values that the numeric options accept.
     private const int TrialsMax = 100_000_000;
     private const int CountMax = 100_000;
     private const int GradesMax = 1000;
@@ -25,6 +30,7 @@ internal sealed class SoakCommands(CommandContext context)
     private readonly Option<string?> _submission = Inputs.Value(
         "--submission", "PATH", "A solution that you trust, because it runs without a sandbox (default: the reference solution)");
 
+    // --with-model replaces the solution of an earlier lab, on which this lab builds, with the suite's fake. Only soak offers it.
     private readonly Option<string[]> _models = Inputs.Models();
     private readonly Option<int?> _jobs = Inputs.Jobs();
 
@@ -47,7 +53,7 @@ internal sealed class SoakCommands(CommandContext context)
             "--servers",
             "Run only the scenarios that normally have more than N servers, and give them N. This tests the suite with the smaller "
             + "clusters that students can choose in a .plan file",
-            1024);
+            max: 1024);
         var command = new Command("soak", "Runs many trials of a correct solution, and shows how near it came to each limit.")
         {
             _lab, _submission, part, pattern, trials, grades, seed, subsets, servers, _jobs, _models,
@@ -55,7 +61,7 @@ internal sealed class SoakCommands(CommandContext context)
         command.SetAction(parsed =>
         {
             var trialsOf = TrialsOf(parsed.GetValue(trials), parsed.GetValue(grades));
-            var (suite, load) = Open(parsed);
+            var (suite, loadSolution) = Open(parsed);
             int? serverCount = parsed.GetValue(servers);
             // Here a pattern matches anywhere in a name, and not only the whole name.
             string[] patterns = [.. (parsed.GetValue(pattern) ?? []).Select(text => $"*{text}*")];
@@ -64,12 +70,14 @@ internal sealed class SoakCommands(CommandContext context)
                 .ToList();
             if (scenarios.Count == 0)
                 throw new InputException($"no scenario has more servers than {serverCount}; give --servers a smaller number");
-            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, serverCount);
+            var soak = new Soak(
+                loadSolution(), trialsOf, Seed: parsed.GetValue(seed) ?? 1, Subsets: parsed.GetValue(subsets) ?? 0, serverCount);
             return Status(() =>
             {
                 bool hasPassed = soak.Run(scenarios, Threads(parsed));
                 if (!hasPassed) return false;
-                // Warn about properties of a protocol that apply in no trial of a grade, and so test nothing.
+                // A suite can declare properties that apply only in certain situations. Warn about each property whose situation no trial
+                // reaches, because it tests nothing. FindIn runs trials of its own for this.
                 var unused = UnusedProperties.FindIn(suite, () => soak.Subject, context.Cancel);
                 unused.ForEach(line => context.Print($"WARNING: {line}"));
                 return true;
@@ -98,14 +106,14 @@ internal sealed class SoakCommands(CommandContext context)
 
     public Command MakeRecord()
     {
-        var trials = Inputs.Count("--trials", "The number of trials for each scenario (default: 20)", 10_000);
+        var trials = Inputs.Count("--trials", "The number of trials for each scenario (default: 20)", max: 10_000);
         var command = new Command("record", "Records a hash of each trial's events (its trace), to compare with after a change.")
         {
             _lab, _file, _submission, trials, _jobs,
         };
         command.SetAction(parsed => Status(() =>
         {
-            Recording(parsed).Record(parsed.GetValue(trials) ?? 20, context.PathOf(parsed.GetRequiredValue(_file)));
+            OpenRecording(parsed).Record(parsed.GetValue(trials) ?? 20, context.PathOf(parsed.GetRequiredValue(_file)));
             return true;
         }));
         return command;
@@ -117,11 +125,11 @@ internal sealed class SoakCommands(CommandContext context)
         {
             _lab, _file, _submission, _jobs,
         };
-        command.SetAction(parsed => Status(() => Recording(parsed).Compare(context.PathOf(parsed.GetRequiredValue(_file)))));
+        command.SetAction(parsed => Status(() => OpenRecording(parsed).Compare(context.PathOf(parsed.GetRequiredValue(_file)))));
         return command;
     }
 
-    // Scenario.Trials is the number that one grade runs.
+    // Returns a function that gives the number of trials to run for a scenario. Scenario.Trials is the number that one grade runs.
     private static Func<Scenario, int> TrialsOf(int? trials, int? grades) => (trials, grades) switch
     {
         (not null, not null) => throw new InputException("--trials and --grades both set the number of trials; give only one of them"),
@@ -129,8 +137,8 @@ internal sealed class SoakCommands(CommandContext context)
         _ => _ => trials ?? 200,
     };
 
-    // Runs a command's work. A SubjectException means that the solution can't be loaded or lacks a class that the suite needs, which is the
-    // user's mistake and not a failure of the grader.
+    // Runs a command's work, and returns the exit status. A SubjectException means that the solution can't be loaded, or lacks a class that
+    // the suite needs. It is rethrown as an InputException, which is reported as the user's mistake.
     private static int Status(Func<bool> passes)
     {
         try
@@ -143,19 +151,21 @@ internal sealed class SoakCommands(CommandContext context)
         }
     }
 
-    // Load compiles and loads the solution. It is deferred, so that a command can reject wrong input first.
-    private (Suite Suite, Func<Subject> Load) Open(ParseResult parsed)
+    // Loads the lab's suite. Compiling the solution (the Subject under test) is left to LoadSolution, so that a command can reject wrong
+    // input first.
+    private (Suite Suite, Func<Subject> LoadSolution) Open(ParseResult parsed)
     {
         var catalog = LabCatalog.Find(context);
         var suite = catalog.LoadSuite(parsed.GetRequiredValue(_lab));
+        // Without --with-model, this gives the course's default. These commands have no --with-reference.
         var models = ModelChoice.Choose(suite.Suite.Lab, Inputs.ModelsIn(parsed, _models), withReference: []);
         return (suite.Suite, () => TrustedSolution.Load(catalog, suite, context.PathOf(parsed.GetValue(_submission)), models));
     }
 
-    private TraceRecording Recording(ParseResult parsed)
+    private TraceRecording OpenRecording(ParseResult parsed)
     {
-        var (suite, load) = Open(parsed);
-        return new TraceRecording(suite, load, Threads(parsed));
+        var (suite, loadSolution) = Open(parsed);
+        return new TraceRecording(suite, loadSolution, Threads(parsed));
     }
 
     private TrialThreads Threads(ParseResult parsed) => new(Inputs.JobsIn(parsed, _jobs), context);

@@ -20,13 +20,13 @@ internal sealed class StatusCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         string? chosen = parsed.GetValue(_lab);
-        // A lab is shown in detail if the student has begun it or asked for it; the others are only named. ReadLab loads a lab without
-        // the parts that the course has dropped.
+        // A lab is shown in detail if the student has asked for it, or has begun it by editing or running it. The others are only named.
+        // ReadLab reads a lab's settings, without the scenarios of any part (A, B, ...) that the course has dropped.
         var labsByIsShown = (chosen is null ? CourseOrder.Of(Catalog) : [Catalog.Require(chosen)])
             .Select(name => new LabStatus(Catalog, DroppedParts.ReadLab(Catalog, name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
         var edits = new CourseEdits(Catalog);
-        // An interrupted 'labs update' may have left files of two releases.
+        // Warn first if 'labs update' was interrupted, because the repository may then mix files of two releases.
         if (edits.Interruption is { } interruption) Context.Print($"{interruption}{Environment.NewLine}");
         foreach (var lab in labsByIsShown[true])
         {

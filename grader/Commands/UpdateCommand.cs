@@ -8,8 +8,9 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs update [SOURCE]</c>, which updates a student's repository to a newer release of the course, and keeps the
 /// student's work.</summary>
-/// <remarks>This class finds the new release (a <i>handout</i>) and the repository to update. <see cref="UpdatePlanner"/> works out the
-/// changes without writing anything, and <see cref="UpdateWriter"/> applies them.</remarks>
+/// <remarks>A release of the course is called a <i>handout</i>. Its <i>manifest</i> lists the hash of each file, so that an update can tell
+/// the student's edits from the course's changes. This class finds the new handout and the repository to update.
+/// <see cref="UpdatePlanner"/> then works out the changes without writing anything, and <see cref="UpdateWriter"/> applies them.</remarks>
 internal sealed class UpdateCommand(CommandContext context)
     : LabsCommand(context, "update", "Gets a newer release of the course, and keeps your work.")
 {
@@ -32,19 +33,22 @@ internal sealed class UpdateCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         bool isForced = parsed.GetValue(_force);
-        var given = Context.PathOf(parsed.GetValue(_source));
-        string root = PathOf(parsed, _into) is { } folder ? Path.GetFullPath(folder) : DefaultRoot(given);
+        var givenSource = Context.PathOf(parsed.GetValue(_source));
+        string root = PathOf(parsed, _into) is { } folder ? Path.GetFullPath(folder) : DefaultRoot(givenSource);
+        // The repository's current manifest may name the course's Git URL. Read throws if the folder is not a student's repository, or if
+        // its manifest is missing or damaged and the update is not forced.
         string? courseSource = RepositoryState.Read(root, isForced).Current.Notes.Source;
-        var from = given ?? Context.PathOf(courseSource)
+        var source = givenSource ?? Context.PathOf(courseSource)
             ?? throw new InputException($"your course names no place to update from; write '{ShellWord.Launcher} update SOURCE' with the folder, archive or Git URL from your instructor");
-        Update(root, HandoutSource.Read(from, parsed.GetValue(_branch), Context), isForced, parsed.GetValue(_dryRun));
+        Update(root, HandoutSource.Read(source, parsed.GetValue(_branch), Context), isForced, isDryRun: parsed.GetValue(_dryRun));
         return ExitStatus.Passed;
     }
 
-    // Chooses the repository to update if --into is not given. Usually that is the repository whose labs the tool uses (Catalog.Root). But
-    // a repository from before 1.2.0 lacks this command, so its student runs the new handout's tool from inside the old repository. The
-    // repository around the working directory is therefore chosen if it is such an old one, or if Catalog.Root can't be meant, because it
-    // is the source of the update or is not a student's repository.
+    // Chooses the repository to update if --into is not given. Usually that is Catalog.Root, the repository whose labs the running tool
+    // uses. The repository around the working directory is chosen instead in three cases:
+    // - It is a student's repository from before 1.2.0. Its own tool lacks this command, so the student runs the new handout's tool there.
+    // - Catalog.Root is itself the source of the update.
+    // - Catalog.Root is not a student's repository.
     private string DefaultRoot(UserPath? source)
     {
         string catalogRoot = Catalog.Root;
@@ -61,6 +65,7 @@ internal sealed class UpdateCommand(CommandContext context)
         // Keep other updates out, and read the state again under the lock. A dry run must write nothing, not even the lock file.
         using var repositoryLock = isDryRun ? null : UpdateWriter.Lock(root);
         var plan = UpdatePlanner.Plan(RepositoryState.Read(root, isForced), handout, isForced);
+        // This throws if the update can't be completed or looks like a mistake, such as a handout of another course.
         UpdateChecks.Check(plan, isForced);
         string report = UpdateReport.Format(plan);
         Context.Print(report.TrimEnd('\n'));
@@ -71,6 +76,7 @@ internal sealed class UpdateCommand(CommandContext context)
             return;
         }
 
+        // The writer also saves the report in plan.Folder, beside the backups.
         new UpdateWriter(plan, report).Run(Context);
         Context.Print($"\nUpdated {root}. This report is in {plan.Folder}/report.txt.");
         if (Path.Exists(Path.Combine(root, ".git"))) Context.Print("Now commit the update: 'git add -A', then 'git commit'.");

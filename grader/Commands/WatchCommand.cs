@@ -20,18 +20,23 @@ internal sealed class WatchCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
+        // OpenLab loads the lab's built suite. The choice says which code to test: --submission, --with-reference and --with-model.
         var (suite, choice) = (OpenLab(parsed), ChoiceOf(parsed));
         var (parts, patterns, onlyOwnTests) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
         var scenarios = onlyOwnTests ? [] : ScenarioChoice.ChooseOfLab(Catalog, suite.Suite, parts, patterns);
         var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name)
         {
-            FilterLine = new WatchFilter(parts, patterns ?? [], onlyOwnTests).Describe(scenarios.Count, suite.Suite.Scenarios.Count),
+            // A reminder on each screen, if the options leave out some of the lab's scenarios.
+            FilterLine = new WatchFilter(parts, patterns ?? [], onlyOwnTests)
+                .Describe(chosen: scenarios.Count, all: suite.Suite.Scenarios.Count),
         };
         using var session = new WatchSession(suite, choice, scenarios, report, Inputs.JobsIn(parsed, _jobs))
         {
-            // The student's tests can change with any save, so they are selected from each new build.
+            // The student's tests can change with any save, so they are selected from each new build of them. build.Suite holds only those
+            // tests. Require returns the same suite, but throws if it is empty.
             ChooseOwnTests = build => onlyOwnTests ? ScenarioChoice.Choose(build.Require(), parts, patterns) : build.Suite.Scenarios,
-            // Store results for 'labs status' only if they are the student's own: without --submission and --with-reference.
+            // Store results for 'labs status' only if they are the student's own: without --submission and --with-reference. Each record
+            // also names the earlier labs whose solutions were replaced by fakes (models).
             Records = choice.IsOwnWork
                 ? new WatchRecords(Catalog, suite.Suite.Lab.Name) { Models = choice.ModelsOf(suite.Suite.Lab) }
                 : null,

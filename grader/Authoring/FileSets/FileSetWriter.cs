@@ -18,8 +18,8 @@ internal static class FileSetWriter
         Readable | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Writes the files into a folder, and creates the folder if necessary.</summary>
-    /// <param name="isAlone">Whether to refuse a folder with a file that is not among <paramref name="files"/>, or has different content.
-    /// If false, existing files are overwritten.</param>
+    /// <param name="isAlone">True if the folder must hold nothing but <paramref name="files"/>: any other or different file in it is an
+    /// error. False to allow other files, and to overwrite those that differ.</param>
     /// <exception cref="InputException">The folder is refused, or can't be written.</exception>
     public static void Write(UserPath folder, IReadOnlyList<SourceFile> files, bool isAlone = true)
     {

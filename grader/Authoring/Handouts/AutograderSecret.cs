@@ -7,14 +7,17 @@ using Labs.Grader.Updating;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Puts the instructor's seed secret into the autograders for Gradescope, and keeps it from being forgotten or leaked.</summary>
-/// <remarks>An autograder derives its seeds from the secret, so that students can't tune a solution to the graded trials. Without a secret,
-/// it uses the seeds that students know. Autograders are rebuilt for each update of the course, and omitting <c>--seed-secret</c> once
-/// would bring those public seeds back. So the path of the secret is saved in a folder that Git ignores, and later builds reuse
-/// it.</remarks>
+/// <remarks>
+/// <para>An autograder derives its seeds from the secret, so that students can't tune a solution to the graded trials. Without a secret, it
+/// uses the seeds that students know.</para>
+/// <para>Autograders are rebuilt for each update of the course, and omitting <c>--seed-secret</c> once would bring those public seeds back.
+/// So the path of the secret is saved in a folder that Git ignores, and later builds reuse it.</para>
+/// <para>Call <see cref="ThrowIfLeaked"/> and <see cref="Prepare"/> before writing any output.</para>
+/// </remarks>
 internal sealed class AutograderSecret
 {
-    // The script run_autograder looks for this name.
-    private const string NameInBundle = "seed-secret";
+    // The secret's file name inside an autograder. The autograder's script run_autograder looks for this name.
+    private const string NameInAutograder = "seed-secret";
 
     // The file in which the path of the secret is saved between builds.
     private readonly UserPath _savedPathFile;
@@ -36,9 +39,9 @@ internal sealed class AutograderSecret
         : $"It derives its seeds from {_secretFile}, and contains that secret, so keep it from students.";
 
     /// <summary>The files to add to each autograder: the secret, or none.</summary>
-    public SourceFile[] Files => _secretFile is null ? [] : [new SourceFile(NameInBundle, InputFile.Read(_secretFile))];
+    public SourceFile[] Files => _secretFile is null ? [] : [new SourceFile(NameInAutograder, InputFile.Read(_secretFile))];
 
-    /// <summary>Validates the secret and saves its path for the next build. Call this before writing any autograder.</summary>
+    /// <summary>Validates the secret and saves its path for the next build.</summary>
     /// <param name="archives">The paths to which the autograders' zip archives will be written. Earlier builds may still be there.</param>
     /// <exception cref="InputException">The secret is missing or invalid, or an archive with a secret would be replaced by an archive
     /// without.</exception>
@@ -47,14 +50,15 @@ internal sealed class AutograderSecret
         if (_secretFile is null)
         {
             if (archives.FirstOrDefault(ContainsSecret) is not { } archive) return;
-            throw new InputException($"{archive} has a {NameInBundle}, which the new autograder would lack; add --seed-secret FILE, or delete the archive to use the seeds that students know");
+            throw new InputException($"{archive} has a {NameInAutograder}, which the new autograder would lack; add --seed-secret FILE, or delete the archive to use the seeds that students know");
         }
 
         if (!File.Exists(_secretFile) && File.Exists(_savedPathFile))
             throw new InputException($"the course's autograders use secret seeds, but {_secretFile} doesn't exist; name the secret with --seed-secret FILE, or delete {_savedPathFile} to use the seeds that students know");
 
-        // This only validates the file, so the name of the lab is irrelevant.
+        // Read throws if the file is missing or is not a valid secret. Its result is unused, so the name of the lab is irrelevant.
         _ = SeedSecret.Read(_secretFile, lab: "");
+        // A UserPath holds a path both as it was typed and as an absolute path (Full). Change applies a function to both.
         OutputFile.CreateFolder(_savedPathFile.Change(file => Path.GetDirectoryName(file)!));
         OutputFile.Write(_savedPathFile, Encoding.UTF8.GetBytes(_secretFile.Full));
     }
@@ -82,7 +86,7 @@ internal sealed class AutograderSecret
         try
         {
             using var zip = ZipFile.OpenRead(archive);
-            return zip.GetEntry(NameInBundle) is not null;
+            return zip.GetEntry(NameInAutograder) is not null;
         }
         catch (Exception error) when (error is IOException or InvalidDataException or UnauthorizedAccessException)
         {

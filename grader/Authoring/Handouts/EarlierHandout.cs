@@ -44,10 +44,12 @@ internal sealed class EarlierHandout
     /// count.</remarks>
     public bool MayEqual(IReadOnlyList<string> labs)
     {
+        // Framework is the release of Labs that wrote the handout.
         if (_manifest.Framework != Release.Current || !Labs.ToHashSet().SetEquals(labs)) return false;
         var hashes = _manifest.Files.ToDictionary(file => file.Path, file => file.Hash, StringComparer.Ordinal);
         return InputException.WrapFileErrors($"{_folder} can't be read", () => Files().All(IsUnchanged));
 
+        // FilesIn skips .git and editors' backups. The manifest is skipped, because it doesn't list itself.
         IEnumerable<string> Files() => FileSetWriter.FilesIn(_folder).Where(path => path != CourseRelease.ManifestName);
 
         bool IsUnchanged(string path) =>
@@ -78,6 +80,7 @@ internal sealed class EarlierHandout
     // which a suffix could be added, so it is made absolute first.
     private UserPath UnusedSiblingFolder()
     {
+        // A UserPath holds a path both as it was typed (Shown) and as an absolute path. Change applies a function to both.
         var basePath = _folder.Change(Path.TrimEndingDirectorySeparator);
         if (basePath.Shown.EndsWith('.')) basePath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(_folder));
         var suffixes = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? "-new" : $"-new-{number}");

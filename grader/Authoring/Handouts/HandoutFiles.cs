@@ -9,26 +9,17 @@ namespace Labs.Grader.Authoring;
 /// <summary>Assembles the files of a <i>handout</i>, which is the repository that students get, or of an autograder for
 /// Gradescope.</summary>
 /// <remarks>
-/// <para>Both consist of the labs (<see cref="CourseFiles"/>), the build setup with the NuGet feed for the Labs packages
-/// (<see cref="CourseSetup"/>), fixed files that ship with the tool (<see cref="BundledFiles"/>), and a manifest of hashes for later
-/// updates.</para>
-/// <para>No solution and no hidden scenario may ever reach students. So files are chosen by an allowlist of folders and file types; with a
-/// denylist, any new private file would be handed out. The labs' files are also checked for leaks: by <see cref="SolutionLeakCheck"/> for
-/// solutions, <see cref="HiddenNameCheck"/> for the names of hidden scenarios, <see cref="HiddenCopyCheck"/> for their content, and
-/// <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> tests these checks.</para>
-/// <para>Hints, and the parts of a lab that a course has dropped, are removed only from the handout's copies (<see cref="LabPages"/>,
-/// <see cref="StudentsLabFile"/>; see <c>CutPagesTests</c>). The course's own pages stay unchanged, so they still merge with a newer
-/// release of Labs.</para>
-/// <para>To hand out a new file, put it into <c>Handouts/students</c>. If every repository that uses the packages needs it, put it into
-/// <c>Packages/course</c> instead. If the installed tool needs a file from the Labs repository, list that file in
-/// <see cref="BundledFiles"/>.</para>
-/// <para>One of the students' files is a GitHub workflow that grades what has changed since the last graded commit. It asks GitHub for that
-/// commit (<c>students/.github/last-graded</c>), because the commit before a push may never have been graded. Remembering the commit in a
-/// cache would last only a week, and a tag would need write access.</para>
-/// <para>The neighbouring folders hold the other tools for lab authors. <c>TemplatesFolder</c> creates a new lab, and <c>Packages</c>
-/// writes the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and
-/// <c>Rules</c> that its checks match the lab's stated rules.</para>
+/// <para>Both consist of the labs (<see cref="CourseFiles"/>), the build setup (<see cref="CourseSetup"/>), fixed files that ship with the
+/// tool (<see cref="BundledFiles"/>), and a <i>manifest</i> with each file's hash, which later updates need.</para>
+/// <para>No solution may reach students. Nor may a <i>hidden</i> scenario (a test that only the instructor's grade runs), unless the course
+/// releases it. <see cref="CourseFiles.Collect"/> removes the hidden scenarios, and checks for both kinds of leak (see
+/// <c>HandoutSlipTests</c>). Files that this class adds afterwards are not checked.</para>
+/// <para>To hand out a new fixed file, put it into the folder <c>students</c> beside this file. If every repository that uses the Labs
+/// packages needs it, put it into <c>../Packages/course</c> instead.</para>
+/// <para>The neighbouring folders hold the other tools for lab authors: <c>Scaffolding</c> creates a lab, <c>Packages</c> writes the NuGet
+/// packages, and <c>Mutants</c>, <c>Soaks</c> and <c>Rules</c> test a lab's suite.</para>
 /// </remarks>
+/// <param name="feed">The NuGet feed from which the new repository gets the Labs packages.</param>
 internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed feed)
 {
     private const string AgentsPath = "AGENTS.md";
@@ -45,9 +36,12 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         CheckExamples(labs);
         var extras = BundledFiles.Files.ReadFolder(BundledFiles.StudentsFolder)
             .Select(file => file.Path == AgentsPath ? ChooseAgentsFile(file) : file);
-        var command = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
+        // The READMEs begin with an example command. WriteInto rewrites that example if it names a lab that students don't get.
+        var firstCommand = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
         var withPages = files.UnionBy(LinkedPages.Select(StandardPage), file => file.Path, StringComparer.OrdinalIgnoreCase);
-        return Complete(withPages.Select(command.WriteInto), extras.OfType<SourceFile>().Select(command.WriteInto));
+        // OfType drops the null that stands for "no AGENTS.md".
+        return AddSetupAndManifest(
+            withPages.Select(firstCommand.WriteInto), extras.OfType<SourceFile>().Select(firstCommand.WriteInto));
     }
 
     /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>
@@ -55,7 +49,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
     public IReadOnlyList<SourceFile> ForGradescope(string lab)
     {
         List<SourceFile> extras = [.. BundledFiles.Files.ReadFolder(BundledFiles.GradescopeFolder), SourceFile.OfText("lab.txt", lab)];
-        // Only a lab.json that was written for students has HiddenPoints. They stand for the hidden scenarios that were removed.
+        // HiddenPoints is nonzero only in a students' version of a lab, where it stands for the hidden scenarios that were removed.
         int missingPoints = catalog.LabOf(lab).Parts.Sum(part => part.HiddenPoints);
         if (missingPoints > 0)
         {
@@ -65,7 +59,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
             extras.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
         }
 
-        return Complete(course.Collect(new LabSourceFiles(catalog).WithDependencies(lab), isForStudents: false), extras);
+        return AddSetupAndManifest(course.Collect(new LabSourceFiles(catalog).WithDependencies(lab), isForStudents: false), extras);
     }
 
     // Each lab comes with examples in my-tests, the folder for the students' own tests. No other command that an instructor runs compiles
@@ -75,10 +69,12 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         using var compiler = new CompilerClient(ProcessLimits.Default, catalog.Cache);
         foreach (var suite in labs.Select(lab => new SuiteCopy(catalog, lab, isForStudents: true)))
         {
+            // Built is the instructor's suite. Substitute the assemblies that students get (Build), which may lack the hidden scenarios.
             var built = suite.Built with { Files = suite.Build };
             try
             {
-                // Outside a repository, Root is just the current folder. Redirect it, so that the course's own examples are read.
+                // Load compiles the tests, and throws if they are broken. It looks for them below Root, which outside a repository is just
+                // the current folder. So point Root at the folder that holds the course's labs.
                 MyTestsBuild.Load(compiler, catalog with { Root = catalog.Course, BuiltIn = null }, built, catalog.Cancel);
             }
             catch (InputException error)
@@ -88,17 +84,21 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         }
     }
 
+    // Reads the version of a page that a newly created course starts with.
     private static SourceFile StandardPage(string path) =>
         BundledFiles.Files.Read($"{BundledFiles.TemplatesFolder}/course/{path}.template") with { Path = path };
 
-    // Chooses the students' AGENTS.md, which instructs coding assistants; null means that they get none. The instructor's labs/AGENTS.md
-    // replaces the standard file, and a blank file turns it off.
-    // The AGENTS.md in the course's root is normally for the instructor's own assistant, and is ignored. But if the course was itself
-    // created from a handout that had this file, it is the students' version, and any edit or deletion of it is respected.
+    // Chooses the students' AGENTS.md, which instructs coding assistants; null means that they get none. The first match wins:
+    // 1. The instructor's labs/AGENTS.md.
+    // 2. The AGENTS.md in the course's root, but only if the course was itself created from a handout that had this file. If the instructor
+    //    has deleted it, students get none. In any other course, that file is for the instructor's own assistant.
+    // 3. The standard file.
+    // A blank file in case 1 or 2 also means none.
     private SourceFile? ChooseAgentsFile(SourceFile standard)
     {
         var courseTree = new FileTree(catalog.Course);
         if (courseTree.Has(CustomAgentsPath)) return NotBlank(courseTree.Read(CustomAgentsPath) with { Path = AgentsPath });
+        // Current is the course's own manifest. With force, a damaged manifest counts as empty instead of causing an error.
         bool wasHandedOut = courseTree.Has(CourseRelease.ManifestName)
             && RepositoryState.Read(catalog.Course, force: true).Current.Files.Any(file => file.Path == AgentsPath);
         if (!wasHandedOut) return standard;
@@ -109,7 +109,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
 
     // Adds the build setup, and removes the instructors' documents and the links to them. The manifest comes last, because it holds the
     // hashes of the final contents.
-    private List<SourceFile> Complete(IEnumerable<SourceFile> labFiles, IEnumerable<SourceFile> extras)
+    private List<SourceFile> AddSetupAndManifest(IEnumerable<SourceFile> labFiles, IEnumerable<SourceFile> extras)
     {
         List<SourceFile> files =
         [

@@ -6,16 +6,22 @@ using static Labs.Grader.Terminal.Quantity;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Writes the lines that <c>labs handout</c> prints to tell the instructor what students get, and what they don't.</summary>
-/// <remarks>A forgotten option or setting could publish hints or hidden scenarios, or grade the wrong parts of a lab. These lines let the
-/// instructor notice that before publishing the handout (the students' repository) or a Gradescope autograder.</remarks>
+/// <remarks>
+/// <para>A forgotten option or setting could publish hints or hidden scenarios, or grade the wrong parts of a lab. These lines let the
+/// instructor notice that before publishing the handout (the students' repository) or a Gradescope autograder.</para>
+/// <para>Hidden scenarios count in the instructor's grade, but students normally don't get them. <c>releaseHidden</c> in a lab's
+/// <c>lab.json</c> changes that: "reports" shows their names and failures (<c>ReportsHidden</c>), and "all" also hands them out
+/// (<c>HandsOutHidden</c>).</para>
+/// </remarks>
 internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
 {
-    /// <summary>Describes how the course has customized a lab for students: its dropped parts, the earlier labs that a supplied model
-    /// replaces, the parts that are due, and its hidden scenarios.</summary>
+    /// <summary>Describes how the course has customized a lab for students.</summary>
     public IEnumerable<string> ForStudents(string lab)
     {
         var suite = catalog.LoadSuite(lab).Suite;
+        // A lab has parts A, B and so on. This gives a sentence that names those that the course has dropped, if any.
         foreach (string line in DroppedParts.Name(suite)) yield return line;
+        // A model is a fake in the suite that replaces the student's solution to an earlier lab.
         foreach (string earlierLab in suite.Lab.WithModel) yield return $"{lab} runs on the model of {earlierLab}.";
         if (Due(lab) is { } due) yield return $"A push to {lab} grades {due.Text}";
         if (DescribeHidden(suite) is not { } hidden) yield break;
@@ -37,9 +43,12 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     /// <returns>An empty list for the first handout, and outside an instructor's repository.</returns>
     public IReadOnlyList<string> RecordDisclosures(IReadOnlyList<string> labs, IReadOnlyList<SourceFile> files)
     {
+        // Only an instructor's repository has the reference solutions.
         if (!catalog.HasSolutions) return [];
         var contents = files.ToDictionary(file => file.Path, file => file.Content);
+        // FindIn gives a phrase for each lab whose hints, or whose hidden scenarios, are among the files.
         string[] revealed = [.. labs.Select(lab => $"the lab {lab}"), .. Disclosures.FindIn(contents.Keys, path => contents[path])];
+        // Git ignores LocalFolder, so each clone keeps its own record.
         string recordPath = Path.Combine(catalog.Root, HandoutPath.LocalFolder, "last-handout.txt");
         try
         {
@@ -70,8 +79,10 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
         if (settings.DueParts?.GetValueOrDefault(lab) is not { } parts) return null;
         var built = catalog.LoadSuite(lab);
         Scenario[] due = [.. built.Suite.Scenarios.Where(scenario => parts.Contains(scenario.Part))];
+        // CoverageOf is null if the scenarios that are not due are worth no points.
         if (built.CoverageOf(due) is not { } coverage) return null;
-        // If this copy of the lab lacks its hidden scenarios, their points still belong to the total.
+        // A students' version of the lab lacks the hidden scenarios, but knows their points. HiddenPointsBeside adds those of the due
+        // parts. In the instructor's version it is 0, because the hidden scenarios are then among "due".
         int points = due.Sum(scenario => scenario.Points) + built.Suite.HiddenPointsBeside(due);
         string warning = points == 0 ? " So no submission can lose a point." : "";
         return ($"{coverage.Describe(points)}, because of \"dueParts\" in {CourseSettings.FilePath}.{warning}", points);

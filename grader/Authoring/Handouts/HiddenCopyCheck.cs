@@ -6,10 +6,13 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Stops a hidden test from reaching students as a copy, such as a draft left in <c>my-tests</c> or a quotation in a
 /// page.</summary>
-/// <remarks>A hidden test is either C# code or a <i>plan</i>, a text file that lists the steps of one run. Each hidden file is split into
-/// <i>passages</i>: a passage is the statements of one method, the steps of a plan, or the lines of any other file. The pieces of each
-/// passage are then searched for in the students' files, in any order. Only letters and digits are compared, so a copy is found even if it
-/// was reformatted or commented out.</remarks>
+/// <remarks>
+/// <para>A hidden test is either C# code or a <i>plan</i>, a text file that lists the steps of one run. Each hidden file is split into
+/// <i>passages</i>, and each passage into <i>pieces</i>. In C#, each method is a passage, and its statements are the pieces. Any other file
+/// is a single passage, whose pieces are the plan's steps, or else the lines.</para>
+/// <para>The pieces of a passage are searched for in each of the students' files, in any order. Only letters and digits are compared, so a
+/// copy is found even if it was reformatted or commented out.</para>
+/// </remarks>
 internal static class HiddenCopyCheck
 {
     // Unrelated tests can have a little text in common by chance, so matches with fewer characters in total are ignored.
@@ -30,11 +33,11 @@ internal static class HiddenCopyCheck
         foreach (var (source, passage) in hidden.SelectMany(PassagesOf, (file, passage) => (file, passage)))
         {
             string[] secretPieces =
-                [.. passage.Where(line => IsPlan(source) || !visibleSuite.Contains(line, StringComparison.Ordinal))];
-            int secretLength = secretPieces.Sum(line => line.Length);
+                [.. passage.Where(piece => IsPlan(source) || !visibleSuite.Contains(piece, StringComparison.Ordinal))];
+            int secretLength = secretPieces.Sum(piece => piece.Length);
             foreach (var (file, text) in texts)
             {
-                int sharedLength = secretPieces.Where(line => text.Contains(line, StringComparison.Ordinal)).Sum(line => line.Length);
+                int sharedLength = secretPieces.Where(piece => text.Contains(piece, StringComparison.Ordinal)).Sum(piece => piece.Length);
                 // A plan with exactly the same steps is a copy, however short it is.
                 bool isSamePlan = IsPlan(file) && sharedLength > 0 && PassagesOf(file).Single().SequenceEqual(passage);
                 if (isSamePlan || (sharedLength >= SharedCharactersMin && sharedLength == secretLength))
@@ -47,6 +50,7 @@ internal static class HiddenCopyCheck
         return warnings;
     }
 
+    // Returns each passage as an array of its pieces. In C#, only simple statements count, including those inside a loop or an "if".
     private static IEnumerable<string[]> PassagesOf(SourceFile file)
     {
         string text = file.Text();
@@ -62,6 +66,7 @@ internal static class HiddenCopyCheck
     {
         try
         {
+            // A parsed plan is a list of strings (Keys), which also has entries for random delays. PlanStep.In picks out the steps.
             return PlanStep.In(PlanFile.Read(text).Attempt.Schedule.Keys ?? []).Select(step => step.Text);
         }
         catch (FormatException)

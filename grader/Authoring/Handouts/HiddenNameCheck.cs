@@ -34,16 +34,19 @@ internal static class HiddenNameCheck
 
     private static List<string> Check(IReadOnlyList<SourceFile> files, Scenario hidden)
     {
-        // A scenario that replays a plan file may have a single word as its name, such as "crash". Any text could contain that word.
+        // Names has the current and the former names. A scenario that replays a saved list of steps (a plan) is named after its file, which
+        // may be a single word such as "crash". Skip such a name, because any text could contain that word.
         var names = hidden.Names.Where(name => hidden.Plan is null || !name.All(char.IsLetter));
         List<string> warnings = [];
         foreach (string name in names)
         {
             string[] words = [.. name.Split('_').Select(Regex.Escape)];
-            // Markdown may escape an underscore as "\_". The lookarounds below reject a match that is only part of a longer name.
+            // The exact name: its words joined by "_", which Markdown may escape as "\_", or by white space if it is long enough for a
+            // title. The lookarounds reject a match that is only part of a longer name.
             string separator = words.Length >= TitleWordsMin ? @"(?:\\?_|\s+)" : @"\\?_";
             if (Find(files, $@"(?<![\w-]){string.Join(separator, words)}(?![\w-])") is { } place)
                 throw new InputException($"{place}: students would see '{name}', the name of a hidden scenario; remove the name there, or rename the scenario");
+            // A similar spelling: the same words in any case, with a short run of punctuation or white space between them.
             if (Find(files, $@"(?i)(?<![a-z0-9]){string.Join(@"[\W_]{1,20}", words)}(?![a-z0-9])") is { } similar)
                 warnings.Add($"{similar} resembles the name of the hidden scenario '{name}'.");
         }

@@ -5,8 +5,12 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Reads the files in <c>labs/</c> from which a handout (the students' repository) or an autograder is made, and checks that the
 /// chosen labs are complete and contain no solution.</summary>
-/// <remarks>Only an allowlist of file types is read, so that an instructor's private file of another type is never handed out. The result
-/// still includes the hidden scenarios, which <see cref="StudentsCut"/> removes for students.</remarks>
+/// <remarks>
+/// <para>A lab is a folder <c>labs/LAB</c> with a <c>lab.json</c>, Markdown pages, and the projects <c>api</c>, <c>src</c> (the starter
+/// code) and <c>tests</c> (the suite). Its <i>hidden</i> scenarios, which students normally don't get, are in <c>tests/Hidden</c>. The
+/// result still includes them, and <see cref="StudentsCut"/> removes them later.</para>
+/// <para>Only an allowlist of file types is read, so that a private file of an unforeseen type is never handed out.</para>
+/// </remarks>
 internal sealed class LabSourceFiles(LabCatalog catalog)
 {
     private static readonly string[] SourceExtensions =
@@ -16,8 +20,8 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
     public static bool IsHidden(SourceFile file) => file.Path.Split('/', 3) is [_, _, var inLab] && SuiteInputs.IsHidden(inLab);
 
     /// <summary>Lists a lab together with the labs that it depends on, and that must therefore be handed out with it.</summary>
-    /// <remarks>A course can supply a <i>model</i> in place of the student's solution to an earlier lab. That earlier lab is then not
-    /// required.</remarks>
+    /// <remarks>A course can replace the student's solution to an earlier lab with a fake, called a <i>model</i>. That earlier lab is then
+    /// not required.</remarks>
     public IReadOnlyList<string> WithDependencies(string lab) =>
         [.. catalog.Labs().Intersect(DependenciesOf(lab)).Except(new LabsEntry(catalog.LabsFolder, lab).ReplacedByModels())];
 
@@ -28,16 +32,16 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         var sources = Select(labs);
         foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
         var visible = sources.FindAll(file => !IsHidden(file));
+        // This throws for a folder that only looks hidden, such as tests/hidden in lower case.
         foreach (var file in visible) StrayFiles.RefuseMisplaced(file);
         SolutionLeakCheck.ThrowIfLeaked(visible, catalog.SolutionsFolder);
         return sources;
     }
 
-    // Reads the files, except those of the labs that are left out. Such labs are also removed from the pages that list labs, and any other
-    // links to them become plain text.
+    // Reads the files in labs/, except those of the labs that are not in the given list.
     private List<SourceFile> Select(IReadOnlyList<string> labs)
     {
-        string[] leftOut =
+        string[] leftOutLabs =
         [
             .. Directory.GetDirectories(catalog.LabsFolder).Where(folder => File.Exists(Path.Combine(folder, Lab.FileName)))
                 .Select(folder => Path.GetFileName(folder)).Except(labs),
@@ -45,13 +49,16 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         // A suite that uses a model of a lab is still compiled against that lab's API, so those files stay even if the lab is left out.
         var neededBySuites = labs.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab, withHidden: false))
             .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
-        // The shared build files reach students in the package Labs.Sdk, and CourseFiles generates their copy of course.json.
+        // Two kinds of file are skipped because students get them in another way. The build files directly in labs/ come in the package
+        // Labs.Sdk, and the course's settings (course.json) are generated anew.
         var sources = new FileTree(catalog.Course)
             .ReadMatching("labs",
                 path => IsSource(path) && !BundledFiles.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath);
-        return [.. sources.Select(new LeftOutLabs(leftOut, labs).RemoveFrom).Select(file => PageLinks.RemoveLinks(file, IsLeftOut))];
+        // RemoveFrom deletes the left-out labs from the overview pages. RemoveLinks turns any remaining link to them into plain text.
+        return [.. sources.Select(new LeftOutLabs(leftOutLabs, labs).RemoveFrom).Select(file => PageLinks.RemoveLinks(file, IsLeftOut))];
 
-        bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !neededBySuites.Contains(path);
+        bool IsLeftOut(string path) =>
+            path.Split('/') is ["labs", var lab, ..] && leftOutLabs.Contains(lab) && !neededBySuites.Contains(path);
     }
 
     // Throws if the handout would lack a lab that this lab builds on, its README, one of its projects, or a folder that they refer to.
@@ -60,6 +67,7 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         if (WithDependencies(lab).Except(labs).ToList() is [_, ..] needed)
         {
             string all = string.Join(',', needed.Concat(labs));
+            // Models lists the earlier labs for which this lab's suite has a model.
             string modelAdvice = string.Concat(needed.Intersect(catalog.LabOf(lab).Models).Select(name =>
                 $", or add \"withModel\": [\"{name}\"] to the {Lab.FileName} of each lab that builds on {name}"));
             throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}, or list these labs in {CourseSettings.FilePath}{modelAdvice}");

@@ -8,8 +8,15 @@ namespace Labs.Grader.Authoring;
 /// checked.</summary>
 /// <remarks>
 /// <para>Each <see cref="Rule"/> of the suite names the table that it belongs to, usually after a part of the lab, such as <c>A</c>. The
-/// author places that table with a <i>mark</i>, the line <c>&lt;!-- rules: A --&gt;</c>, and this class replaces the table below the mark.
-/// Each row links to the rule's section in the page of hints, <see cref="Rule.HintsFile"/>.</para>
+/// author places that table with a <i>mark</i>, an HTML comment on a line of its own, and this class replaces the rows below the
+/// mark:</para>
+/// <code>
+/// &lt;!-- rules: A --&gt;
+/// | rule | what must hold |
+/// |---|---|
+/// | [one-leader](FAILURES.md#two-leaders) | A term has at most one leader. |
+/// </code>
+/// <para>Each row links to a section in the lab's page of hints (<c>Rule.HintsFile</c>). <c>Rule.Hints</c> is that section's anchor.</para>
 /// <para>A long table can be split. If the same page also has the mark <c>&lt;!-- limits: A --&gt;</c>, the rules that limit a time or an
 /// amount go there instead. With <c>&lt;!-- limits: A except ID, ID --&gt;</c>, the listed rules stay in the main table.</para>
 /// </remarks>
@@ -22,7 +29,8 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     private IEnumerable<TableMark> Marks => Pages.SelectMany(page => MarksIn(TextOf(page)));
 
-    // The anchors of the headings in the page of hints. Like the two properties above, this reads the disk on each access.
+    // The anchors of the headings in the page of hints. AnchorOf gives null for any other line. Like the two properties above, this reads
+    // the disk on each access.
     private HashSet<string?> HintAnchors =>
     [
         .. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile)
@@ -33,15 +41,15 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     public static string? NameIn(string line) => MarksIn(line.Trim() + "\n").FirstOrDefault()?.Name;
 
     /// <summary>Regenerates the tables in the lab's pages on disk.</summary>
-    /// <remarks>The rules that the framework generates come with default hints. These are appended to the page of hints, unless it already
-    /// has a section for the rule.</remarks>
+    /// <remarks>This also extends the page of hints. A rule that the framework generates, as opposed to one that the author wrote, has a
+    /// default text for its hints (<c>GeneralHints</c>). That text is appended unless the page already has the rule's section.</remarks>
     /// <exception cref="InputException">A page can't be written, or is not valid Unicode.</exception>
     public void Write()
     {
         // Rules can share a section. The filter is lazy and rereads the anchors for each rule, so such a section is added only once.
         foreach (var rule in suite.Rules.Where(rule => rule.GeneralHints is not null && !HintAnchors.Contains(rule.Hints)))
         {
-            // Rule.Hints is an anchor: "no-answer" gets the heading "No answer".
+            // Make a heading that has the rule's anchor: "no-answer" gets the heading "No answer".
             string heading = char.ToUpperInvariant(rule.Hints[0]) + rule.Hints[1..].Replace('-', ' ');
             var hints = EditedText.Read(Path.Combine(folder, Rule.HintsFile));
             string section = $"\n## {heading}\n\n{rule.GeneralHints}\n";
@@ -50,6 +58,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
         foreach (string path in Pages)
         {
+            // EditedText keeps the file's encoding, and doesn't touch the file if the text is unchanged.
             var page = EditedText.Read(path);
             page.Write(WithFreshTables(page.Text));
         }
@@ -60,17 +69,18 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     public SourceFile Regenerate(SourceFile page)
     {
         string text = page.Text();
+        // Table() matches each mark with its table. A header that remains after deleting these belongs to a table without a mark.
         if (suite.Rules.Count > 0 && Table().Replace(text, "").Contains(Header, StringComparison.Ordinal))
             throw new InputException($"{page.Path} has a table of rules without a line <!-- rules: NAME --> or <!-- limits: NAME --> above it, so it may differ from what is checked; restore that line, or delete the table");
         string current = WithFreshTables(text);
         return current == text ? page : page.WithText(current);
     }
 
-    /// <summary>Returns a message for each table with a rule that no page states. Rules of parts that the course dropped are
-    /// ignored.</summary>
+    /// <summary>Returns a message for each table that has a rule which no mark on any page covers.</summary>
     public IEnumerable<string> FindUnstatedRules()
     {
         var marks = Marks.ToList();
+        // A course can drop parts of a lab. KeptRules lacks the rules of those parts, which need not be stated.
         var unstated = suite.KeptRules.Where(rule => !marks.Exists(mark => mark.Accepts(rule)));
         return unstated.Select(rule => rule.Table).Distinct().Select(table =>
             $"no page of labs/{suite.Lab.Name} states the rules of '{table}'; add the line <!-- rules: {table} --> where they belong");
@@ -86,7 +96,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
             foreach (string problem in MarksIn(text).SelectMany(ProblemsOf)) yield return $"{page}: {problem}";
             if (WithFreshTables(text) != text)
                 yield return $"{page} differs from the suite's rules; run 'labs rules {suite.Lab.Name} --write'";
-            foreach (string name in FoldedTables(text))
+            foreach (string name in TablesInsideHints(text))
                 yield return $"{page}: the rules of '{name}' are inside a <details> block; move them out, so that every student sees them";
         }
 
@@ -97,8 +107,9 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     private static string TextOf(string page) => EditedText.Read(page).Text;
 
-    // Lists the names of the tables inside <details> blocks. These blocks count as hints, which a course may remove from its handout.
-    private static IEnumerable<string> FoldedTables(string text)
+    // Lists the names of the tables inside <details> blocks ("folds"). These blocks count as hints, which a course may withhold from
+    // students. Such a table is found by removing all folds, and seeing which marks have disappeared.
+    private static IEnumerable<string> TablesInsideHints(string text)
     {
         var withoutHints = new MarkdownText(text);
         withoutHints.RemoveFolds(isKept: _ => false);
@@ -145,8 +156,9 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     private string Note(Rule rule) =>
         rule.IsAdvice && !suite.Lab.Demands.Contains(rule.Id) ? " *This is advice, and costs no points.*" : "";
 
-    // Matches a mark (the first line of the pattern), and the rows of the table below it, if any (the second line). Markdown formatters put
-    // a blank line above a table and pad its cells, so blank lines are skipped if the header "| rule |" follows them.
+    // The first string matches a mark. Its groups are "line" (the whole mark), "name", "limits" (set for a table of limits) and "except".
+    // The second string matches the line break and the table's rows, if there are any. Markdown formatters put a blank line above a table
+    // and pad its cells, so blank lines are skipped if the header "| rule |" follows them.
     [GeneratedRegex(
         @"^(?<line><!-- (?:rules: (?<name>[^\r\n]+)|(?<limits>limits): (?<name>[^\r\n]+?)(?: except (?<except>[^\r\n]+))?) -->)"
             + @" *\r?\n(?:\s*(?=\| *rule *\|))?(?:\|[^\n]*(?:\n|\z))*",

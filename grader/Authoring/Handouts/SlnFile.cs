@@ -29,6 +29,7 @@ internal static class SlnFile
             .. api.Length == 0 ? [] : new[] { Folder("Labs API", api) },
             .. projects.Select(path => Entry(CSharpGuid, Path.GetFileNameWithoutExtension(path), path)),
             "Global",
+            // Section writes "GlobalSection(" before each of these strings, which explains their unmatched ")".
             .. Section("SolutionConfigurationPlatforms) = preSolution", Configurations.Select(name => $"{name} = {name}")),
             .. Section(
                 "ProjectConfigurationPlatforms) = postSolution",
@@ -59,7 +60,6 @@ internal static class SlnFile
     private static string Entry(string typeGuid, string name, string path, string sections = "") =>
         $"Project(\"{typeGuid}\") = \"{name}\", \"{path.Replace('/', '\\')}\", \"{Id(path)}\"\n{sections}EndProject";
 
-    // The head includes the parenthesis that closes the section's name, as in "NestedProjects) = preSolution".
     private static IEnumerable<string> Section(string head, IEnumerable<string> lines) =>
         [$"\tGlobalSection({head}", .. lines.Select(line => $"\t\t{line}"), "\tEndGlobalSection"];
 

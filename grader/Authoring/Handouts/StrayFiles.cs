@@ -4,7 +4,8 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Catches files in <c>labs/</c> that an instructor probably didn't mean to give to students, such as private notes.</summary>
-/// <remarks>A file that is merely unusual gets a warning, while a likely leak is an error.</remarks>
+/// <remarks>A file that is merely unusual gets a warning, while a likely leak is an error. Paths are relative to the course's root, as in
+/// <c>labs/LAB/README.md</c>.</remarks>
 internal static partial class StrayFiles
 {
     /// <summary>Returns a warning for each file that is outside the standard layout of a course, unless a standard page links to
@@ -12,6 +13,7 @@ internal static partial class StrayFiles
     public static IEnumerable<string> Warnings(IReadOnlyList<SourceFile> files)
     {
         var usual = files.Where(file => StandardPath().IsMatch(file.Path)).ToList();
+        // TargetsOf lists the paths to which a Markdown page links.
         return files.Except(usual).Select(file => file.Path).Except(usual.SelectMany(PageLinks.TargetsOf))
             .Select(path => $"Students also get {path}, which is not one of a lab's usual files.");
     }
@@ -34,10 +36,11 @@ internal static partial class StrayFiles
             throw new InputException($"{file.Path}: students would get this file, because only the folder labs/{lab}/{Lab.HiddenFolder} is hidden, spelled exactly like that; move the file there, or rename its folder");
     }
 
-    /// <summary>Throws if a plan (a file with the steps of a run) contains the path of a submission, which may identify a
+    /// <summary>Throws if a plan (a text file with the steps of one trial) contains the path of a submission, which may identify a
     /// student.</summary>
-    /// <remarks>Releases before 1.5.0 wrote that path into a comment in the plan. Stripping the comment from the students' copy would not
-    /// be enough, because the compiled suite also embeds the text of its hidden plans.</remarks>
+    /// <remarks>An instructor may keep the plan of a student's failure as a test. Releases before 1.5.0 wrote the replay command, with its
+    /// <c>--submission PATH</c>, into a comment in the plan. Stripping the comment from the students' copy would not be enough, because the
+    /// compiled suite also embeds the text of its hidden plans.</remarks>
     public static void RefuseSubmissionPath(SourceFile file)
     {
         if (Path.GetExtension(file.Path) != PlanFile.Extension) return;

@@ -6,8 +6,12 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Produces the students' version of a lab's <c>lab.json</c>, which lists the lab's parts and scenarios.</summary>
-/// <remarks>That version must not name the hidden scenarios, or those of parts that the course has dropped. A student's grade should still
-/// show how many points it couldn't cover, so each part gets the total of its hidden scenarios as <c>hiddenPoints</c>.</remarks>
+/// <remarks>
+/// <para>The file has the form <c>{ "parts": [{ "name": "A", ... }], "scenarios": [{ "name": "...", "points": 1, ... }], ... }</c>.</para>
+/// <para>The students' version must not name the hidden scenarios, which only the instructor's grade runs, or the scenarios of parts that
+/// the course has dropped. A student's grade should still show how many points it couldn't cover. So each part gets the total of its hidden
+/// scenarios as <c>hiddenPoints</c>.</para>
+/// </remarks>
 internal static class StudentsLabFile
 {
     private static readonly JsonDocumentOptions LenientParsing =
@@ -26,14 +30,16 @@ internal static class StudentsLabFile
     public static SourceFile Create(SourceFile file, Suite suite, IReadOnlyList<Scenario> hidden)
     {
         var root = JsonNode.Parse(file.Text(), documentOptions: LenientParsing)!.AsObject();
+        // Names has a scenario's current name and the names that it had in earlier releases.
         var keptNames = suite.Scenarios.Except(hidden).SelectMany(scenario => scenario.Names).ToHashSet();
         if (root["scenarios"]!.AsArray().RemoveAll(scenario => !keptNames.Contains((string)scenario!["name"]!)) == 0) return file;
-        // "retiredNames" has the form { RELEASE: { OLD_NAME: CURRENT_NAME } }. keptNames has the old names of the kept scenarios, too.
+        // The old names of the removed scenarios must go too. "retiredNames" has the form { RELEASE: { OLD_NAME: CURRENT_NAME } }.
         foreach (var names in root["retiredNames"]?.AsObject().Select(release => release.Value!.AsObject()) ?? [])
         {
             foreach (string name in names.Select(entry => entry.Key).Except(keptNames).ToList()) names.Remove(name);
         }
 
+        // suite.Lab was parsed from this file, so both lists have the parts in the same order.
         foreach (var (part, partJson) in suite.Lab.Parts.Zip(root["parts"]!.AsArray()))
         {
             // HiddenPoints is nonzero only if the input is itself a students' version.
