@@ -9,8 +9,9 @@ namespace Labs.Grader.Commands;
 internal sealed record Audience(string Name, IReadOnlyList<Command> Commands)
 {
     /// <summary>Creates every command of <c>labs</c>, grouped by audience. A new command must be registered here.</summary>
-    /// <remarks>The students must come first, because <see cref="Overview"/> relies on that. A command for several audiences must be the
-    /// same object in each list, so that <see cref="CommandsOf"/> returns it only once.</remarks>
+    /// <remarks>The students must come first, because the help in a student's repository (<see cref="Overview"/>) describes only the first
+    /// audience's commands. A command for several audiences must be the same object in each list, so that <see cref="CommandsOf"/> returns
+    /// it only once.</remarks>
     public static IReadOnlyList<Audience> All(CommandContext context)
     {
         var quiz = new QuizCommand(context).Make();

@@ -15,11 +15,16 @@ internal sealed class CheckCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
+        // OpenLab loads the lab's test suite, and builds it first if necessary.
         var suite = OpenLab(parsed);
+        // ChoiceOf says which code to compile: the submission, and any stand-ins for its earlier labs. A compile error is thrown as an
+        // InputException, which the caller prints. Violations are the places where code that compiles breaks a rule.
         var (submission, violations) = LoadedSubmission.Check(suite, ChoiceOf(parsed), Context.Cancel);
         foreach (string line in WarningLines.FormatWithCode(submission)) Context.Print(line);
         if (submission.Warnings.Count > 0) Context.Print("");
+        // ToTerminalPaths rewrites the submission's relative paths, so that they can be opened from the terminal.
         foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.ToTerminalPaths(line));
+        // Notes say how an ambiguous submission was read. PlainText.Line makes their untrusted text safe to print.
         foreach (string note in submission.Notes) Context.Print($"Note: {submission.ToTerminalPaths(PlainText.Line(note))}");
         if (violations.Count > 0) return ExitStatus.WrongInput;
         string files = submission.FileCount == 1 ? "1 file compiles and breaks" : $"{submission.FileCount:N0} files compile and break";

@@ -6,7 +6,8 @@ namespace Labs.Grader.Commands;
 
 /// <summary>The command-line options that say how to read a class, for the commands that work on all students' submissions.</summary>
 /// <remarks>A class is read from a <i>download</i>, the submissions as exported from a platform such as Canvas, and an optional
-/// <i>roster</i>, the table of students.</remarks>
+/// <i>roster</i>, the table of students. The instructor may also export a <i>grade file</i>, the platform's gradebook, with a row for each
+/// student and a column for each assignment. It adds student ids to the roster, or serves as the roster if there is no other.</remarks>
 internal sealed class ClassOptions
 {
     private readonly Option<string?> _roster = Inputs.Value(
@@ -50,11 +51,11 @@ internal sealed class ClassOptions
     public string[] RosterColumnsOf(ParseResult parsed) => parsed.GetValue(_columns) ?? [];
 
     /// <summary>Checks the options, reads the roster, and returns the settings for importing the download.</summary>
-    /// <param name="gradeFile">A gradebook that was exported from the platform, if any. It adds student ids to the roster, or serves as the
-    /// roster if there is no other.</param>
-    /// <param name="labs">The names of this lab and of the course's other labs, which tell to which lab a column heading refers.</param>
+    /// <param name="gradeFile">The path of the grade file; null if there is none.</param>
+    /// <param name="labs">The names of this lab and of the course's other labs. A roster may have a column for each lab, such as "Extension
+    /// (raft)".</param>
     /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null to look for the lab's name.</param>
-    /// <param name="deadline">When the lab is due; null if it has no deadline.</param>
+    /// <param name="deadline">When the lab is due, which helps to tell day from month in the roster's dates; null for no deadline.</param>
     public ImportSettings Read(
         ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null, Moment? deadline = null)
     {
@@ -72,6 +73,7 @@ internal sealed class ClassOptions
 
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         var roster = RosterFiles.Read(rosterFile, gradeFile, options);
+        // Without a grade file, the roster itself must be a gradebook. Columns.Assignment is then its column for this lab's scores.
         if (gradeColumn is not null && gradeFile is null && roster.Columns?.Assignment is null)
             throw new InputException("--grade-column needs a grade file, or a roster that is a gradebook with this assignment; add --grade-file FILE");
 
@@ -79,6 +81,7 @@ internal sealed class ClassOptions
         {
             Roster = roster,
             Platform = platform,
+            // The command's base class has already copied --encoding into the context.
             Encoding = context.Encoding,
             // Null means "not stated", which is not the same as "no": a batch then refuses a roster with groups.
             HasTeams = parsed.GetValue(_teams) is { } teams ? teams == "yes" : null,

@@ -7,9 +7,12 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Guesses what the user meant by a command line that doesn't parse, for the "did you mean this?" in the error message.</summary>
-/// <remarks>This class is not a command itself, and never runs its guess. It first repairs the command's name, and then inserts missing
-/// option names. For example, <c>test raft 3A</c> becomes <c>grade raft --part A</c>. A guess is offered only if it parses without errors.
-/// Misspelled names are left to <see cref="DidYouMean"/>.</remarks>
+/// <remarks>
+/// <para>A guess takes two steps: repair the command's name, and then insert missing option names. For example, <c>test raft 3A</c> becomes
+/// <c>grade raft --part A</c>. (A lab is divided into <i>parts</i>, which are named A, B and so on.) A guess is offered only if it parses
+/// without errors, and is never run. Misspelled names are left to <see cref="DidYouMean"/>.</para>
+/// <para>Commands and options are named here by plain strings, which the compiler can't check against their definitions.</para>
+/// </remarks>
 internal sealed class CommandGuesser(RootCommand root, ParserConfiguration parser, CommandContext context)
 {
     private const string Grade = "grade";
@@ -34,8 +37,8 @@ internal sealed class CommandGuesser(RootCommand root, ParserConfiguration parse
     /// <summary>Returns the name of our command for a word that other tools use; null if there is none.</summary>
     public static string? FindSynonym(string word) => Synonyms.GetValueOrDefault(word);
 
-    /// <summary>Returns the corrected command line, including the launcher and ready to paste into a shell; null if there is no good
-    /// guess.</summary>
+    /// <summary>Returns the corrected command line, beginning with the launcher (such as <c>./lab</c>) and ready to paste into a shell;
+    /// null if there is no good guess.</summary>
     public string? GuessCommandLine(string[] arguments)
     {
         try
@@ -47,7 +50,7 @@ internal sealed class CommandGuesser(RootCommand root, ParserConfiguration parse
         }
         catch (Exception error) when (error is InputException or LabException)
         {
-            // The corrected command will report what is wrong with the course.
+            // The course can't be found, or a lab.json is invalid. The user will get that error once the command line parses.
             return null;
         }
     }
@@ -66,6 +69,7 @@ internal sealed class CommandGuesser(RootCommand root, ParserConfiguration parse
 
     private string? CommandOf(string word) => root.Subcommands.Any(command => command.Name == word) ? word : FindSynonym(word);
 
+    // Reads the lab.json of the lab that a word names, directly or by a path such as labs/raft/src. Returns null for any other word.
     private Lab? LabOf(string word)
     {
         string name = LabPath.NameIn(word, context.Folder);
@@ -86,24 +90,26 @@ internal sealed class CommandGuesser(RootCommand root, ParserConfiguration parse
         if (options.Count == 0 || options.Contains(null)) return arguments;
         List<string> meant = [.. arguments];
         foreach (string word in parsed.UnmatchedTokens) meant.RemoveAt(meant.LastIndexOf(word));
-        foreach (var option in options.OfType<Guess>().GroupBy(guess => guess.Option, guess => guess.Value))
+        foreach (var group in options.OfType<OptionGuess>().GroupBy(guess => guess.Option, guess => guess.Value))
         {
             // --part takes one comma-separated list. Any other option is repeated for each value.
-            string[] values = option.Key == "--part" ? [string.Join(',', option)] : [.. option];
-            meant.AddRange(values.SelectMany(value => (string[])[option.Key, value]));
+            string[] values = group.Key == "--part" ? [string.Join(',', group)] : [.. group];
+            meant.AddRange(values.SelectMany(value => (string[])[group.Key, value]));
         }
 
         return [.. meant];
     }
 
-    // The first match wins, so a word that is both a part and an existing path means the part. Returns null if nothing matches.
-    private Guess? OptionFor(string word, Lab lab)
+    // Guesses the option whose value a word is; returns null if none fits. The first match wins, so a word that is both a part and an
+    // existing path means the part.
+    private OptionGuess? OptionFor(string word, Lab lab)
     {
         if (word.Length == 0 || word.StartsWith('-')) return null;
         string?[] parts = [.. word.Split(',').Select(name => PartOf(name, lab))];
         if (!parts.Contains(null)) return new("--part", string.Join(',', parts));
         if (word.StartsWith("0x", StringComparison.Ordinal)) return new("--seed", word);
         if (Path.Exists(context.PathOf(word))) return new("--submission", word);
+        // Reports print a scenario's name with spaces for its underscores. --scenario also accepts patterns with '*'.
         string name = word.Replace(' ', '_');
         bool isScenario = word.Contains('*')
             || lab.Scenarios.Any(scenario => scenario.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
@@ -118,5 +124,5 @@ internal sealed class CommandGuesser(RootCommand root, ParserConfiguration parse
         return lab.Parts.FirstOrDefault(part => part.Name.Equals(name, StringComparison.OrdinalIgnoreCase))?.Name;
     }
 
-    private sealed record Guess(string Option, string Value);
+    private sealed record OptionGuess(string Option, string Value);
 }

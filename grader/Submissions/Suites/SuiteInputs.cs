@@ -4,12 +4,16 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Lists and hashes the source files from which a lab's test suite is built, so that the grader can tell whether a build is
 /// outdated, and which files a handout for students must contain.</summary>
-/// <remarks>The sources are the lab's folders <c>api</c> and <c>tests</c>, and those of the labs and the shared code that it depends on
-/// (see <see cref="LabsEntry"/>). A handout stores the hash beside each prebuilt suite, so the hash must be the same on every
-/// machine.</remarks>
+/// <remarks>
+/// <para>A suite's sources are the lab's folders <c>api</c> and <c>tests</c>, the same folders of the labs that it depends on, and any
+/// shared code in <c>labs/</c> that their projects include.</para>
+/// <para>A <i>handout</i>, the repository that students get, normally lacks the <i>hidden</i> scenarios, which only the instructor runs. It
+/// stores the hash beside each prebuilt suite, so the hash must be the same on every machine. <see cref="SourceHash"/> therefore sorts the
+/// files and normalizes their line endings.</para>
+/// </remarks>
 internal static class SuiteInputs
 {
-    // Keep this in step with the list in labs/Suites.targets.
+    // Keep this in step with the target HashForGrader in labs/Suites.targets, which hashes the same kinds of files during a build.
     private static readonly string[] Extensions = [".cs", ".csproj", ".json", ".plan", ".props", ".targets", ".txt"];
 
     /// <summary>Hashes the relative paths and the contents of the files that <see cref="FilesOf"/> lists.</summary>
@@ -33,13 +37,14 @@ internal static class SuiteInputs
     }
 
     /// <summary>Lists the paths of the folders and single files that <see cref="FilesOf"/> searches. They may not exist.</summary>
-    /// <remarks>If a model (a fake in the suite) replaces an earlier lab, only the files of that lab that are still needed are searched,
-    /// because a handout may omit the rest.</remarks>
+    /// <remarks>A suite may replace an earlier lab with a <i>model</i>, a fake of that lab's solution. A handout may then omit most of the
+    /// earlier lab. So only its <c>api</c> is searched, and any paths in it that the other projects include.</remarks>
     public static IEnumerable<string> SearchRoots(string labsFolder, string lab)
     {
-        var suite = new LabsEntry(labsFolder, lab);
-        var needed = suite.NeededNames().Select(suite.Sibling).ToList();
-        var replaced = suite.ReplacedByModels();
+        // An entry is a lab or a piece of shared code, directly in labs/. "needed" is this lab and all its transitive dependencies.
+        var thisLab = new LabsEntry(labsFolder, lab);
+        var needed = thisLab.NeededNames().Select(thisLab.Sibling).ToList();
+        var replaced = thisLab.ReplacedByModels();
         var notReplaced = needed.Where(entry => !replaced.Contains(entry.Name));
         return needed.SelectMany(entry => replaced.Contains(entry.Name) ? entry.SourceRootsIfReplaced(notReplaced) : entry.SourceRoots());
     }

@@ -5,10 +5,15 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Runs MSBuild on the project of a lab's test suite, and turns a failed build into a message that tells the user what to
 /// do.</summary>
-/// <remarks>This class neither checks whether a build is needed, nor guards against concurrent builds. <see cref="SuiteBuild"/> does
-/// both.</remarks>
-/// <param name="withHidden">Whether to include the hidden scenarios.</param>
-internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSetup supply, bool withHidden)
+/// <remarks>
+/// <para>The project is in <c>labs/LAB/tests</c>. It refers to the Labs framework and to <i>contracts</i>: the projects in
+/// <c>labs/*/api</c>, with the interfaces that a submission implements. The framework comes from NuGet packages in a student's repository
+/// (<see cref="CourseKind.Packages"/>), or from its sources in a clone of Labs (<see cref="CourseKind.Clone"/>).</para>
+/// <para>This class neither checks whether a build is needed, nor guards against concurrent builds. <see cref="SuiteBuild"/> does
+/// both.</para>
+/// </remarks>
+/// <param name="withHidden">Whether to include the hidden scenarios, which are graded but normally not given to students.</param>
+internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSetup setup, bool withHidden)
 {
     private const int ErrorsMax = 20;
 
@@ -20,7 +25,7 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSet
 
     private string TestsFolder => Path.Combine(catalog.LabsFolder, lab, "tests");
 
-    private string Configuration => supply.Kind == CourseKind.Packages ? "Release" : Installation.Configuration;
+    private string Configuration => setup.Kind == CourseKind.Packages ? "Release" : Installation.Configuration;
 
     /// <summary>Returns the path of the only project file in a folder.</summary>
     /// <remarks>MSBuild is given this file instead of the folder, because it refuses a folder in which a stray file looks like a second
@@ -36,13 +41,13 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSet
     {
         SuiteProject[] projects = [this, .. others];
         foreach (var project in projects) Folders.Delete(project.OutputFolder);
-        string solution = Path.Combine(supply.BuildsFolder, "suites.slnx");
+        string solution = Path.Combine(setup.BuildsFolder, "suites.slnx");
         var elements = projects.Select(project => new XElement("Project", new XAttribute("Path", project.ProjectFile)));
         OutputFile.Write(solution, new XElement("Solution", elements).Save);
-        // The contracts (the labs' api projects) are not listed in the solution, so by default MSBuild wouldn't pass its configuration on
-        // to them. The first option changes that. The second skips Directory.Solution.targets, which is meant for the repository's own
-        // solution.
+        // The contracts are not listed in the solution, so by default MSBuild wouldn't pass its configuration on to them. The first option
+        // changes that. The second skips Directory.Solution.targets, which is meant for the repository's own solution.
         string[] options = ["-p:ShouldUnsetParentConfigurationAndPlatform=false", "-p:ImportDirectorySolutionTargets=false"];
+        // Dotnet.Run works in the course's folder. It returns null on success, and otherwise the output.
         string? errors = Dotnet.Run(catalog.Course, [.. BuildArguments(solution), .. options], catalog.Cancel);
         // If the file stayed, editors would offer to open it.
         File.Delete(solution);
@@ -82,6 +87,7 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSet
         return new SuiteFiles(Path.Combine(catalog.LabsFolder, lab, Lab.FileName), assembly, [.. contracts]);
     }
 
+    // Throws an InputException if the user can fix the sources, or a GraderException if the machine or the network is at fault.
     private void ThrowBuildError(string suite, string output)
     {
         // Errors in the sources or the project contain this text. Without it, the dotnet host has failed or MSBuild has crashed.
@@ -90,8 +96,8 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSet
         // Whoever has the lab's reference solution is taken to be its author. Anyone else is a student, who should edit only src.
         bool isAuthor = Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab));
         string correction = isAuthor ? "correct these errors" : "correct or undo the changes outside src";
-        // A suite is built without its hidden scenarios after the full suite was built, so an error means that visible code uses hidden
-        // code.
+        // The suite without hidden scenarios is built only after the full suite has compiled. So if that second build fails, visible code
+        // must be using hidden code.
         string fix = withHidden ? correction : $"move the code that other files use out of {Lab.HiddenFolder}";
         // NU1301 is NuGet's code for a feed that can't be reached.
         throw output.Contains("error NU1301", StringComparison.Ordinal)
@@ -101,10 +107,12 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSet
 
     private List<string> BuildArguments(string projectOrSolution)
     {
+        // ForGrading builds the suite without the submission, which the grader compiles itself.
         List<string> arguments = ["build", projectOrSolution, "-c", Configuration, "-p:ForGrading=true", "-v", "q"];
         if (!withHidden) arguments.Add("-p:WithoutHidden=true");
-        // In the grader's own clone, the framework was built with the grader, and must stay as it is while commands use it.
-        if (supply.Kind == CourseKind.Clone) arguments.Add($"-p:IsFrameworkBuilt={RealPath.AreSame(supply.Root, Installation.Folder)}");
+        // IsFrameworkBuilt=True keeps MSBuild from rebuilding the framework. That is needed if the running grader comes from this very
+        // clone, because other commands may be using the framework's assemblies.
+        if (setup.Kind == CourseKind.Clone) arguments.Add($"-p:IsFrameworkBuilt={RealPath.AreSame(setup.Root, Installation.Folder)}");
         return arguments;
     }
 
@@ -114,8 +122,8 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSet
     {
         var errors = output.Split('\n', StringSplitOptions.TrimEntries)
             .Where(line => line.Contains(": error ", StringComparison.Ordinal))
-            .Select(line => (Line: line, Project: line.LastIndexOf(" [", StringComparison.Ordinal)))
-            .Select(error => error.Project > 0 && error.Line.EndsWith(']') ? error.Line[..error.Project] : error.Line);
+            .Select(line => (Line: line, Suffix: line.LastIndexOf(" [", StringComparison.Ordinal)))
+            .Select(error => error.Suffix > 0 && error.Line.EndsWith(']') ? error.Line[..error.Suffix] : error.Line);
         return string.Join('\n', errors.Distinct().Take(ErrorsMax).DefaultIfEmpty(output));
     }
 }

@@ -11,6 +11,8 @@ namespace Labs.Grader.Submissions;
 /// <para>A line such as <c>System.Action`1</c> allows a type with all its members. A line such as
 /// <c>System.Buffer: BlockCopy ByteLength</c> allows only the named members, with all their overloads. The nested types of a listed type
 /// are always allowed in full.</para>
+/// <para>The file is in <c>framework/Labs.Framework</c>. <c>CoverageTests</c> checks that it lists exactly what is not banned, because a
+/// student's build checks only the bans, and must refuse the same code as the grader.</para>
 /// </remarks>
 internal sealed class AllowList
 {
@@ -41,6 +43,7 @@ internal sealed class AllowList
     /// <summary>Whether the list allows a type or member of the base library.</summary>
     public bool Allows(MemberReference member)
     {
+        // GetElementType strips type arguments, so that List<int> is looked up as List`1.
         var type = (member as TypeReference ?? member.DeclaringType).GetElementType();
         bool isNested = type.DeclaringType is not null;
         while (type.DeclaringType is { } outer) type = outer;

@@ -10,8 +10,16 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Searches a submission's compiled assembly for anything that could bypass the simulator or make a trial unrepeatable: forbidden
 /// APIs, mutable static fields, and unsafe code.</summary>
-/// <remarks><see cref="SourceRules"/> checks the sources for such things, too. But source code can disguise what it uses, while the
-/// compiler's output has to name every type and member. The debug symbols map each finding back to the student's sources.</remarks>
+/// <remarks>
+/// <para><see cref="SourceRules"/> checks the sources for such things, too. But source code can disguise what it uses, while the compiler's
+/// output has to name every type and member. The assembly is read with Mono.Cecil, and a <see cref="SourceMap"/> traces each finding back
+/// to the student's sources.</para>
+/// <para>An API of the .NET base library must pass two lists. The ban list names known dangers, each with advice. The allow list catches
+/// the APIs that nobody has thought of. Calls that the compiler generates for ordinary code, as for <c>await</c>, are exempt from both
+/// (<see cref="Synthesized.IsGeneratedUse"/>).</para>
+/// <para>Word each message as a student's build does. <see cref="Verifier"/> compares the advice to recognize a violation that both checks
+/// have found, and would otherwise report it twice.</para>
+/// </remarks>
 internal static class AssemblyRules
 {
     // The documentation ids of the banned APIs that the compiler uses to implement 'dynamic'. The student wrote the keyword and not these
@@ -19,7 +27,7 @@ internal static class AssemblyRules
     private static readonly string[] DynamicBinderIds =
         ["N:Microsoft.CSharp", "T:System.Runtime.CompilerServices.CallSite", "T:System.Runtime.CompilerServices.CallSite`1"];
 
-    // The names of the assemblies that make up the .NET base library.
+    // The names of the assemblies that make up the base library of .NET 10 ("Net100").
     private static readonly FrozenSet<string> Library =
         Net100.ReferenceInfos.All.Select(info => Path.GetFileNameWithoutExtension(info.FileName)).ToFrozenSet();
 
@@ -47,11 +55,11 @@ internal static class AssemblyRules
     {
         foreach (var use in MemberUses.FindIn(module))
         {
-            if (bans.Find(use.Member) is not { } banned || Synthesized.IsGeneratedUse(use)) continue;
+            if (bans.Find(use.Member) is not { } banId || Synthesized.IsGeneratedUse(use)) continue;
             var from = map.Find(use.Within, use.At);
-            yield return DynamicBinderIds.Contains(banned)
+            yield return DynamicBinderIds.Contains(banId)
                 ? AssemblyProblem.Forbidden(from, ForbiddenConstructs.Dynamic)
-                : bans.Problem(from, banned, map.Compilation);
+                : bans.Problem(from, banId, map.Compilation);
         }
     }
 
@@ -61,6 +69,7 @@ internal static class AssemblyRules
     {
         foreach (var use in MemberUses.FindIn(module))
         {
+            // GetElementType strips type arguments. A type's Scope is the assembly or module that defines it.
             var type = (use.Member as TypeReference ?? use.Member.DeclaringType).GetElementType();
             bool isInBaseLibrary = type.Scope is AssemblyNameReference assembly && Library.Contains(assembly.Name);
             if (!isInBaseLibrary || allowed.Allows(use.Member) || bans.Find(use.Member) is not null || Synthesized.IsGeneratedUse(use))
@@ -72,8 +81,9 @@ internal static class AssemblyRules
         }
     }
 
-    // All simulated servers run in one process, so they would share a mutable static field. The analyzer's definition of mutable is reused
-    // here. A field without a symbol in the sources can't be judged, and is reported.
+    // All simulated servers run in one process, so they would share a mutable static field. A static field passes only if it is constant,
+    // or readonly with an immutable type. The analyzer decides that from the field's symbol in the sources, so a field without such a
+    // symbol is reported.
     private static IEnumerable<AssemblyProblem> MutableStatics(ModuleDefinition module, SourceMap map)
     {
         // Compiler-generated types have static fields for delegates and constants, which never change.
@@ -85,7 +95,7 @@ internal static class AssemblyRules
             string name = field.Name.Split('<', '>') is ["", var property, ..] ? property : field.Name;
             string format = Rules.MutableStatic.MessageFormat.ToString(CultureInfo.InvariantCulture);
             string message = string.Format(CultureInfo.InvariantCulture, format, name);
-            yield return new AssemblyProblem(map.Find(field, null), Rules.MutableStatic.Id, message);
+            yield return new AssemblyProblem(map.Find(field, at: null), Rules.MutableStatic.Id, message);
         }
     }
 }

@@ -11,14 +11,15 @@ namespace Labs.Grader.Submissions;
 // To ban an API, in the student's build and in the grader alike:
 // 1. Add a line to framework/Labs.Framework/BannedSymbols.txt: the API's documentation id, a semicolon, and what to use instead. A second
 //    sentence may say why. A method's line bans only one overload, so list them all; BanListTests finds any that you miss.
-// 2. If a scenario needs different advice than a server, repeat the API in BannedSymbols.Scenarios.txt.
+//    Also remove the API from AllowedTypes.txt (see AllowList).
+// 2. If a scenario that a student writes needs different advice than a server, repeat the API in BannedSymbols.Scenarios.txt.
 // 3. Add code that uses the API to RefusedCodeTests. If the ban also rejects ordinary code, narrow the ban, and add that code to the tests'
 //    folder Accepted.
 // 4. Add an example to SuggestedFixTests, which checks that code compiles once it follows your advice. For a ban on time, tasks,
 //    cancellation, signals or channels, use AdviceMeaningTests instead, which also runs that code.
 // If a list of APIs can't express the ban, write an analyzer in Labs.Analyzers, and list its error in grader/reference/limits.md.
-// To allow a type, add it to AllowedTypes.txt (see AllowList). The C# compiler itself generates calls to some members that students may not
-// call; Synthesized lists those.
+// To allow an API, remove its ban and list it in AllowedTypes.txt. CoverageTests checks that the two files agree.
+// If the C# compiler itself generates calls to a banned member, exempt that member in Synthesized.
 /// <summary>The .NET APIs that student code must not use, mostly because they would bypass the simulator, each with advice on what to use
 /// instead.</summary>
 /// <remarks>The list is the same file that Roslyn's banned API analyzer reads in a student's build. Each line has a documentation id, such
@@ -60,7 +61,8 @@ internal sealed partial class BanList : AdditionalText
     public IReadOnlyCollection<string> Ids => _adviceById.Keys;
 
     /// <summary>Reads the list from the grader's folder.</summary>
-    /// <param name="isForScenarios">Whether the checked code is a scenario, which has no node and so needs different advice.</param>
+    /// <param name="isForScenarios">Whether the checked code is a student's own scenario. The usual advice refers to a server's
+    /// <c>node</c>, which a scenario doesn't have.</param>
     /// <exception cref="GraderException">The file is missing.</exception>
     public static BanList Read(bool isForScenarios = false)
     {
@@ -78,7 +80,7 @@ internal sealed partial class BanList : AdditionalText
     }
 
     /// <summary>Rewords the analyzer's message about a banned symbol as a problem with a separate suggestion and reason.</summary>
-    /// <param name="error">The message up to its colon, which names the symbol in single quotes.</param>
+    /// <param name="error">The message up to its colon, such as <c>The symbol 'Thread' is banned in this project</c>.</param>
     /// <param name="advice">The text from the list. Its first sentence says what to use instead, and any further sentences say why.</param>
     public static SourceProblem Explain(SourceLocation location, string error, string advice)
     {
@@ -98,6 +100,7 @@ internal sealed partial class BanList : AdditionalText
     /// <remarks>The most specific ban wins: that of the member, of its type, of an enclosing type, or of an enclosing namespace.</remarks>
     public string? Find(MemberReference member)
     {
+        // A member can have several ids: an accessor also has the id of its property or event.
         if (member is not TypeReference && DocumentationId.Of(member).FirstOrDefault(_adviceById.ContainsKey) is { } memberId)
             return memberId;
         var type = (member as TypeReference ?? member.DeclaringType).GetElementType();
@@ -113,6 +116,7 @@ internal sealed partial class BanList : AdditionalText
     public AssemblyProblem Problem(SourceSpan from, string id, Compilation compilation)
     {
         var symbol = DocumentationCommentId.GetFirstSymbolForDeclarationId(id, compilation);
+        // id[2..] is the id without its prefix, such as "N:" for a namespace.
         string name = symbol is null or INamespaceSymbol
             ? id[2..]
             : symbol.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat);

@@ -11,6 +11,7 @@ namespace Labs.Grader.Submissions;
 internal static class DocumentationId
 {
     /// <summary>Returns the id of a type, such as <c>T:System.Threading.Tasks.Task`1</c>.</summary>
+    /// <remarks>Cecil's <c>GetElementType</c> strips type arguments, so every <c>Task&lt;T&gt;</c> has the same id.</remarks>
     public static string Of(TypeReference type) => "T:" + Name(type.GetElementType());
 
     /// <summary>Returns all ids under which a member may be listed. A method that is named like an accessor, such as <c>get_Now</c>, has
@@ -28,8 +29,9 @@ internal static class DocumentationId
         string type = Name(method.DeclaringType.GetElementType());
         string arity = method.HasGenericParameters ? $"``{method.GenericParameters.Count}" : "";
         // Conversion operators can differ in their return type alone, so their ids include it.
-        string result = method.Name is "op_Implicit" or "op_Explicit" ? "~" + Parameter(method.ReturnType) : "";
-        string[] parameters = [.. method.Parameters.Select(parameter => Parameter(parameter.ParameterType))];
+        string result = method.Name is "op_Implicit" or "op_Explicit" ? "~" + SignatureType(method.ReturnType) : "";
+        string[] parameters = [.. method.Parameters.Select(parameter => SignatureType(parameter.ParameterType))];
+        // The dots in a method's own name become '#', so a constructor is #ctor.
         yield return $"M:{type}.{method.Name.Replace('.', '#')}{arity}{List(parameters)}{result}";
         if (method.Name.Split('_', 2) is not [var prefix, var name]) yield break;
         if (prefix == "get") yield return $"P:{type}.{name}{List(parameters)}";
@@ -47,18 +49,20 @@ internal static class DocumentationId
     }
 
     // Formats a type as it appears in a signature. A type parameter is written by position: `0 for a type's first, ``0 for a method's.
-    private static string Parameter(TypeReference type) => type switch
+    private static string SignatureType(TypeReference type) => type switch
     {
         GenericParameter parameter => (parameter.Type == GenericParameterType.Type ? "`" : "``") + parameter.Position,
-        ByReferenceType reference => Parameter(reference.ElementType) + "@",
-        PointerType pointer => Parameter(pointer.ElementType) + "*",
-        ArrayType array => Parameter(array.ElementType) + ArraySuffix(array),
+        ByReferenceType reference => SignatureType(reference.ElementType) + "@",
+        PointerType pointer => SignatureType(pointer.ElementType) + "*",
+        ArrayType array => SignatureType(array.ElementType) + ArraySuffix(array),
         GenericInstanceType instance => GenericInstance(instance.ElementType, new Queue<TypeReference>(instance.GenericArguments)),
         FunctionPointerType => "=FUNC",
-        TypeSpecification other => Parameter(other.ElementType),
+        // The arms above match subclasses of TypeSpecification, so they must come first. This arm drops wrappers such as modifiers.
+        TypeSpecification other => SignatureType(other.ElementType),
         _ => Name(type),
     };
 
+    // A vector is an ordinary array with one dimension. The format writes int[,] with its lower bounds, as System.Int32[0:,0:].
     private static string ArraySuffix(ArrayType array) =>
         array.IsVector ? "[]" : $"[{string.Join(',', Enumerable.Repeat("0:", array.Rank))}]";
 
@@ -72,7 +76,7 @@ internal static class DocumentationId
             : "";
         if (type.Name.Split('`') is not [var name, var arity]) return outer + type.Name;
         var ownArguments = Enumerable.Range(0, int.Parse(arity, System.Globalization.CultureInfo.InvariantCulture))
-            .Select(_ => Parameter(arguments.Dequeue()));
+            .Select(_ => SignatureType(arguments.Dequeue()));
         return new StringBuilder(outer).Append(name).Append('{').AppendJoin(',', ownArguments).Append('}').ToString();
     }
 }

@@ -6,55 +6,58 @@ namespace Labs.Grader.Submissions;
 /// <summary>Lists the references to types and members in a submission's assembly, so that each can be checked against the lists of banned
 /// and allowed APIs.</summary>
 /// <remarks>
-/// <para>It walks code, signatures, attributes and base types, and takes constructed types apart: <c>List&lt;Thread[]&gt;</c> counts as a
-/// use of both <c>List&lt;T&gt;</c> and <c>Thread</c>. A reference that this class misses escapes the check of the assembly.</para>
-/// <para>Compiler-generated types are walked too, because they hold the student's lambdas and async methods. Only their field declarations,
-/// and the compiler's storage for constant data, are left out.</para>
+/// <para>It walks code, signatures, attributes and base types with Mono.Cecil, and takes constructed types apart:
+/// <c>List&lt;Thread[]&gt;</c> counts as a use of both <c>List&lt;T&gt;</c> and <c>Thread</c>. A reference that this class misses escapes
+/// both lists.</para>
+/// <para>Compiler-generated types are walked too, because they hold the student's lambdas and async methods. Their field declarations are
+/// left out, and so is the generated class that stores constant data, such as the contents of array initializers.</para>
+/// <para>The assembly's own attributes and the instruction <c>calli</c> are left to <see cref="UnverifiableCode"/>. Custom modifiers, lists
+/// of explicit overrides, and attributes on type parameters are not examined.</para>
 /// </remarks>
 internal static class MemberUses
 {
     public static IEnumerable<MemberUse> FindIn(ModuleDefinition module) =>
-        module.GetTypes().Where(type => !Synthesized.IsConstantData(type)).SelectMany(FindIn);
+        module.GetTypes().Where(type => !Synthesized.IsConstantData(type)).SelectMany(UsesInType);
 
-    private static IEnumerable<MemberUse> FindIn(TypeDefinition type)
+    private static IEnumerable<MemberUse> UsesInType(TypeDefinition type)
     {
         var inDeclaration = type.Interfaces.Select(implemented => implemented.InterfaceType)
             .Concat(type.GenericParameters.SelectMany(Constraints))
             .Append(type.BaseType)
             .Where(reference => reference is not null)
             .SelectMany(Parts)
-            .Concat(Attributes(type))
+            .Concat(AttributesOf(type))
             .Select(part => new MemberUse(part, type));
-        var inMembers = type.Properties.SelectMany(property => Attributes(property).Select(part => new MemberUse(part, property)))
+        var inMembers = type.Properties.SelectMany(property => AttributesOf(property).Select(part => new MemberUse(part, property)))
             .Concat(type.Events.SelectMany(eventDefinition =>
-                Attributes(eventDefinition).Select(part => new MemberUse(part, eventDefinition))))
-            .Concat(type.Methods.SelectMany(FindIn));
-        // A field of a compiler-generated type holds a local variable. Its type is reported at the code that uses the field, which has a
-        // source position.
+                AttributesOf(eventDefinition).Select(part => new MemberUse(part, eventDefinition))))
+            .Concat(type.Methods.SelectMany(UsesInMethod));
+        // Skip the field declarations of a generated type, because they have no source position. ReferencesIn reports their types at the
+        // code that uses the fields.
         return Synthesized.IsGeneratedType(type)
             ? inDeclaration.Concat(inMembers)
-            : inDeclaration.Concat(type.Fields.SelectMany(FindIn)).Concat(inMembers);
+            : inDeclaration.Concat(type.Fields.SelectMany(UsesInField)).Concat(inMembers);
     }
 
-    private static IEnumerable<MemberUse> FindIn(FieldDefinition field) =>
-        Parts(field.FieldType).Concat(Attributes(field)).Select(part => new MemberUse(part, field));
+    private static IEnumerable<MemberUse> UsesInField(FieldDefinition field) =>
+        Parts(field.FieldType).Concat(AttributesOf(field)).Select(part => new MemberUse(part, field));
 
-    private static IEnumerable<MemberUse> FindIn(MethodDefinition method)
+    private static IEnumerable<MemberUse> UsesInMethod(MethodDefinition method)
     {
-        var signature = method.Parameters.SelectMany(parameter => Parts(parameter.ParameterType).Concat(Attributes(parameter)))
+        var signature = method.Parameters.SelectMany(parameter => Parts(parameter.ParameterType).Concat(AttributesOf(parameter)))
             .Concat(Parts(method.ReturnType))
-            .Concat(Attributes(method.MethodReturnType))
+            .Concat(AttributesOf(method.MethodReturnType))
             .Concat(method.GenericParameters.SelectMany(Constraints).SelectMany(Parts))
-            .Concat(Attributes(method))
+            .Concat(AttributesOf(method))
             .Select(part => new MemberUse(part, method));
-        return method.HasBody ? signature.Concat(Code(method)) : signature;
+        return method.HasBody ? signature.Concat(UsesInBody(method)) : signature;
     }
 
-    private static IEnumerable<MemberUse> Code(MethodDefinition method)
+    private static IEnumerable<MemberUse> UsesInBody(MethodDefinition method)
     {
         foreach (var instruction in method.Body.Instructions)
         {
-            foreach (var part in Operand(instruction, method.Body))
+            foreach (var part in ReferencesIn(instruction, method.Body))
                 yield return new MemberUse(part, method, instruction);
         }
 
@@ -65,7 +68,9 @@ internal static class MemberUses
         }
     }
 
-    private static IEnumerable<MemberReference> Operand(Instruction instruction, MethodBody body) => instruction.Operand switch
+    // Lists the types and members that an instruction uses. The order of the arms matters: a GenericInstanceMethod is a MethodReference,
+    // too.
+    private static IEnumerable<MemberReference> ReferencesIn(Instruction instruction, MethodBody body) => instruction.Operand switch
     {
         GenericInstanceMethod genericMethod =>
             genericMethod.GenericArguments.SelectMany(Parts)
@@ -75,8 +80,8 @@ internal static class MemberUses
         // only the type counts as used.
         MethodReference { DeclaringType: ArrayType array } => Parts(array),
         MethodReference method => TypeArgumentsOf(method.DeclaringType).Append(method),
-        // Such a field is usually a local variable that the compiler has moved into a closure or a state machine. Its type is reported
-        // where the variable gets its value, and not again at each read (ldfld).
+        // A field of a generated type is usually a local variable that the compiler has moved into a closure or a state machine. Report the
+        // variable's type where it gets its value, and not again at each read (ldfld).
         FieldReference field when Synthesized.IsGeneratedType(field.DeclaringType) =>
             instruction.OpCode.Code == Mono.Cecil.Cil.Code.Ldfld ? [] : Parts(field.FieldType),
         FieldReference field => TypeArgumentsOf(field.DeclaringType).Append(field),
@@ -97,10 +102,10 @@ internal static class MemberUses
         parameter.Constraints.Select(constraint => constraint.ConstraintType);
 
     // An attribute counts as a use of its constructor. Its arguments are ignored, because they have no effect without reflection.
-    private static IEnumerable<MemberReference> Attributes(ICustomAttributeProvider provider) =>
+    private static IEnumerable<MemberReference> AttributesOf(ICustomAttributeProvider provider) =>
         provider.CustomAttributes.Select(attribute => attribute.Constructor);
 
-    // Lists the types in the type arguments of a member's declaring type. The declaring type itself is checked along with the member.
+    // For a member of List<Thread>, this lists Thread. List<T> is left out, because the check of a member covers its declaring type.
     private static IEnumerable<MemberReference> TypeArgumentsOf(TypeReference declaring) => declaring switch
     {
         GenericInstanceType instance => instance.GenericArguments.SelectMany(Parts),
@@ -110,6 +115,8 @@ internal static class MemberUses
 
     /// <summary>Takes a type apart into the named types that it consists of, by unwrapping generic instantiations, arrays and
     /// pointers.</summary>
+    /// <remarks><see cref="TypeSpecification"/> is Cecil's base class for all such wrappers, so its arm must follow the specific
+    /// ones.</remarks>
     private static IEnumerable<MemberReference> Parts(TypeReference type) => type switch
     {
         GenericInstanceType instance => instance.GenericArguments.SelectMany(Parts).Append(instance.ElementType),

@@ -9,9 +9,14 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Maps an instruction or a member of a submission's assembly back to the student's sources, so that a violation found in the
 /// assembly can be reported with a file and a line.</summary>
-/// <remarks>Instructions are located through the <i>sequence points</i> of the debug symbols, each of which marks where the code of a
-/// statement begins. Declarations are located through Roslyn's compilation. Compiler-generated code may have no position, so a lookup falls
-/// back to the enclosing method, then to its type, and finally to the start of a file.</remarks>
+/// <remarks>
+/// <para>The assembly is seen through Mono.Cecil (<c>MethodDefinition</c>, <c>Instruction</c>), and the sources through Roslyn
+/// (<c>ISymbol</c>, <c>SyntaxNode</c>). A declaration is located by finding Roslyn's symbol of the same name.</para>
+/// <para>An instruction is located through the <i>sequence points</i> of the debug symbols, each of which marks where the code of a
+/// statement begins. A <i>hidden</i> sequence point marks code that belongs to no statement.</para>
+/// <para>Compiler-generated code may have no position, so a lookup falls back to the enclosing method, then to its type, and finally to the
+/// start of a file.</para>
+/// </remarks>
 internal sealed class SourceMap(CSharpCompilation compilation)
 {
     // A #line directive can make the debug symbols point anywhere, so sequence points are trusted only in files that have no such
@@ -65,8 +70,9 @@ internal sealed class SourceMap(CSharpCompilation compilation)
         return candidates.Find(candidate => ids.Contains(candidate.GetDocumentationCommentId() ?? "")) ?? candidates[0];
     }
 
-    // An instruction belongs to the last sequence point at or before it. An instruction without a statement is shown at the preceding
-    // statement, but its cause may be anywhere in the method, so its range is widened to all of the method's statements.
+    // An instruction belongs to the last sequence point at or before it. Code that the compiler has added is shown at the preceding
+    // statement, too. But its cause may be anywhere in the method, so its range is widened to all of the method's statements. Verifier then
+    // drops the finding if the check of the sources has reported the same mistake in that range.
     private static SourceSpan FindStatement(MethodDefinition method, List<SequencePoint> statements, Instruction at)
     {
         var span = SpanOfStatement(statements.LastOrDefault(point => point.Offset <= at.Offset) ?? statements[0]);
@@ -84,9 +90,9 @@ internal sealed class SourceMap(CSharpCompilation compilation)
     /// <summary>Finds the declaration of a member, or of the type around it if the compiler generated the member.</summary>
     private SourceSpan FindDeclaration(IMemberDefinition member)
     {
-        for (IMemberDefinition? at = member; at is not null; at = at.DeclaringType)
+        for (IMemberDefinition? current = member; current is not null; current = current.DeclaringType)
         {
-            if (FindSymbol(at) is { } symbol) return SpanOfDeclaration(symbol);
+            if (FindSymbol(current) is { } symbol) return SpanOfDeclaration(symbol);
         }
 
         return UnknownPlace();
@@ -98,7 +104,8 @@ internal sealed class SourceMap(CSharpCompilation compilation)
     {
         var submitted = compilation.SyntaxTrees.Select(tree => tree.FilePath).Where(path => path != RoslynCompiler.UsingsPath);
         string first = submitted.Min(StringComparer.Ordinal) ?? RoslynCompiler.UsingsPath;
-        return new SourceSpan(new SourceLocation(first, 1, 1), new SourceLocation(first, 1, 1), new SourceLocation(first, 1, 2));
+        return new SourceSpan(
+            Shown: new SourceLocation(first, 1, 1), Start: new SourceLocation(first, 1, 1), End: new SourceLocation(first, 1, 2));
     }
 
     private static bool HasLineDirective(SyntaxTree tree) => tree.GetRoot() is { ContainsDirectives: true } root
@@ -111,9 +118,9 @@ internal sealed class SourceMap(CSharpCompilation compilation)
         var location = symbol.Locations.First(location => location.IsInSource);
         // For a backing field, use the declaration of its property or event.
         var node = (symbol as IFieldSymbol)?.AssociatedSymbol is { } owner ? Declaration(owner) : Declaration(symbol);
-        var name = location.GetLineSpan();
-        var span = node is null ? name : node.SyntaxTree.GetLineSpan(Head(node));
-        return SpanOfLines(span) with { Shown = LocationOf(name.Path, name.StartLinePosition) };
+        var nameSpan = location.GetLineSpan();
+        var span = node is null ? nameSpan : node.SyntaxTree.GetLineSpan(SpanWithoutBody(node));
+        return SpanOfLines(span) with { Shown = LocationOf(nameSpan.Path, nameSpan.StartLinePosition) };
     }
 
     private static SyntaxNode? Declaration(ISymbol symbol) => symbol.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() switch
@@ -124,7 +131,7 @@ internal sealed class SourceMap(CSharpCompilation compilation)
     };
 
     // Returns a declaration without its body, whose statements have their own positions.
-    private static TextSpan Head(SyntaxNode node)
+    private static TextSpan SpanWithoutBody(SyntaxNode node)
     {
         var body = node.ChildNodesAndTokens().FirstOrDefault(child => child.Kind()
             is SyntaxKind.Block or SyntaxKind.ArrowExpressionClause or SyntaxKind.AccessorList or SyntaxKind.OpenBraceToken);

@@ -9,8 +9,9 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Checks a submission's sources with the same Roslyn analyzers and the same list of banned APIs as a student's build.</summary>
-/// <remarks>A student controls their own build and could turn the analyzers off, so the grader runs them again. It also counts suppressed
-/// diagnostics: a pragma or an attribute can silence a warning, but not a violation.</remarks>
+/// <remarks>A student controls their own build and could turn the analyzers off, so the grader runs them again. A diagnostic is either a
+/// <i>violation</i>, which keeps the submission from running, or a warning, which doesn't affect the grade. A pragma or an attribute may
+/// silence a warning, but a suppressed violation still counts.</remarks>
 internal static class SourceRules
 {
     // An analyzer that is added to Labs.Analyzers doesn't run in the grader until it is listed here.
@@ -36,12 +37,14 @@ internal static class SourceRules
     {
         var analyzerCrashes = new ConcurrentQueue<SourceProblem>();
         var options = new CompilationWithAnalyzersOptions(
+            // The banned API analyzer reads its list from an "additional file", and a BanList is one.
             new AnalyzerOptions([bans]),
-            (fault, analyzer, _) => analyzerCrashes.Enqueue(WarnOfCrashOrThrow(fault, analyzer, compilation)),
+            onAnalyzerException: (fault, analyzer, _) => analyzerCrashes.Enqueue(WarnOfCrashOrThrow(fault, analyzer, compilation)),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false,
             reportSuppressedDiagnostics: true);
         return compilation.WithAnalyzers(Analyzers, options).GetAnalyzerDiagnosticsAsync(cancel).GetAwaiter().GetResult()
+            // Keep the uses of banned APIs, and the diagnostics of our own analyzers, whose ids all begin with LABS.
             .Where(found => found.Id == BanList.Rule || found.Id.StartsWith("LABS", StringComparison.Ordinal))
             .Where(found => !(found.IsSuppressed && Rules.IsWarning(found.Id)))
             .Select(ProblemOf)
@@ -52,8 +55,9 @@ internal static class SourceRules
     public static SourceProblem ProblemOf(Diagnostic found) =>
         SourceProblem.OfRule(SourceLocation.Of(found), found.Id, found.GetMessage()) with { Excerpt = SourceExcerpt.Of(found.Location) };
 
-    // Handles an exception in an analyzer. An analyzer that only warns must not prevent a grade, even if it has a bug, so its crash becomes
-    // a warning. If any other analyzer crashes, a violation may have gone unnoticed, so that is an error of the grader.
+    // Handles an exception in an analyzer. An analyzer that only warns, as judged by its first rule, must not prevent a grade. So its crash
+    // becomes a warning, at an arbitrary position. If any other analyzer crashes, a violation may have gone unnoticed, so that is an error
+    // of the grader.
     private static SourceProblem WarnOfCrashOrThrow(Exception fault, DiagnosticAnalyzer analyzer, Compilation compilation) =>
         analyzer.SupportedDiagnostics[0] is var rule && Rules.IsWarning(rule.Id)
             ? new SourceProblem(

@@ -5,17 +5,21 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Recognizes code that the C# compiler generates, so that the check of a submission's assembly doesn't blame the student for
 /// it.</summary>
-/// <remarks>Ordinary C# compiles to calls of APIs that students may not call themselves. For example, <c>await</c> calls <c>GetResult</c>,
-/// and <c>lock</c> calls <c>Monitor.Enter</c>. Whatever is recognized here is exempt from some checks of the assembly, so keep the
-/// conditions narrow.</remarks>
+/// <remarks>
+/// <para>Ordinary C# compiles to calls of APIs that students may not call themselves. For example, <c>await</c> calls <c>GetResult</c>, and
+/// <c>lock</c> calls <c>Monitor.Enter</c>. If the grader refuses such code over an API that the sources never name, add the API to one of
+/// the two sets below. They hold <i>documentation ids</i>, the names that symbols have in XML documentation files.</para>
+/// <para>Keep the conditions narrow. A generated use is exempt from the lists of banned and allowed APIs, and a generated type may have
+/// mutable static fields. The class with constant data is not searched for forbidden APIs or unsafe code at all.</para>
+/// </remarks>
 internal static class Synthesized
 {
-    private const string DataType = "<PrivateImplementationDetails>";
+    private const string ConstantDataTypeName = "<PrivateImplementationDetails>";
     private const string FileHashPrefix = ">F";
     private const int FileHashLength = 64;
 
-    // The documentation ids of banned members that the compiler calls for await, lock, typeof, new T(), initializers, ranges and iterators.
-    // They are exempt wherever they occur in the assembly. Only the check of the sources catches a student who calls them directly.
+    // Banned members that the compiler calls for await, lock, typeof, new T(), initializers, ranges and iterators. They are exempt wherever
+    // they occur in the assembly. Only the check of the sources catches a student who calls them directly.
     private static readonly FrozenSet<string> Members = FrozenSet.ToFrozenSet(
     [
         "M:System.Runtime.CompilerServices.TaskAwaiter.GetResult",
@@ -38,7 +42,7 @@ internal static class Synthesized
 
     // Banned members that a record's generated GetHashCode calls. They are exempt only in methods without source lines, which the student
     // can't have written.
-    private static readonly FrozenSet<string> CalledInRecords = FrozenSet.ToFrozenSet(
+    private static readonly FrozenSet<string> ExemptWithoutSourceLines = FrozenSet.ToFrozenSet(
     [
         "M:System.Object.GetHashCode",
         "M:System.Collections.Generic.EqualityComparer`1.GetHashCode(`0)",
@@ -60,16 +64,17 @@ internal static class Synthesized
     /// <summary>Whether a type is, or is nested in, the class in which the compiler stores constant data, such as the contents of array
     /// initializers.</summary>
     public static bool IsConstantData(TypeReference type) =>
-        (type.Name.StartsWith(DataType, StringComparison.Ordinal) && !IsFileLocal(type.Name))
+        (type.Name.StartsWith(ConstantDataTypeName, StringComparison.Ordinal) && !IsFileLocal(type.Name))
         || (type.DeclaringType is { } outer && IsConstantData(outer));
 
     /// <summary>Whether a reference is one that the compiler generates for ordinary code, and that is therefore allowed.</summary>
     public static bool IsGeneratedUse(MemberUse use)
     {
-        // The reference is in the declaration of a generated type, such as the attribute that gives the length of an inline array.
+        // Allow any reference in the declaration of a generated type, such as the attribute that gives the length of an inline array.
+        // use.At is the instruction with the reference, and is null for a declaration.
         if (use.At is null && use.Within is TypeDefinition type && IsGeneratedType(type)) return true;
         return DocumentationId.Of(use.Member)
-            .Any(id => Members.Contains(id) || (CalledInRecords.Contains(id) && HasNoSourceLines(use.Within)));
+            .Any(id => Members.Contains(id) || (ExemptWithoutSourceLines.Contains(id) && HasNoSourceLines(use.Within)));
     }
 
     private static bool HasNoSourceLines(IMemberDefinition within) =>

@@ -14,12 +14,14 @@ namespace Labs.Grader.Submissions;
 /// </remarks>
 internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, SourceMap map)
 {
-    // Entries in the list of banned APIs, whose messages are reused for explicit layouts and module initializers.
+    // The ids of two entries in the list of banned APIs. Explicit layouts and module initializers are reported with the messages of these
+    // entries.
     private const string InteropBanId = "N:System.Runtime.InteropServices";
     private const string ModuleInitializerBanId = "T:System.Runtime.CompilerServices.ModuleInitializerAttribute";
 
     public IEnumerable<AssemblyProblem> Check()
     {
+        // Skip the class in which the compiler stores the bytes of array initializers. It is not the student's code.
         var types = module.GetTypes().Where(type => !Synthesized.IsConstantData(type)).ToList();
         return CheckAssemblyAttributes()
             .Concat(types.SelectMany(Check))
@@ -32,7 +34,7 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         // the problem is attributed to the first type, <Module>.
         bool isUnsafe = module.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "UnverifiableCodeAttribute")
             || module.Assembly.HasSecurityDeclarations;
-        if (isUnsafe) yield return Forbidden(module.Types[0], null, ForbiddenConstructs.UnsafeCode);
+        if (isUnsafe) yield return Forbidden(module.Types[0], at: null, ForbiddenConstructs.UnsafeCode);
         foreach (var attribute in module.Assembly.CustomAttributes.Select(attribute => attribute.AttributeType))
         {
             var from = map.FindAttribute(attribute);
@@ -40,6 +42,7 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
             // student could declare their own.
             if (attribute.Name == "IgnoresAccessChecksToAttribute")
                 yield return AssemblyProblem.Forbidden(from, ForbiddenConstructs.ForeignInternals);
+            // The general search for banned APIs (MemberUses) doesn't visit the assembly's own attributes, so look them up here.
             if (bans.Find(attribute) is { } banned) yield return bans.Problem(from, banned, map.Compilation);
         }
     }
@@ -49,14 +52,14 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         // An explicit layout can overlap fields, and so reinterpret memory as another type.
         if (type.IsExplicitLayout && type.HasFields) yield return Banned(type, InteropBanId);
         foreach (var field in type.Fields.Where(field => IsUnsafe(field.FieldType)))
-            yield return Forbidden(field, null, ForbiddenConstructs.UnsafeCode);
+            yield return Forbidden(field, at: null, ForbiddenConstructs.UnsafeCode);
     }
 
     private IEnumerable<AssemblyProblem> Check(MethodDefinition method)
     {
-        if (IsExternal(method)) yield return Forbidden(method, null, ForbiddenConstructs.ExternalCode);
-        if (IsFinalizer(method)) yield return Forbidden(method, null, ForbiddenConstructs.Finalizer);
-        if (HasUnsafeSignature(method)) yield return Forbidden(method, null, ForbiddenConstructs.UnsafeCode);
+        if (IsExternal(method)) yield return Forbidden(method, at: null, ForbiddenConstructs.ExternalCode);
+        if (IsFinalizer(method)) yield return Forbidden(method, at: null, ForbiddenConstructs.Finalizer);
+        if (HasUnsafeSignature(method)) yield return Forbidden(method, at: null, ForbiddenConstructs.UnsafeCode);
         if (!method.HasBody) yield break;
         // The static constructor of <Module> calls each method that is marked [ModuleInitializer]. Report those methods.
         if (method.DeclaringType.Name == "<Module>")
@@ -68,7 +71,7 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         foreach (var instruction in method.Body.Instructions)
         {
             if (IsUnsafe(instruction)) yield return Forbidden(method, instruction, ForbiddenConstructs.UnsafeCode);
-            // A finalizer was already reported above, so don't also report its call of the base class's finalizer.
+            // Report calls of Object.Finalize, except in a finalizer, which was already reported above.
             if (!IsFinalizer(method) && instruction.Operand is MethodReference { Name: "Finalize", HasParameters: false } called
                 && called.DeclaringType.FullName == "System.Object")
                 yield return Forbidden(method, instruction, ForbiddenConstructs.Finalizer);
@@ -87,6 +90,7 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         method is { Name: "Finalize", IsVirtual: true, IsNewSlot: false, HasParameters: false }
         || method.Overrides.Any(overridden => overridden.FullName == "System.Void System.Object::Finalize()");
 
+    // Also checks the local variables. VarArg stands for __arglist, and a pinned variable for a 'fixed' statement.
     private static bool HasUnsafeSignature(MethodDefinition method) =>
         method.CallingConvention == MethodCallingConvention.VarArg
         || IsUnsafe(method.ReturnType)
@@ -106,8 +110,9 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
     private static bool IsUnsafe(Instruction instruction) =>
         instruction.OpCode.Code is Code.Calli or Code.Jmp or Code.Arglist or Code.Mkrefany or Code.Refanyval or Code.Refanytype;
 
+    // Reports a construct at the source position of the instruction, or at the declaration of "within" if "at" is null.
     private AssemblyProblem Forbidden(IMemberDefinition within, Instruction? at, string text) =>
         AssemblyProblem.Forbidden(map.Find(within, at), text);
 
-    private AssemblyProblem Banned(IMemberDefinition within, string id) => bans.Problem(map.Find(within, null), id, map.Compilation);
+    private AssemblyProblem Banned(IMemberDefinition within, string id) => bans.Problem(map.Find(within, at: null), id, map.Compilation);
 }

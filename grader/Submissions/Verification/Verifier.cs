@@ -26,6 +26,7 @@ internal static class Verifier
         var bans = BanList.Read();
         var allowed = AllowList.Read();
         var inAssembly = Task.Run(() => AssemblyRules.Check(submission, bans, allowed), cancel);
+        // Only the check of the sources yields warnings. Everything that is found in the assembly is a violation.
         var inSources = SourceRules.Check(submission.Compilation, bans, cancel).ToList();
         var violations = Merge(inSources.FindAll(found => !Rules.IsWarning(found.Rule)), inAssembly.GetAwaiter().GetResult());
         var warnings = inSources.Where(found => Rules.IsWarning(found.Rule));
@@ -33,14 +34,16 @@ internal static class Verifier
             [.. violations.Select(WithExcerpt)],
             [.. warnings.OrderBy(warning => warning.Location).ThenBy(warning => warning.Message, StringComparer.Ordinal)]);
 
+        // The excerpt is the line of code that is shown under the message. Findings in the assembly don't have one yet.
         SourceProblem WithExcerpt(SourceProblem found) =>
             found with { Excerpt = found.Excerpt ?? SourceExcerpt.Of(submission.Compilation, found.Location) };
     }
 
-    // Removes duplicates. Messages about one mistake can differ, so violations are compared by their Fix, the advice on what to use
-    // instead: two violations at the same place with the same fix are the same mistake.
+    // Merges the violations of both checks, and removes duplicates. Messages about one mistake can differ, so violations are compared by
+    // their Fix, the advice on what to use instead: two violations at the same place with the same fix are the same mistake.
     private static List<SourceProblem> Merge(List<SourceProblem> inSources, IEnumerable<AssemblyProblem> inAssembly)
     {
+        // Of several messages about one mistake in the sources, keep the shortest.
         var shortestAtEachPosition = inSources.OrderBy(violation => violation.Message.Length)
             .DistinctBy(violation => (violation.Location, violation.Fix));
         // Add what only the assembly reveals. One statement may compile to several references with the same fix, so keep one for each line.
@@ -48,7 +51,7 @@ internal static class Verifier
             .Select(found => found.Problem)
             .DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Fix));
         var sorted = shortestAtEachPosition.Concat(onlyInAssembly).OrderBy(violation => violation.Location);
-        // A line that repeats a mistake is reported once.
+        // If a line has the very same violation in several columns, keep only the first.
         return [.. sorted.DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Message, violation.Fix))];
 
         // A finding in the sources has an exact position, but a finding in the assembly only the range of its statement or declaration. So
