@@ -24,7 +24,7 @@ internal static class CommandLine
     /// <returns>The process's exit status.</returns>
     public static int Run(string[] arguments, CommandContext context)
     {
-        // Fit the output to the terminal's width.
+        // InWindow makes the output wrap at the terminal's width.
         context = context.InWindow();
         try
         {
@@ -58,17 +58,18 @@ internal static class CommandLine
         }
         catch (UnauthorizedAccessException error)
         {
-            // For example, a Mac's user may not have allowed the terminal to read the folder of downloads.
+            // For example, macOS may not allow the terminal to read the Downloads folder.
             return Fail($"{error.Message.TrimEnd('.')}; allow it, or name another folder", ExitStatus.WrongInput);
         }
         catch (Exception error)
         {
+            // Any other exception is a bug, and is printed with its stack trace. Explain returns null unless the cause is a full disk.
             return Fail(FullDisk.Explain(error) ?? $"the grader failed: {error}", ExitStatus.GraderFailed);
         }
 
         int Fail(string message, int status)
         {
-            // A compiler's message may quote a student's text, which may contain control characters.
+            // A compiler's message may quote a student's text, so make any control characters safe, and limit the length.
             context.Error.WriteLine($"labs: {PlainText.Lines(message, MessageLengthMax)}");
             return status;
         }
@@ -79,6 +80,7 @@ internal static class CommandLine
         var root = new RootCommand("Grades labs in distributed systems.");
         var audiences = Audience.All(context);
         foreach (var command in Audience.CommandsOf(audiences)) root.Add(command);
+        // Replace the default 'labs --help' with an overview that groups the commands by audience, such as students or instructors.
         root.Options.OfType<HelpOption>().Single().Action = new Overview(audiences, () => IsInHandout(context));
         return root;
     }
@@ -92,8 +94,8 @@ internal static class CommandLine
         return [rest[0], "--help"];
     }
 
-    // Whether the command runs in a handout, the repository that students get. A handout uses Labs as packages, and so has a file with
-    // their version. An instructor's repository may use the packages too, but only that repository has Instructor.props.
+    // Whether the command runs in a handout, the repository that students get. A handout uses Labs as NuGet packages, whose version
+    // VersionIn finds. An instructor's repository may use the packages too, but is the only kind that has Instructor.props.
     private static bool IsInHandout(CommandContext context) => LabCatalog.Find(context).Root is var root
         && CourseLayout.VersionIn(root) is not null && !File.Exists(Path.Combine(root, "Instructor.props"));
 
@@ -142,12 +144,13 @@ internal static class CommandLine
             throw new InputException(ExplainUnknown(parsed.CommandResult.Command, unknown));
     }
 
-    private static string ExplainParseError(ParseResult parsed, string[] arguments, CommandGuesser meant)
+    private static string ExplainParseError(ParseResult parsed, string[] arguments, CommandGuesser guesser)
     {
         var command = parsed.CommandResult.Command;
         if (parsed.UnmatchedTokens is [var unknown, ..])
         {
-            return meant.GuessCommandLine(arguments) is { } guess
+            // The guesser tries to repair the whole line. For example, 'test raft 3A' becomes 'grade raft --part A'.
+            return guesser.GuessCommandLine(arguments) is { } guess
                 ? $"{DescribeUnknown(command, unknown)}; did you mean this?\n  {guess}"
                 : ExplainUnknown(command, unknown);
         }
@@ -165,7 +168,7 @@ internal static class CommandLine
         return command is RootCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
     }
 
-    // Suggests a similar option or command, or else points to the help. FindSynonym maps other tools' words for a command to ours.
+    // Suggests a similar option or command, or else points to the help. FindSynonym maps other tools' words, as in 'test' to 'grade'.
     private static string Hint(Command command, string word)
     {
         string help = SeeHelp(command);

@@ -10,9 +10,14 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs copies LAB DIR --out DIR</c>, a plagiarism check that writes HTML pages about the most similar pairs of
 /// submissions.</summary>
-/// <remarks>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
-/// reformatting. Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each
-/// other, with any outside work from <c>--against</c>, and with the course's own solutions.</remarks>
+/// <remarks>
+/// <para>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and reformatting.
+/// Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each other, with any
+/// outside work from <c>--against</c>, and with the course's own solutions.</para>
+/// <para>DIR is the folder or archive with the whole class's work, usually downloaded from a learning platform such as Canvas. It is
+/// imported by the same code as for <c>labs batch</c>, which grades a class. That code expects a <see cref="ResultsFolder"/>, so the output
+/// folder is treated as one, although it holds no grades.</para>
+/// </remarks>
 internal sealed class CopiesCommand(CommandContext context)
     : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and layout differ.")
 {
@@ -20,7 +25,7 @@ internal sealed class CopiesCommand(CommandContext context)
     private const int PagesMax = 50;
     private const int PercentMin = 20;
 
-    private readonly Argument<string> _class = new("DIR") { Description = "The submissions of the class, as for 'labs batch'" };
+    private readonly Argument<string> _download = new("DIR") { Description = "The submissions of the class, as for 'labs batch'" };
     private readonly Option<string> _out = new("--out") { HelpName = "DIR", Description = "The folder for the pages", Required = true };
     private readonly ClassOptions _classOptions = new();
     private readonly Option<string[]> _against = Inputs.Values(
@@ -29,32 +34,37 @@ internal sealed class CopiesCommand(CommandContext context)
     private readonly Option<string?> _sources = Inputs.Value(
         "--sources", "DIR", "Also write the lab's files of each submission to this folder, for other tools such as JPlag");
 
-    protected override Symbol[] Symbols => [LabArgument, _class, _out, _against, _sources, .. _classOptions.All];
+    protected override Symbol[] Symbols => [LabArgument, _download, _out, _against, _sources, .. _classOptions.All];
 
     protected override int Run(ParseResult parsed)
     {
-        string name = parsed.GetRequiredValue(LabArgument);
-        Catalog.Require(name);
-        var lab = Catalog.LabOf(name);
+        string labName = parsed.GetRequiredValue(LabArgument);
+        Catalog.Require(labName);
+        var lab = Catalog.LabOf(labName);
         var results = new ResultsFolder(Context.PathOf(parsed.GetRequiredValue(_out)));
+        // A batch keeps its own pages and copies of submissions in its folder, and this command could overwrite them.
         if (results.HasBatch)
             throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
         var skeletonHashes = Fingerprints.HashAllPieces(skeleton);
-        // Only this lab's files are compared. Naming all earlier labs in withReference means that a submission needn't contain them.
-        var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(name, Catalog.Labs()))
+        // The settings say how to import the class: its roster (the list of students), its platform, and so on. The import would require
+        // each submission to contain the earlier labs that this lab builds on. Only this lab's files are compared, so withReference waives
+        // that requirement.
+        var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(labName, Catalog.Labs()))
             .WithLab(Catalog, lab, withReference: lab.BuildsOn);
         ComparedSubmission[] submissions =
         [
-            .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_class)), results, settings, skeletonHashes),
-            // IsFromOutsideClass marks outside work as a possible source of copies that is not itself under suspicion.
+            .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_download)), results, settings, skeletonHashes),
+            // Outside work may have been copied, but is not itself under suspicion. This class's roster and platform don't apply to it.
+            // Name appears on the pages, and Folder is the subfolder for --sources. The prefix separates both from the class's names.
             .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
                let prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
-               from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
-               select old with { Name = $"{prefix}/{old.Name}", Folder = $"{prefix}-{old.Folder}", IsFromOutsideClass = true },
+               from other in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
+               select other with { Name = $"{prefix}/{other.Name}", Folder = $"{prefix}-{other.Folder}", IsFromOutsideClass = true },
         ];
         var solutions = ReadSolutions(lab, skeletonHashes);
         var pairs = SimilarPair.RankPairs(submissions, solutions);
+        // The most similar pairs come first, so the first pageCount pairs are those that get a page.
         int pageCount = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
         OutputFile.CreateFolder(results.Folder);
         for (int i = 0; i < pageCount; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
@@ -71,21 +81,26 @@ internal sealed class CopiesCommand(CommandContext context)
         return ExitStatus.Passed;
     }
 
+    // Imports and fingerprints the submissions in a folder or archive. A submission that can't be read is reported and skipped.
     private IEnumerable<ComparedSubmission> Read(
         Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> skeletonHashes)
     {
         var (_, listing, authorship) = ClassImport.Read(folder, results.Layout, settings);
+        // Some submissions can't be read in place, such as those inside an archive. Their paths point to copies in the output folder, which
+        // exist only after this call.
         listing.Unpacker.WriteCopies();
         foreach (var submission in listing.Submissions)
         {
-            // A submission may have several versions, such as uploads. Take the first that is readable and differs from the skeleton, or
-            // else the default version.
-            var work = submission.Candidates.FirstOrDefault(one => one is { Refusal: null, IsUnchanged: false }, submission.DefaultVersion);
+            // A student may have handed in several versions, and Candidates lists them, the latest first. Take the first that is readable
+            // (has no Refusal) and differs from the skeleton.
+            var version = submission.Candidates
+                .FirstOrDefault(candidate => candidate is { Refusal: null, IsUnchanged: false }, submission.DefaultVersion);
             IReadOnlyList<SourceFile> files;
             try
             {
-                if (work.Refusal is { } refusal) throw new InputException(refusal);
-                files = new SubmissionChoice(Catalog, work.Path, WithReference: []).Read(lab).Files;
+                if (version.Refusal is { } refusal) throw new InputException(refusal);
+                // This reads only this lab's files, so no earlier lab needs a replacement.
+                files = new SubmissionChoice(Catalog, version.Path, WithReference: []).Read(lab).Files;
             }
             catch (InputException error)
             {
@@ -95,21 +110,22 @@ internal sealed class CopiesCommand(CommandContext context)
 
             var authors = authorship.StudentsOf(submission);
             string names = authors.Count == 0 ? "" : $" ({string.Join("; ", authors.Select(author => author.Name))})";
-            // Submissions of the same group are not compared, because a team may share code. Several course sections may each have a 'Team
-            // 1', so such a name is qualified with its section. A submission without a group gets a unique group below.
+            // The roster's group is the student's team. Submissions of the same group are not compared, because a team may share code.
+            // The Monday and Tuesday sections of a course may each have a 'Team 1', so an ambiguous name is qualified with its section.
             string? group = authors.Where(author => author.Group.Length > 0)
                 .Select(author => authorship.Roster.TeamsCalled(author.Group).Count > 1 ? $"{author.Section}/{author.Group}" : author.Group)
                 .FirstOrDefault();
+            // A submission without a team gets a group of its own.
             yield return new ComparedSubmission(
-                submission.Name + names, group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, skeletonHashes))
+                submission.Name + names, Group: group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, skeletonHashes))
             {
                 Folder = submission.Name,
             };
         }
     }
 
-    // Reads the reference solution and its correct variants, which the mutant bank keeps. Students could copy these, because anyone who can
-    // read the repository of Labs has them.
+    // Reads the reference solution and its variants, the other correct solutions with which the lab's author checks the tests. Students
+    // could copy these, because anyone who can read the repository of Labs has them.
     private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> skeletonHashes)
     {
         List<ComparedSubmission> solutions = [];
@@ -128,9 +144,10 @@ internal sealed class CopiesCommand(CommandContext context)
         return solutions;
 
         void Add(string name, IReadOnlyList<SourceFile> files) =>
-            solutions.Add(new(name, name, files, new Fingerprints(files, skeletonHashes)));
+            solutions.Add(new(name, Group: name, files, new Fingerprints(files, skeletonHashes)));
     }
 
+    // Exports the sources for --sources.
     private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)
     {
         foreach (var submission in submissions) OutputFile.WriteAll(folder.Combine("submissions", submission.Folder), submission.Files);

@@ -10,11 +10,12 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs course FILE --out DIR</c>, which combines the results of several labs into each student's total for the
 /// course.</summary>
 /// <remarks>
-/// <para>The command grades nothing. FILE lists each lab's weight and the results folder that <c>labs batch</c> wrote for it.
-/// <see cref="CourseGradebook"/> computes the totals, and spends each student's free late days. The totals go into <c>totals.csv</c>, and
-/// optionally into a copy of a <i>grade file</i>, a gradebook that was exported from a platform such as Canvas.</para>
-/// <para>The output folder remembers the options, so a later run needn't repeat them. All input is checked before anything is
-/// written.</para>
+/// <para>The command grades nothing. Each lab was graded earlier by a <i>batch</i> (<c>labs batch</c>, which grades a whole class), and
+/// FILE lists each lab's weight and the batch's results folder. <see cref="CourseGradebook"/> computes the totals, and spends each
+/// student's free late days. The totals go into <c>totals.csv</c>, and optionally into a copy of a <i>grade file</i>, a gradebook that was
+/// exported from a platform such as Canvas.</para>
+/// <para>The output folder remembers the options, so a later run needn't repeat them. Add any new option that should be remembered to the
+/// list in <see cref="Run"/>. All input must be checked before anything is written.</para>
 /// </remarks>
 internal sealed class CourseCommand(CommandContext context)
     : LabsCommand(context, "course", "Adds up the results of several labs, with weights and shared late days.")
@@ -55,24 +56,28 @@ internal sealed class CourseCommand(CommandContext context)
     {
         var course = Context.PathOf(parsed.GetRequiredValue(_course));
         var folder = Context.PathOf(parsed.GetRequiredValue(_out));
-        if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
+        if (new ResultsFolder(folder).HasBatch)
+            throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
 
         var options = new RememberedOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn, _encoding], paths: [_gradeFile]);
-        var completed = UseEncodingOf(options.AddRemembered(parsed, [course.Shown], parsed.GetValue(_forget) ?? []));
-        // A path carries the text encoding of its files. Resolve both paths again, because --encoding may be among the remembered options.
+        // Parse the command line again, with the options of the last run that were neither given again nor switched off with --forget.
+        // UseEncodingOf stores the resulting --encoding in Context.
+        var completed = UseEncodingOf(options.AddRemembered(parsed, arguments: [course.Shown], parsed.GetValue(_forget) ?? []));
+        // A UserPath carries the encoding that Context had when the path was resolved. So resolve both paths again, from the text that the
+        // user typed (Shown).
         (course, folder) = (Context.PathOf(course.Shown), Context.PathOf(folder.Shown));
         var totals = AddUp(course, completed);
         var changes = Write(totals, folder, inputs: [course, PathOf(completed, _gradeFile)]);
         options.Save(completed);
 
-        Report(totals, changes, course, folder);
+        ReportAndRegister(totals, changes, course, folder);
         return ExitStatus.Passed;
     }
 
     // Writes the files, and returns the lines that say which totals have changed since the last run.
     private static IEnumerable<string> Write(Totals totals, UserPath folder, UserPath?[] inputs)
     {
-        // Never overwrite an input, be it this command's own or a file that a lab's batch has read, such as its roster.
+        // Never overwrite an input: neither this command's own, nor a file that a lab's batch has read, such as the list of students.
         var batchInputs = totals.Labs.Select(lab => lab.Results).OfType<ResultsFolder>().SelectMany(lab => BatchInputs.FilesOf(lab.Folder));
         UserPath[] allInputs = [.. inputs.OfType<UserPath>(), .. batchInputs];
         string?[] names = [TotalsName, ResultsLayout.Options, totals.GradeFile?.Name];
@@ -86,6 +91,7 @@ internal sealed class CourseCommand(CommandContext context)
         string table = totals.Gradebook.ToCsv();
         OutputFile.Write(path, Encoding.UTF8.GetBytes(table));
         if (totals.GradeFile is { } filled) OutputFile.Write(folder.Combine(filled.Name), filled.Content);
+        // "total" is the heading of the column to compare.
         return ClassChanges.Between(previousTable, table, scores: "total");
     }
 
@@ -102,10 +108,12 @@ internal sealed class CourseCommand(CommandContext context)
         var gradeFile = problems.Try(
             () => GradeFile.Read(gradePath, new LabNames(TotalAssignment, Catalog.Labs()), parsed.GetValue(_gradeColumn)));
         var labs = CourseFile.Read(course, problems);
+        // Reports a problem if the labs' cutoffs leave students no way to spend their late days.
         UnspendableDays.Check(labs, lateDays, problems);
 
-        // Find each lab's own column in the grade file, where staff may have changed a score or excused a student. If gradeFile is null
-        // because the column for the totals is unclear, read the sheet anyway, so that the same message can report these columns too.
+        // Besides the column for the totals, the grade file may have a column for each lab, where staff may have changed a score or excused
+        // a student. Assign finds those columns. gradeFile is null if reading it failed above, for example because the column for the
+        // totals is unclear. Then read the bare table, so that problems with the labs' columns are reported in the same run.
         if (gradePath is not null && problems.Try(() => gradeFile?.Sheet ?? GradeSheet.Recognize(Table.Read(gradePath))) is { } sheet)
             labs = problems.Try(() => LabColumns.Assign(labs, sheet, gradePath, problems)) ?? labs;
 
@@ -115,12 +123,13 @@ internal sealed class CourseCommand(CommandContext context)
     }
 
     // Prints the notes and warnings, and also records in each lab's results folder that these totals depend on it.
-    private void Report(Totals totals, IEnumerable<string> changes, UserPath course, UserPath folder)
+    private void ReportAndRegister(Totals totals, IEnumerable<string> changes, UserPath course, UserPath folder)
     {
         var (labs, gradebook, filled) = totals;
         var path = folder.Combine(TotalsName);
         foreach (string note in gradebook.Notes().Concat(filled?.Notes ?? []).Concat(filled?.Problems ?? [])) Context.Print(note);
         foreach (string change in changes) Context.Print(change);
+        // Warn of grade files that earlier runs have left in the output folder.
         foreach (string note in new ResultsFolder(folder).OutdatedGradeFiles(filled)) Context.Print(note);
         foreach (var results in labs.Select(lab => lab.Results).OfType<ResultsFolder>())
         {
@@ -129,6 +138,7 @@ internal sealed class CourseCommand(CommandContext context)
         }
 
         Context.Print($"{path} has the totals.");
+        // Warn if two rows of FILE count the same part of a lab.
         foreach (string line in RepeatedParts.Warning(gradebook.Repeats, course)) Context.Print(line);
     }
 
@@ -136,6 +146,7 @@ internal sealed class CourseCommand(CommandContext context)
     // an edited comment, or with a new release after the lab's deadline.
     private void WarnOfChangedSuite(ResultsFolder results)
     {
+        // The history has an entry for each release and version of the tests that graded into this folder. Suite is the hash of the tests.
         string lab = results.SettingsHistory[0].Lab;
         string folder = Path.Combine(Catalog.LabsFolder, lab);
         if (!Directory.Exists(Path.Combine(folder, "tests"))) return;
@@ -149,6 +160,7 @@ internal sealed class CourseCommand(CommandContext context)
     {
         try
         {
+            // A shared lock is enough, because no grades are changed. Taking it throws if a conflicting command is using the folder.
             using var folderLock = new ResultsLock(results.Folder, isShared: true);
             new OutputLog(results).RecordTotalsFile(totals);
         }

@@ -6,9 +6,15 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs debug</c>, which prepares a student's last failed trial for a debugger.</summary>
-/// <remarks>The command starts no debugger. Failure reports save their trials in <see cref="ShownTrialStore"/>, and the debugged program
-/// later reads its trial from there. This command prints which trial that is. With <c>--event</c>, it saves an event to stop at, by its
-/// number in the run's <i>picture</i> (its HTML diagram). With <c>--build</c>, it builds the program to debug.</remarks>
+/// <remarks>
+/// <para>The command starts no debugger. A debugging session has three steps:</para>
+/// <list type="number">
+/// <item>A command such as <c>labs grade</c> shows a failure, and saves its trial in a file (<see cref="ShownTrialStore"/>).</item>
+/// <item>This command prints which trial will be debugged. With <c>--event</c>, it also saves a <i>stop</i>: an event before which to
+/// break, by its number in the run's <i>picture</i> (its HTML diagram). With <c>--build</c>, it builds the program to debug.</item>
+/// <item>The student's IDE starts that program or one of the lab's tests, which reads the saved trial and runs it.</item>
+/// </list>
+/// </remarks>
 internal sealed class DebugCommand(CommandContext context)
     : LabsCommand(context, "debug", "Shows how to run your last failed trial in a debugger.")
 {
@@ -22,11 +28,12 @@ internal sealed class DebugCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        var shown = new ShownTrialStore(Catalog.Root);
-        var last = shown.Last() ?? throw new InputException(
+        var store = new ShownTrialStore(Catalog.Root);
+        var last = store.Last() ?? throw new InputException(
             $"no failure was shown yet, so there is no trial to debug; first run {ShellWord.Launcher} watch LAB");
-        // A debugger runs this repository's code, so it can't reproduce a failure that was found in other code, as with --submission.
-        // Merely setting a stop is still allowed, because the stop also applies when a test is debugged with that other submission.
+        // A debugger runs this repository's code, so it can't reproduce a failure that was found in other code. OptionsUnknownToDebugger
+        // returns the options that chose such code, such as '--submission PATH', or null. Merely saving a stop is still allowed then,
+        // because the stop also applies when a test is debugged with that other submission.
         bool onlySetsStop = parsed.GetValue(_event) is not null && !parsed.GetValue(_build);
         if (LastFailure.OptionsUnknownToDebugger(last, Catalog) is { } options)
         {
@@ -36,11 +43,12 @@ internal sealed class DebugCommand(CommandContext context)
             Context.Print($"Note: {mismatch}.");
         }
 
-        if (parsed.GetValue(_event) is { } chosen) shown.MarkAsLatest(last, Check(last, chosen));
-        // The trial may be a shrunk run of the last failure. A stop of 0 means that no event is chosen.
-        var (trial, stop) = shown.FindTrialToDebug(last.Lab, last.Scenario) ?? (last, 0);
+        if (parsed.GetValue(_event) is { } chosen) store.MarkAsLatest(last, stop: Check(last, chosen));
+        // Unless a stop is set, the store prefers a shrunk run, a simplified version of the same failure. A stop of 0 means none.
+        var (trial, stop) = store.FindTrialToDebug(last.Lab, last.Scenario) ?? (last, 0);
         Context.Print($"The debugger runs {trial.Describe()}.");
         if (trial.Picture is { } picture) Context.Print($"  picture  {SourcePaths.FromHere(Catalog, picture)}");
+        // StopBefore gives the node and the virtual time at which the debugger will break; null if there is no such point.
         if (trial.StopBefore(stop) is { } point)
             Context.Print($"  stop     before event {stop}, in {point.Node ?? "any node"} at {TraceText.Time(point.At)}");
         // IsMine means that the scenario is one of the student's own tests.
@@ -61,13 +69,13 @@ internal sealed class DebugCommand(CommandContext context)
         // Outside a repository, the tool uses its built-in labs, which have no projects to build.
         if (Catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
         Context.Print($"Building {tests} ...");
-        // Some labs can replace the student's solution of an earlier lab with a fake, called a model. Build with exactly the models that
-        // the trial used, and say 'none' explicitly if it used none.
+        // A lab's tests may offer a model: a fake that can replace the student's solution of an earlier lab. Build with exactly the models
+        // that the trial used. If it used none, pass NoModel, or else the lab's default would apply.
         string[] models = Catalog.LabOf(trial.Lab).Models is []
             ? []
             : [$"-p:WithModel={string.Join('+', trial.Models.DefaultIfEmpty(Lab.NoModel))}"];
         string project = SuiteProject.FileIn(Path.Combine(Catalog.Root, tests));
-        // Dotnet.Run returns null on success.
+        // BuildForDebugger copies the program to .labs/debug/, so that F5 has one path for all labs. Run returns null on success.
         return Dotnet.Run(Catalog.Root, ["build", project, "-t:BuildForDebugger", .. models], Context.Cancel) is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;

@@ -9,7 +9,7 @@ namespace Labs.Grader.Commands;
 /// the list with the file system. It looks only at names and modification times, and never at a source file's contents.</remarks>
 internal static class GraderBuildStamp
 {
-    /// <summary>The hidden command with which the launcher asks.</summary>
+    /// <summary>The hidden subcommand of <c>labs</c> by which the launcher calls <see cref="Run"/>.</summary>
     public const string Verb = "is-built";
 
     private const string FileName = "labs.sources";
@@ -32,7 +32,7 @@ internal static class GraderBuildStamp
         if (files.Any(file => !file.Exists || file.LastWriteTimeUtc > buildStart)) return false;
 
         // New files are not in the list. But adding an entry to a folder updates the folder's modification time, so only the source folders
-        // that were modified after the build need to be searched.
+        // that were modified after the build need to be searched. The list's own modification time is the end of the build.
         var buildEnd = File.GetLastWriteTimeUtc(list);
         var knownFiles = files.Select(file => file.FullName).ToHashSet();
         var folders = files.Where(IsCode).Select(file => file.DirectoryName!).ToHashSet();
@@ -40,9 +40,10 @@ internal static class GraderBuildStamp
             && new DirectoryInfo(folder).EnumerateFileSystemInfos().Any(entry => IsNewSource(entry, buildEnd, knownFiles, folders)));
     }
 
-    // Editors create temporary files next to an open file, so not every new entry calls for a build. A file counts only if it is unlisted
-    // C# code. A subfolder counts, whatever it contains, if it was modified after the build and is neither a known source folder nor build
-    // output.
+    // Editors create temporary files next to an open file, so not every new entry calls for a build:
+    // - A file counts only if it is C# code that the list lacks.
+    // - A subfolder counts if it was modified after the build, and is neither a known source folder nor build output. Its contents are not
+    //   examined.
     private static bool IsNewSource(FileSystemInfo entry, DateTime buildEnd, HashSet<string> files, HashSet<string> folders) =>
         entry is FileInfo file
             ? IsCode(file) && !files.Contains(file.FullName)

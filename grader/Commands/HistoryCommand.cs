@@ -38,17 +38,20 @@ internal sealed class HistoryCommand(CommandContext context)
         // Look up --model first, so that a wrong name is reported before a possibly large file is read.
         var chosenModel = parsed.GetValue(_model) is { } name ? FindModel(name) : null;
         var text = HistoryText.Read(path, Context.Cancel);
+        // Without --model, use the model that the file's first operation names or implies.
         chosenModel ??= FindModel(
             text.Model() ?? throw new InputException($"{path} doesn't say which model it has; add --model with one of {Names}"));
         return chosenModel.Check(text, htmlFile, parsed.GetValue(_timeLimit) ?? TimeLimits.History, Context);
     }
 
-    // The name is either that of a built-in model, or "labs/LAB" for the model of that lab's own service. The latter comes from the lab's
-    // deployment (its description of how to run the service for real), and requires a service whose clients call operations.
+    // The name is either that of a built-in model, or "labs/LAB" for the model of that lab's own service. A lab's model comes from its
+    // deployment, which describes how to run the service as real processes. HasOperations is false if clients can't call the model's
+    // operations.
     private HistoryModel FindModel(string name) =>
         HistoryModel.All.FirstOrDefault(model => model.Name == name)
-        ?? (name.Split('/') is ["labs",
-            var lab] && BuiltSuite.LoadDeployment(Catalog.LoadSuite(lab).Files) is { HasOperations: true } deployment
-            ? HistoryModel.Of(deployment) : null)
+        ?? (name.Split('/') is ["labs", var lab]
+            && BuiltSuite.LoadDeployment(Catalog.LoadSuite(lab).Files) is { HasOperations: true } deployment
+                ? HistoryModel.Of(deployment)
+                : null)
         ?? throw new InputException($"there is no model '{name}'; {DidYouMean.Hint(name, HistoryModel.All.Select(model => model.Name))}");
 }

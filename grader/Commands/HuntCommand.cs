@@ -9,9 +9,13 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs hunt LAB</c>, a debugging exercise: it plants a bug in a copy of the student's code, shows a run that fails,
 /// and asks which line was changed.</summary>
-/// <remarks><see cref="Hunt"/> finds a suitable bug and takes the guesses. This class shows the failing run, as text and as a
-/// <i>picture</i> (an HTML diagram). Neither may contain source lines, which could give the answer away. The exit status is 0 only if the
-/// student finds the line.</remarks>
+/// <remarks>
+/// <para><see cref="Hunt"/> looks for a one-line change that shows only after a fault, such as a crash, and later takes the guesses. A lab
+/// is divided into <i>parts</i> (A, B, ...). With <c>--part</c>, the changed code must still pass the earlier parts. The seed of this
+/// command determines which bug is chosen.</para>
+/// <para>This class shows the failing run, as text and as a <i>picture</i> (an HTML diagram). Neither may contain source lines, which could
+/// give the answer away. The exit status is 0 only if the student finds the line.</para>
+/// </remarks>
 internal sealed class HuntCommand(CommandContext context)
     : LabsCommand(context, "hunt", "Plants a bug in a hidden copy of your solution, shows a run that fails, and asks for the line.")
 {
@@ -30,8 +34,8 @@ internal sealed class HuntCommand(CommandContext context)
             ? "; the next hunt may repeat one of your last hunts"
             : "; hunt in a later part, or first solve more of the lab");
 
-    // Does nothing unless a user is at the terminal and has a desktop. Without a desktop, the system might start a text-mode browser in
-    // this terminal.
+    // Opens the file in a browser, but only if a user is at the terminal and has a desktop. Without a desktop, the system might start a
+    // text-mode browser in this terminal.
     private void Open(string path)
     {
         bool hasDesktop = !OperatingSystem.IsLinux()
@@ -51,10 +55,12 @@ internal sealed class HuntCommand(CommandContext context)
     {
         var suite = OpenLab(parsed);
         var scenarios = ScenarioChoice.Choose(suite.Suite, parsed.GetValue(_part), patterns: null);
+        // The choice says which code to run. CheckReferences throws if --with-reference or --with-model is invalid for this lab.
         var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
         var picture = PathOf(parsed, _html) ?? (UserPath)Path.Combine(Catalog.Root, ".labs", suite.Suite.Lab.Name, "hunt.html");
         if (parsed.GetValue(_html) is null) OutputFile.CreateFolder(Path.GetDirectoryName(picture)!);
+        // Fail before the search for a bug if the picture can't be written.
         OutputFile.Check(picture);
         ulong seed = parsed.GetValue(_seed) ?? Seeds.Parse("random");
         var dialogue = Dialogue.FromContext(Context);
@@ -64,15 +70,19 @@ internal sealed class HuntCommand(CommandContext context)
         // time, so that it finds the same bug in the same code.
         var recentHunts = new LastHunts(Catalog, suite.Suite.Lab.Name);
         var avoidedLines = recentHunts.Avoided(parsed.GetValue(_seed));
+        // CompileAndUse compiles the student's code, and provides a sandboxed runner for the search. Plant returns null if it finds no bug.
         var hunt = QuizTrialRunner.CompileAndUse(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoidedLines), Context);
-        // A fruitless search is recorded, too, if it avoided any lines. That record lets the next hunt use those lines again.
+        // Record the changed line for later hunts. If the search found nothing while avoiding lines, record that too, which lets the next
+        // hunt use those lines again.
         if (hunt is not null || avoidedLines.Count > 0) recentHunts.Add(seed, hunt?.Change, avoidedLines);
         if (hunt is null) throw new InputException(NoBugMessage(parsed.GetValue(_part), hasAvoidedLines: avoidedLines.Count > 0));
         OutputFile.Write(picture, hunt.WriteDiagram);
         dialogue.Say($"\nOne line was changed, and this run of '{hunt.Failing.Scenario.Title}' now fails:\n");
+        // Retell the run in plain sentences. WithoutCode removes source lines and stack frames, as WriteDiagram does for the picture.
         foreach (string line in Story.Of(hunt.Failing.Result.WithoutCode().Run)) dialogue.Say(line);
         dialogue.Say($"\nThe picture of the run: {picture}\n");
         if (parsed.GetValue(_html) is null) Open(picture);
+        // Play takes guesses until the student finds the line or gives up. It returns null if the input ends first.
         bool? isFound = hunt.Play(dialogue);
         if (isFound is null) dialogue.Say($"The input has ended. To go on with this hunt, add --seed {Seeds.Format(seed)}.");
         return isFound == true ? ExitStatus.Passed : ExitStatus.PointsLost;

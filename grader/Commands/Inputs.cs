@@ -16,8 +16,9 @@ internal static class Inputs
 {
     public const string EncodingName = "--encoding";
 
-    /// <summary>Creates the argument that names a lab. It also accepts a path into the lab's folder, which a shell can complete, and
-    /// converts that path to the lab's name.</summary>
+    /// <summary>Creates the argument that names a lab.</summary>
+    /// <remarks>It also accepts a path into the lab's folder, which a shell can complete, and converts that path to the lab's
+    /// name.</remarks>
     /// <param name="moreHelp">Text to append to the help, including any leading space or punctuation.</param>
     public static Argument<string> Lab(CommandContext context, string moreHelp = "", bool isOptional = false) => new("LAB")
     {
@@ -36,8 +37,9 @@ internal static class Inputs
     public static Option<string[]> Values(string name, string valueName, string description) =>
         new(name) { HelpName = valueName, Description = description };
 
-    /// <summary>Creates the option for the encoding of input files that are not Unicode. A command only has to list it, because
-    /// <see cref="LabsCommand"/> finds the option by its name and applies the value.</summary>
+    /// <summary>Creates the option for the encoding of input files that are not Unicode.</summary>
+    /// <remarks>A command only has to list it, because <see cref="LabsCommand"/> finds the option by its name and applies the
+    /// value.</remarks>
     public static Option<string?> Encoding() => Value(
         EncodingName,
         "NAME",
@@ -61,15 +63,15 @@ internal static class Inputs
         var labs => labs,
     };
 
-    /// <summary>Creates the option for the degree of parallelism. <paramref name="things"/> completes the help text "The number of ... at
-    /// the same time".</summary>
+    /// <summary>Creates the option for the degree of parallelism.</summary>
+    /// <param name="things">Completes the help text "The number of ... at the same time".</param>
     public static Option<int?> Jobs(string things = "trials to run") =>
-        Count("--jobs", $"The number of {things} at the same time (default: {DefaultJobs.Rule})", 1024);
+        Count("--jobs", $"The number of {things} at the same time (default: {DefaultJobs.Rule})", max: 1024);
 
     /// <summary>Returns the value of the <see cref="Jobs"/> option, or else the default for this machine.</summary>
     public static int JobsIn(ParseResult parsed, Option<int?> option) => parsed.GetValue(option) ?? DefaultJobs.OfMachine();
 
-    /// <summary>Creates the option for a seed. The value <c>random</c> yields a new seed each time a command line is parsed.</summary>
+    /// <summary>Creates the option for a seed, whose value <c>random</c> yields a new seed each time a command line is parsed.</summary>
     public static Option<ulong?> Seed(string description) => Parsed<ulong?>("--seed", "0x..", description, text => Seeds.Parse(text));
 
     public static Option<string?> Release() => Parsed<string?>(
@@ -104,7 +106,7 @@ internal static class Inputs
             : throw new FormatException($"'{text}' is not a valid number for {name}; write a whole number from {min} to {max}"));
 
     public static Option<int?> Trials() =>
-        Count("--trials", "The number of trials for each scenario (default: the number in lab.json)", 1_000_000);
+        Count("--trials", "The number of trials for each scenario (default: the number in lab.json)", max: 1_000_000);
 
     public static Option<bool> RequireIsolation() => Flag(
         "--require-isolation",
@@ -116,8 +118,8 @@ internal static class Inputs
     /// <summary>Creates the option that splits the work among N machines, and selects the I-th share for this machine.</summary>
     public static Option<Shard?> Shard(string description) => Parsed<Shard?>("--shard", "I/N", description, Grading.Shard.Parse);
 
-    /// <summary>Creates <c>--time-limit</c>. <paramref name="defaultLimit"/> only appears in the help, so the caller must apply
-    /// it.</summary>
+    /// <summary>Creates <c>--time-limit</c>.</summary>
+    /// <param name="defaultLimit">Only appears in the help, so the caller must apply it.</param>
     public static Option<TimeSpan?> TimeLimit(string description, TimeSpan defaultLimit) =>
         Seconds("--time-limit", $"{description}, in seconds (default: {defaultLimit.TotalSeconds})");
 
@@ -127,17 +129,20 @@ internal static class Inputs
             ? TimeSpan.FromSeconds(seconds)
             : throw new FormatException($"'{text}' is not a valid time limit; write whole seconds from 1 to 86400"));
 
-    /// <summary>Creates an option for a duration such as <c>90s</c>, <c>5m</c> or <c>1h</c>. A bare number means seconds.</summary>
+    /// <summary>Creates an option for a duration such as <c>90s</c>, <c>5m</c>, <c>1h</c>, or a bare number of seconds.</summary>
     public static Option<TimeSpan?> Duration(string name, string description, int hoursMax = 1) =>
         Parsed<TimeSpan?>(name, "T", description, text => ReadDuration(name, text, hoursMax));
 
     /// <summary>Returns the first of these options that appears on the command line; null if none does.</summary>
     public static Option? FirstGiven(ParseResult parsed, params IEnumerable<Option> options) =>
+        // The parser also creates results for omitted options with default values, and marks them as Implicit.
         options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
 
-    /// <summary>Adds parse errors if a command line identifies a trial only in part, for example with a seed but no scenario.</summary>
-    /// <param name="files">The options that name a file with a saved trial. The lab and any one of these identify a trial.</param>
-    /// <param name="needed">The options that are all required, together with the lab, if no such file is given.</param>
+    /// <summary>Adds parse errors if a command line identifies a trial incompletely, for example with a seed but no scenario.</summary>
+    /// <remarks>A command line must give the lab and one of <paramref name="files"/>, or the lab and all of <paramref name="needed"/>, or
+    /// none of these options.</remarks>
+    /// <param name="files">The options that name a file with a saved trial.</param>
+    /// <param name="needed">The options that identify a trial without a file, such as the scenario and the seed.</param>
     public static void RequireTrial(CommandResult result, Argument lab, Option[] files, params Option[] needed)
     {
         // Giving none of these options is valid. The command then uses the failure that was shown last.

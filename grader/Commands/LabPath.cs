@@ -18,11 +18,10 @@ internal static partial class LabPath
         if (match.Success) return match.Groups["lab"].Value;
 
         string path = Path.Combine(here, word);
-        if (!Path.Exists(path) || EnclosingLab(path) is not { Parent: { } labs } lab) return word;
+        if (!Path.Exists(path) || EnclosingLab(path) is not { Parent: { } labsFolder } lab) return word;
 
-        // A lab's name wins over a path. A student may have a folder "raft" inside another lab, and "raft" must still mean the lab raft
-        // there.
-        bool isLabName = labs.EnumerateDirectories().Any(other => other.Name == word && IsLab(other));
+        // A lab's name wins over a path. For example, "raft" means the lab raft even if the current lab has a subfolder "raft".
+        bool isLabName = labsFolder.EnumerateDirectories().Any(other => other.Name == word && IsLab(other));
         return isLabName ? word : lab.Name;
     }
 

@@ -62,8 +62,9 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
 
     /// <summary>Stores the value of <c>--encoding</c> in <see cref="Context"/>, and returns <paramref name="parsed"/> unchanged.</summary>
     /// <remarks>Each <see cref="UserPath"/> that is resolved afterwards carries the encoding to the code that reads the file. This method
-    /// is called automatically before <see cref="Run"/>. A command must call it again only after adding remembered options to its command
-    /// line (see <see cref="RememberedOptions"/>), since <c>--encoding</c> may be among them.</remarks>
+    /// is called automatically before <see cref="Run"/>. Some commands add the options of their last run to the command line
+    /// (<see cref="RememberedOptions"/>). They must then call this method again, since <c>--encoding</c> may be among those
+    /// options.</remarks>
     protected ParseResult UseEncodingOf(ParseResult parsed)
     {
         if (Symbols.OfType<Option<string?>>().FirstOrDefault(option => option.Name == Inputs.EncodingName) is { } encoding)

@@ -6,9 +6,13 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Lets <c>replay</c>, <c>shrink</c> and <c>debug</c> work on the failure that the user saw last, so that nobody has to retype its
 /// scenario and seed.</summary>
-/// <remarks>Reports save the trials that they show (see <see cref="ShownTrialStore"/>). A seed reproduces a failure only on the same code,
-/// so a saved trial also says which code it ran: the submission, and the earlier labs whose solutions were replaced by the reference
-/// solution or by a fake (a <i>model</i>).</remarks>
+/// <remarks>
+/// <para>Reports save the trials that they show (see <see cref="ShownTrialStore"/>). A seed reproduces a failure only on the same code, so
+/// a saved trial also says which code it ran.</para>
+/// <para>That code is the submission. But a lab may build on earlier labs, and the student's solution of each may be replaced: either by
+/// the reference solution (<c>References</c> in a trial, <c>WithReference</c> on a command line), or by a fake called a <i>model</i>
+/// (<c>Models</c>, <c>WithModel</c>).</para>
+/// </remarks>
 internal static class LastFailure
 {
     /// <summary>Returns the trial that a report showed last.</summary>
@@ -26,8 +30,8 @@ internal static class LastFailure
     /// <summary>Fills in the code that the last failure ran, wherever the command line doesn't choose other code.</summary>
     /// <param name="given">The command line's choices, which take precedence. Its <c>Given</c> is the value of <c>--submission</c>.</param>
     /// <param name="last">The last failure; null if the command line names a trial itself, in which case nothing is filled in.</param>
-    /// <param name="print">Receives a notice if a submission or a reference solution is taken over.</param>
-    /// <exception cref="InputException">The submission that would be taken over no longer exists.</exception>
+    /// <param name="print">Receives a notice if the last failure's submission or reference solutions are used.</param>
+    /// <exception cref="InputException">The last failure's submission is needed, but no longer exists.</exception>
     public static SubmissionChoice WithDefaultsFrom(this SubmissionChoice given, ShownTrial? last, Action<string> print)
     {
         if (last is null) return given;
@@ -38,8 +42,8 @@ internal static class LastFailure
                 + "name the code to run with --submission");
         }
 
-        // An earlier lab can't be replaced by both its reference solution and its model. So the trial's choice for a lab is dropped if the
-        // command line makes the other choice, here and for WithModel below.
+        // An earlier lab can't be replaced by both its reference solution and its model. If the trial used one and the command line names
+        // the other, the command line wins. That is the reason for the calls of Except, here and for WithModel below.
         string[] references = [.. last.References.Except(given.WithReference).Except(given.WithModel ?? [])];
         if (submission is not null || references.Length > 0)
             print($"Using the code of the last failure: {Options(submission, references)}");
@@ -61,8 +65,8 @@ internal static class LastFailure
         return submission is null && trial.References is [] ? null : Options(submission, trial.References);
     }
 
-    // The values of --submission that just name the code that a debugger runs anyway. That is the student's own code or, in an instructor's
-    // repository, the reference solution.
+    // The values of --submission that just name the code that a debugger runs anyway. In an instructor's repository (HasSolutions), that
+    // code is the reference solution. Otherwise it is the student's own code.
     private static string[] PathsOfDebuggedCode(string lab, LabCatalog catalog)
     {
         string labs = catalog.HasSolutions ? catalog.SolutionsFolder : catalog.LabsFolder;
@@ -70,8 +74,8 @@ internal static class LastFailure
         return catalog.HasSolutions ? paths : [catalog.Root, .. paths];
     }
 
-    // Returns null if the trial ran the default submission. A saved path may be relative to the repository's root, but is shown relative to
-    // the working directory.
+    // Returns null if the trial ran without --submission. A saved path may be relative to the repository's root. The UserPath has two
+    // forms: Shown, relative to the working directory for messages, and the absolute Full.
     private static UserPath? SubmissionOf(ShownTrial trial, LabCatalog catalog) =>
         trial.Submission is { } path ? new UserPath(SourcePaths.FromHere(catalog, path), Path.GetFullPath(path, catalog.Root)) : null;
 
