@@ -77,11 +77,11 @@ internal sealed class MutationWalker
                 Replace(node, "{ }");
                 break;
             case PostfixUnaryExpressionSyntax postfix:
-                Step(postfix.OperatorToken);
+                SwapIncrementAndDecrement(postfix.OperatorToken);
                 break;
             case PrefixUnaryExpressionSyntax prefix:
                 if (prefix.IsKind(SyntaxKind.LogicalNotExpression)) Replace(prefix.OperatorToken, "");
-                else Step(prefix.OperatorToken);
+                else SwapIncrementAndDecrement(prefix.OperatorToken);
                 break;
             case InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name: IdentifierNameSyntax name } }:
                 if (OppositeMethods.TryGetValue(name.Identifier.Text, out string? other)) Replace(name.Identifier, other);
@@ -109,6 +109,7 @@ internal sealed class MutationWalker
     {
         if (node.IsKind(SyntaxKind.TrueLiteralExpression)) Replace(node, "false");
         else if (node.IsKind(SyntaxKind.FalseLiteralExpression)) Replace(node, "true");
+        // 0, 1 and 2 get an off-by-one error. Any larger number becomes 0.
         else if (node.Token.Value is int number)
             Replace(node, number > 2 ? "0" : (number + 1).ToString(CultureInfo.InvariantCulture));
     }
@@ -117,11 +118,11 @@ internal sealed class MutationWalker
     private static bool IsNegatedByOperator(ExpressionSyntax condition) =>
         condition.Kind() is SyntaxKind.EqualsExpression or SyntaxKind.NotEqualsExpression or SyntaxKind.LogicalNotExpression;
 
-    // Removing a log line would not change the program's behaviour.
+    // Log statements and their arguments get no mutations, because a different log line is not a bug.
     private static bool IsLog(SyntaxNode node) =>
         node is ExpressionStatementSyntax { Expression: InvocationExpressionSyntax call } && MethodOf(call) == "Log";
 
-    private void Step(SyntaxToken token)
+    private void SwapIncrementAndDecrement(SyntaxToken token)
     {
         if (token.IsKind(SyntaxKind.PlusPlusToken)) Replace(token, "--");
         else if (token.IsKind(SyntaxKind.MinusMinusToken)) Replace(token, "++");

@@ -4,8 +4,13 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Accumulates the results of one scenario's trials on one mutant (a solution with a deliberate bug).</summary>
-/// <remarks><see cref="MutantTrials"/> consults the totals before each trial, to decide whether that trial is still needed. The class is
-/// not thread-safe.</remarks>
+/// <remarks>
+/// <para>A suite catches a mutant if the mutant loses a scenario's points. One failed trial may not be enough for that, because a grade
+/// tolerates a few timeouts. The mutant's file can also demand a minimum failure rate in one scenario, as in
+/// <c>share: 4% of Search_in_restarts</c>.</para>
+/// <para><see cref="MutantTrials"/> consults the totals before each trial, to decide whether that trial is still needed. The class is not
+/// thread-safe.</para>
+/// </remarks>
 internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMutant mutant)
 {
     private const int LargerSampleFactor = 4;
@@ -19,7 +24,7 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
 
     public List<(int Trial, TrialResult Result)> Results { get; } = [];
 
-    /// <summary>The counts of the outcomes so far, without the trials that only show that an optional part is not implemented.</summary>
+    /// <summary>The counts of the outcomes so far, which may cover fewer trials than <see cref="Results"/>.</summary>
     public TrialTally Tally { get; private set; } = TrialTally.Empty;
 
     /// <summary>The best verdict that the scenario can still get, which is its verdict if all remaining trials pass.</summary>
@@ -31,8 +36,8 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
     /// <summary>Whether the remaining trials are skipped because other scenarios detect the mutant better.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Whether the remaining trials are skipped because too many trials were costly, for example by running into a limit on time
-    /// or memory, or into an endless loop.</summary>
+    /// <summary>Whether the remaining trials are skipped because too many trials were <i>costly</i>: their process was killed or died, or
+    /// they ran into an endless loop.</summary>
     public bool IsGivenUp => _costlyTrials >= ScenarioProgress.CostlyMax;
 
     public bool HasLostPoints => VerdictSoFar != Verdict.Passed;
@@ -41,10 +46,10 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
 
     public int Failures => Results.Count(trial => trial.Result.Verdict == Verdict.Failed);
 
-    /// <summary>How many trials must fail to reach the minimum rate in the mutant's <c>share:</c> line; 0 if the mutant has no such line
-    /// for this scenario.</summary>
-    /// <remarks>The rate applies to all planned trials. But once the scenario is given up, it applies only to the trials that have
-    /// run.</remarks>
+    /// <summary>How many trials must fail to reach the mutant's minimum failure rate; 0 if the mutant has no rate for this
+    /// scenario.</summary>
+    /// <remarks><c>Share</c> is the rate, and <c>ShownIn</c> is its scenario. The rate applies to all planned trials. But once the scenario
+    /// is given up, it applies only to the trials that have run.</remarks>
     public int FailuresMin => mutant.Mutant.Share is { } rate && scenario == mutant.ShownIn
         ? rate.FailuresMin(IsGivenUp ? Results.Count : Planned)
         : 0;
@@ -62,6 +67,7 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
     {
         Time += time;
         Results.Add((number, result));
+        // Don't count a trial that only shows that the solution doesn't implement an optional scenario.
         if (FailureReport.IsLeftOut(scenario, result)) return;
         if (ScenarioProgress.IsCostly(result)) _costlyTrials++;
         Tally = Tally.Add(result);

@@ -5,14 +5,16 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Works out which scenarios a <i>stub</i> must fail and pass, from the header of the stub's file.</summary>
 /// <remarks>
-/// <para>A stub is a solution that omits one part of a lab, or one feature of a part, and is otherwise correct. It shows that students
-/// can't get the points without doing the work. A solution that is simply broken would lose these points as well, so a stub must also show
-/// that the rest of it works.</para>
-/// <para>With only <c>part: C</c>, the stub must fail every scenario of part C, and pass the first trial of each scenario of parts A and B.
-/// <c>passes: x</c> exempts scenario x of part C. With <c>fails: y</c> instead, y is the only scenario that the stub must fail. <c>breaks:
-/// r</c> demands a failure that breaks the lab's rule r.</para>
-/// <para>A scenario that is hidden from students may test any detail of a part. So the stub must fail hidden scenarios only where the part,
-/// or a pattern after <c>fails:</c>, contains no other scenarios.</para>
+/// <para>A lab is divided into parts A, B, C and so on. A stub is a solution that omits one part, or one feature of a part, and is
+/// otherwise correct. It shows that students can't get the points without doing the work. A solution that is simply broken would lose these
+/// points too, so a stub must also show that the rest of it works.</para>
+/// <para>The header always names the part, and may add further lines:</para>
+/// <list type="bullet">
+/// <item><c>part: C</c>: the stub must fail every scenario of part C, and pass the first trial of each scenario of parts A and B.</item>
+/// <item><c>passes: x</c>: the stub need not fail scenario x of part C.</item>
+/// <item><c>fails: y</c>: the stub omits only a feature, and need fail only scenario y of part C.</item>
+/// <item><c>breaks: r</c>: one of the failures must be a violation of rule r, a requirement in the lab's README.</item>
+/// </list>
 /// </remarks>
 /// <param name="File">The stub's file, for error messages.</param>
 /// <param name="Fails">The scenarios that test the omitted feature, as names or wildcard patterns; empty if the whole part is
@@ -27,6 +29,7 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
     /// <exception cref="InputException">The header contradicts itself.</exception>
     public static Stub Of(EditFile file)
     {
+        // ListOf splits a value at its commas, and is empty if the header lacks the line.
         var stub = new Stub(file.Path, file.Header["part"], file.ListOf("fails"), file.ListOf("passes")) { Breaks = file.ListOf("breaks") };
         if (stub.Fails.Count > 0 && stub.Passes.Count > 0)
             throw new InputException($"{file.Path}: 'passes:' is for a stub of a whole part, and 'fails:' for one subject; remove one of them");
@@ -49,14 +52,17 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         var mustLose = Fails.Count > 0 ? Matching(Fails, ofPart) : AllButExempted(ofPart);
         var earlierParts = parts.TakeWhile(part => part != Part).ToHashSet(StringComparer.Ordinal);
         var earlier = suite.Scenarios.Where(scenario => earlierParts.Contains(scenario.Part));
-        // Something must show that the stub works. A failure by a rule named after 'breaks:' does. For a stub of a whole part, so does
-        // passing the earlier parts. In all other cases, the stub should pass one of the remaining scenarios of its own part.
+        // Choose the evidence that the rest of the stub works:
+        // - With 'breaks:', it is a violation of a named rule.
+        // - For a stub of a whole part, it is passing the earlier parts, if there are any.
+        // - Otherwise, it is passing one of the remaining scenarios of the stub's own part.
         bool isProvedByEarlierParts = Fails.Count == 0 && earlierParts.Count > 0;
         var others = Breaks.Count == 0 && !isProvedByEarlierParts ? ofPart.Except(mustLose).Where(scenario => !scenario.IsHidden) : [];
         return new StubDemands(MustLose: NamesOf(mustLose), MustPass: NamesOf(earlier), OthersOfPart: NamesOf(others), Breaks);
     }
 
-    // Returns the scenarios that a stub of the whole part must fail. The exempted ones may be worth at most a quarter of the part's points.
+    // Returns the scenarios that a stub of the whole part must fail. Those that 'passes:' exempts may be worth at most a quarter of the
+    // part's points.
     private List<Scenario> AllButExempted(Scenario[] ofPart)
     {
         var exempted = Matching(Passes, ofPart);
@@ -90,6 +96,8 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         return matching;
     }
 
+    // A scenario that is hidden from students may test any detail of a part, so a stub normally need not fail it. Hidden scenarios are kept
+    // only if the list has no others.
     private static IEnumerable<Scenario> WithoutHiddenUnlessAll(Scenario[] scenarios) =>
         scenarios.All(scenario => scenario.IsHidden) ? scenarios : scenarios.Where(scenario => !scenario.IsHidden);
 

@@ -10,9 +10,13 @@ namespace Labs.Grader.Authoring;
 /// <para>A stub is a solution that deliberately omits one part of a lab, or one feature of that part. Lab authors run stubs to show that
 /// their suite withholds the points for missing work. But a stub that crashes at startup loses those points too, and says nothing about the
 /// suite. So the run must also contain evidence that the rest of the stub works.</para>
-/// <para><see cref="StubDemands"/> says which scenarios the stub must lose and pass. The evidence is the first of these for which the
-/// demands list anything: the stub passes another scenario of its own part; it passes the earlier parts; or it fails by one of the lab's
-/// rules that its file names after <c>breaks:</c>.</para>
+/// <para><see cref="StubDemands"/> lists the scenarios that the stub must lose (<c>MustLose</c>), and the evidence to look for. The first
+/// of these lists that is not empty decides:</para>
+/// <list type="number">
+/// <item><c>OthersOfPart</c>: the stub must pass a trial of one of these other scenarios of its own part.</item>
+/// <item><c>MustPass</c>: the stub must pass these scenarios of the earlier parts. <c>Breaks</c>, if given, applies as well.</item>
+/// <item><c>Breaks</c>: the stub must violate one of these rules, which are requirements in the lab's README.</item>
+/// </list>
 /// <para>The author may run only some scenarios. Evidence that is missing for that reason must give a <see cref="Gap"/>, not a
 /// <see cref="Defect"/>.</para>
 /// </remarks>
@@ -25,7 +29,8 @@ internal abstract record StubProof
     private static readonly string[] RuleFailureKinds =
         [.. new[] { FailureKind.Safety, FailureKind.Liveness, FailureKind.Budget }.Select(FailureReport.KindName)];
 
-    /// <summary>Looks for the evidence in the results of the scenarios that were run.</summary>
+    /// <summary>Looks for the evidence in the results of a run.</summary>
+    /// <param name="tests">One result for each scenario that the author chose to run.</param>
     public static StubProof Of(StubDemands stub, IReadOnlyList<TestResult> tests)
     {
         var lost = tests.Where(test => stub.MustLose.Contains(test.Name) && test.Verdict != TestVerdict.Passed).ToList();
@@ -65,8 +70,8 @@ internal abstract record StubProof
     private static bool BreaksNamedRule(StubDemands stub, List<TestResult> lost) =>
         lost.SelectMany(test => test.Failures).Any(failure => stub.Breaks.Contains(failure.Rule));
 
-    // This is not just the negation of BreaksNamedRule. It holds only if the stub names a rule, and has lost every scenario that it must
-    // lose. Otherwise, a scenario that didn't run might still show the violation.
+    // Whether it is certain that the stub breaks none of its named rules. That takes a lost result for every scenario in MustLose, because
+    // a scenario that didn't run might still show the violation. So this is not just the negation of BreaksNamedRule.
     private static bool NeverBreaksNamedRule(StubDemands stub, List<TestResult> lost) =>
         stub.Breaks.Count > 0 && lost.Count >= stub.MustLose.Count && !BreaksNamedRule(stub, lost);
 

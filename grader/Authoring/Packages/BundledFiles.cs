@@ -50,6 +50,7 @@ internal static class BundledFiles
     // The files directly in grader/reference that students get. All others there are only for instructors.
     private static readonly string[] ReferencePagesForStudents = ["commands.md", "limits.md", "questions.md", "updates.md"];
 
+    // Fence.props and the BannedSymbols files make it a compile error to use an API that would leave the simulation.
     private static readonly string[] BuildFilesOutsideLabs =
     [
         "Directory.Build.props", "Directory.Packages.props", "framework/Labs.Analyzers/Fence.props", $"{ApiFolder}/BannedSymbols.txt",

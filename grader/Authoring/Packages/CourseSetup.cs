@@ -19,16 +19,19 @@ internal static class CourseSetup
     public static IEnumerable<SourceFile> Files(Feed feed, string course)
     {
         var courseTree = new FileTree(course);
-        // A course that uses the packages also keeps its own Directory.Build.* files. In a clone of Labs, those files are the build of Labs
-        // itself, which other repositories get through the package Labs.Sdk, so they must not be copied.
+        // An instructor's repository is either a course that uses the packages, and then has a file with their version, or a clone of Labs.
+        // A course's own Directory.Build.* files replace the defaults. A clone's must not be copied: they are the build of Labs itself,
+        // which other repositories get through the package Labs.Sdk.
         bool usesPackages = CourseLayout.VersionIn(course) is not null;
         return
         [
             .. BundledFiles.RootFiles().Select(PreferCourseCopy),
+            // The launcher scripts and the Directory.* files of MSBuild. ReadFolder strips the folder from their paths.
             .. BundledFiles.Files.ReadFolder(BundledFiles.CourseFolder)
                 .Select(file =>
                     usesPackages && file.Path.StartsWith("Directory.Build.", StringComparison.Ordinal) ? PreferCourseCopy(file) : file),
             .. BundledFiles.Documents(),
+            // The packages themselves, unless the feed is external, and nuget.config.
             .. feed.Files,
             feed.Configuration(),
             GlobalJson(feed.Version),

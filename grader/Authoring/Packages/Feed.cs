@@ -13,8 +13,8 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
 {
     private const string Name = "labs";
 
-    // The package of the labs tool is large, so it is stored in pieces: GitHub has refused to copy a template repository that contains a
-    // file of more than 10,000,000 bytes.
+    // The package Labs.Tool (the grader) is large, so it is stored in pieces: GitHub has refused to copy a template repository that
+    // contains a file of more than 10,000,000 bytes.
     private const int PieceBytesMax = 8_000_000;
 
     // The launcher scripts (course/lab and course/lab.cmd) join the pieces in a new folder, and install the tool from there with this NuGet
@@ -28,9 +28,9 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
         """;
 
     /// <summary>Creates a feed in a folder of the repository.</summary>
-    /// <remarks>The file names contain "0" instead of the version, as in <c>Labs.Wire.0.nupkg</c>, to keep updates small. Git sends a
-    /// changed file as a delta only if its path stays the same, and no other path has a similar ending. NuGet doesn't mind: it needs some
-    /// number in the name, but reads the real version from the package's content.</remarks>
+    /// <remarks>The file names contain "0" instead of the version, as in <c>Labs.Wire.0.nupkg</c>. A path that stays the same across
+    /// versions lets Git send an update as a small delta. Git pairs files by the ends of their paths, so these must also differ between
+    /// packages. NuGet needs some number in the name, but reads the real version from the package's content.</remarks>
     public static Feed InRepository(PackageSet packages)
     {
         var files = packages.Files.SelectMany(file => file.Path.StartsWith($"{PackageSet.ToolId}.", StringComparison.Ordinal)
@@ -40,9 +40,9 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
     }
 
     /// <summary>Creates a reference to an external feed.</summary>
-    /// <param name="source">The URL or folder after <c>--feed</c>. Its <c>Shown</c> is the text as the instructor typed it.</param>
+    /// <param name="source">The URL or folder after <c>--feed</c>. <c>Shown</c> is the text as typed; <c>Full</c> is absolute.</param>
     /// <param name="packages">The packages that the instructor will publish there; null if the feed should already contain the current
-    /// release. That is checked only for a folder.</param>
+    /// release. In that case, a folder is checked for the packages, but a URL is not.</param>
     /// <exception cref="InputException">The URL is not HTTP or HTTPS, or contains credentials; or the folder lacks a package.</exception>
     public static Feed External(UserPath source, PackageSet? packages)
     {

@@ -50,9 +50,10 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
         return new SourceFile($"{Id}.{version}.nupkg", archive.ToArray());
     }
 
-    // Each version needs its own timestamp. NuGet gives an unpacked file its date from the archive, and MSBuild skips copying a file whose
-    // size and date are unchanged, so with a fixed date an old DLL could survive an upgrade. To stay reproducible, derive the date from 28
-    // bits of the version's hash. Zip stores only even seconds, hence the factor 2; the dates then span about 17 years.
+    // Each version needs its own timestamp, or an old DLL could survive an upgrade: NuGet gives an unpacked file its date from the archive,
+    // and MSBuild skips copying a file whose size and date are unchanged.
+    // To stay reproducible, add 28 bits of the version's hash to a fixed date. Zip stores only even seconds, hence the factor 2. The dates
+    // then span about 17 years.
     private static DateTimeOffset TimestampOf(string version) =>
         FileSetWriter.Date.AddSeconds(2 * (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(version))) >> 4));
 
@@ -68,8 +69,7 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
         Element("readme", Readme),
         Element("tags", "distributed-systems education simulation"),
         Type is null
-            ? Element(
-                "dependencies", Element("group", new XAttribute("targetFramework", Framework), DependencyElements(version)))
+            ? Element("dependencies", Element("group", new XAttribute("targetFramework", Framework), DependencyElements(version)))
             : Element("packageTypes", Element("packageType", new XAttribute("name", Type)))));
 
     // In NuGet's syntax, "[1.2.3]" means exactly that version, and "1.2.3" means at least that version.

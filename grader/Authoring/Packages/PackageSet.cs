@@ -9,11 +9,12 @@ namespace Labs.Grader.Authoring;
 /// <remarks>
 /// <para>The packages let instructors and students work without the sources of Labs. There is one for each library of the framework,
 /// <c>Labs.Sdk</c> with the build settings and analyzers, and <c>Labs.Tool</c> with the grader itself. The binaries come from
-/// <see cref="GraderBinaries"/>, and the other files from <see cref="BundledFiles"/>.</para>
-/// <para>The grader writes the packages itself, even for <c>dotnet pack</c>, because the installed tool must be able to put them into a
-/// <i>handout</i> (the students' repository), with the same bytes each time.</para>
-/// <para>The tool in a handout contains no lab. So a changed lab needs no new tool, and a handout with some labs reveals nothing about the
-/// others. The tool is not precompiled to machine code, because a handout would then need a copy of the tool for each platform.</para>
+/// <see cref="GraderBinaries"/>. Templates, documents and build files come from <see cref="BundledFiles"/>.</para>
+/// <para>The grader writes the packages itself, without NuGet's packing, because the installed tool must be able to put them into a
+/// <i>handout</i> (the students' repository). The same content must give the same bytes, so nothing may depend on the clock.</para>
+/// <para>Only the published tool bundles labs (<see cref="ForRelease"/>). The tool in a handout contains none, so a changed lab needs no
+/// new tool, and a handout with some labs reveals nothing about the others. The tool is not precompiled to machine code, because a handout
+/// would then need a copy of the tool for each platform.</para>
 /// </remarks>
 internal sealed class PackageSet
 {
@@ -32,6 +33,8 @@ internal sealed class PackageSet
         </DotNetCliTool>
         """;
 
+    // Each id is also the name of an assembly that the grader's build must contain. Labs.Sdk gets this list through Version.props, and
+    // replaces a lab's references to these projects with references to the packages.
     private static readonly (string Id, string Description)[] Libraries =
     [
         ("Labs.Checking", "Checks recorded histories, for example for linearizability."),
@@ -43,12 +46,12 @@ internal sealed class PackageSet
         ("Labs.Wire", "Serializes the messages and the saved state of servers."),
     ];
 
-    private readonly GraderBinaries _program = new();
+    private readonly GraderBinaries _binaries = new();
     private readonly IReadOnlyList<SourceFile> _bundledLabs;
 
-    private PackageSet(IReadOnlyList<SourceFile> course, string? version)
+    private PackageSet(IReadOnlyList<SourceFile> bundledLabs, string? version)
     {
-        _bundledLabs = course;
+        _bundledLabs = bundledLabs;
         // NuGet caches a version forever, so different content must get a different version. Unless the caller fixes the version, append a
         // hash of the content, as in "1.2.0-h0123456789". Hashing reads the other fields, so this must come last.
         Version = version ?? $"{Release.Current}-h{HashContent()}";
@@ -65,14 +68,15 @@ internal sealed class PackageSet
     /// <param name="course">The files of the labs to bundle with the tool, which it uses when it runs outside any repository.</param>
     public static PackageSet ForRelease(IReadOnlyList<SourceFile> course) => new(course, Release.Current);
 
-    /// <summary>Creates the packages for a handout or a course, whose version includes a hash of their content.</summary>
-    /// <remarks>They contain no lab, so they stay the same when a lab changes.</remarks>
-    public static PackageSet ForRepository() => new([], version: null);
+    /// <summary>Creates the packages for a handout or an instructor's repository, whose version includes a hash of their content.</summary>
+    public static PackageSet ForRepository() => new(bundledLabs: [], version: null);
 
     /// <summary>Creates <c>Labs.Tool</c>, in the layout that <c>dotnet tool install</c> expects.</summary>
     public Package Tool()
     {
-        var files = _program.ReadAll()
+        // The installed tool has no clone of Labs, so it reads its templates, documents and labs from the folder KitName beside its
+        // assemblies.
+        var files = _binaries.ReadAll()
             .Append(SourceFile.OfText("DotnetToolSettings.xml", ToolSettings))
             .Concat(BundledFiles.ReadAll().Concat(_bundledLabs).Select(file => file.UnderFolder(Installation.KitName)))
             .Select(file => file.UnderFolder($"tools/{Package.Framework}/any"));
@@ -97,9 +101,9 @@ internal sealed class PackageSet
         [.. Libraries.Select(library => Library(library.Id, library.Description)), Sdk(version), Tool()];
 
     private Package Library(string id, string description) =>
-        new(id, description, [.. _program.ReadAssembly(id).Select(file => file.UnderFolder($"lib/{Package.Framework}"))])
+        new(id, description, [.. _binaries.ReadAssembly(id).Select(file => file.UnderFolder($"lib/{Package.Framework}"))])
         {
-            Dependencies = [.. _program.DependenciesOf(id)],
+            Dependencies = [.. _binaries.DependenciesOf(id)],
         };
 
     // The build files keep the paths that they have in a clone, so that a lab builds in the same way with and without the package.
@@ -113,7 +117,7 @@ internal sealed class PackageSet
               </PropertyGroup>
             </Project>
             """);
-        var sdkFolder = BundledFiles.Files.ReadFolder(BundledFiles.SdkFolder).Concat(_program.Analyzers()).Append(properties)
+        var sdkFolder = BundledFiles.Files.ReadFolder(BundledFiles.SdkFolder).Concat(_binaries.Analyzers()).Append(properties)
             .Select(file => file.UnderFolder("Sdk"));
         return new Package(
             SdkId, "Builds labs, with compile errors for code that would leave the simulation.",

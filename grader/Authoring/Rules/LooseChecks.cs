@@ -42,6 +42,7 @@ internal static partial class LooseChecks
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Check();
 
+    // Matches a call to one of Rule's factory methods. A new factory method must be added here.
     [GeneratedRegex(
         @"\bRule\.(Safety|Progress|Within|AtMost|AtLeast)(?=\()", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NewRule();

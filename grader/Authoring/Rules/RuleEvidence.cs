@@ -8,28 +8,30 @@ namespace Labs.Grader.Authoring;
 /// <para>A check that can never fail goes unnoticed as long as only correct code is tested. So each rule needs a <i>mutant</i>: a solution
 /// with a planted bug, whose file names the rule after <c>breaks:</c>. <see cref="Problems"/> only compares these names with the rules.
 /// <see cref="Run"/> runs the mutants, and demands a violation of the named rule; failing by another rule doesn't count.</para>
-/// <para>The violation must normally be found by a <i>search</i>, a scenario that chooses its steps at random, as opposed to a scripted
-/// (<i>staged</i>) one. <see cref="Rule.OnlyStaged"/> marks the exceptions.</para>
+/// <para>The violation must normally be found by a <i>search</i>, a scenario that chooses its steps at random. The exception is a rule that
+/// only a scripted (<i>staged</i>) scenario can check. Its <see cref="Rule.OnlyStaged"/> gives the reason, and is null otherwise.</para>
 /// </remarks>
 /// <param name="baseSeed">The seed from which the trials' seeds are derived; null for the one that a grade uses by default.</param>
 internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? baseSeed = null)
 {
     private const int ScenariosNamedMax = 4;
 
-    // This includes the mutants that break only an advisory rule, which gives a warning and costs no points.
+    // "Advice" stands for the mutants that break only an advisory rule, which gives a warning and costs no points.
     private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).ReadMutantsAndAdvice();
 
     /// <summary>The warnings about the headers of the mutants' files.</summary>
     public IEnumerable<string> Warnings => _mutants.SelectMany(mutant => mutant.Warnings);
 
-    // The rules to verify. Those of parts that the course has dropped from the lab are left out, but a mutant may still name them.
+    // A lab is divided into parts A, B and so on, and a course can drop some. KeptRules omits the rules of the dropped parts. Those rules
+    // need no evidence, but a mutant may still name them.
     private IReadOnlyList<Rule> Rules => suite.Suite.KeptRules;
 
     /// <summary>Returns a message for each rule that no mutant claims to break, and for each unknown rule that a mutant names.</summary>
     public IEnumerable<string> Problems()
     {
         string[] ids = [.. suite.Suite.Rules.Select(rule => rule.Id)];
-        // Only rules that the framework has generated have GeneralHints. The framework checks those, so the lab needs no mutants for them.
+        // GeneralHints is null exactly for the rules that the author wrote. The framework generates and checks the other rules, so the lab
+        // needs no mutants for them.
         var authorsRules = Rules.Where(rule => rule.GeneralHints is null);
         foreach (string id in authorsRules.Select(rule => rule.Id).Except(_mutants.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";
@@ -47,8 +49,8 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
     {
         // Mutants are the author's code, so they may use APIs that are forbidden to students.
         var compiler = new MutantCompiler(suite, catalog, checksBans: false);
-        var claims = _mutants.Select(
-            mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
+        var claims = _mutants
+            .Select(mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
             .Where(claim => claim.Rules.Count > 0).ToList();
         var results = new List<(bool IsFound, string Line)>[claims.Count];
         threads.Run("Mutants", claims.Count, index =>
@@ -57,22 +59,25 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
             var loadedMutant = compiler.Load(mutant);
             results[index] = rules.ConvertAll(rule => FindViolation(rule, mutant, loadedMutant, trialsMax));
         });
-        var lines = results.SelectMany(result => result).ToList();
-        lines.ForEach(line => threads.Output.WriteLine(line.Line));
-        threads.Output.WriteLine($"{suite.Suite.Lab.Name}: {lines.Count(line => line.IsFound)} of {lines.Count} were found by their rule.");
-        return lines.TrueForAll(line => line.IsFound);
+        var findings = results.SelectMany(result => result).ToList();
+        findings.ForEach(finding => threads.Output.WriteLine(finding.Line));
+        threads.Output.WriteLine(
+            $"{suite.Suite.Lab.Name}: {findings.Count(finding => finding.IsFound)} of {findings.Count} were found by their rule.");
+        return findings.TrueForAll(finding => finding.IsFound);
     }
 
-    // The candidates are the searches, or the staged scenarios if only they can check the rule. To save time, prefer the candidate that the
-    // mutant's file names, and then those of the rule's part of the lab. A rule's Table is the README's table that states it, which is
-    // usually named after a part.
+    // Returns the scenarios in which to look for a violation. To save time, the choice is as narrow as possible. No other scenario is tried
+    // if these find nothing.
     private List<Scenario> ScenariosFor(Rule rule, Mutant mutant, Subject loadedMutant)
     {
         bool needsSearch = rule.OnlyStaged is null;
+        // IsMissing excludes the scenarios of an optional part that the mutant doesn't implement.
         var usable = suite.Suite.Scenarios
             .Where(scenario => scenario.IsSearch == needsSearch && !OptionalPart.IsMissing(scenario, loadedMutant)).ToList();
+        // ShownIn is the scenario that the mutant's file names as catching the bug, if it names any.
         var named = usable.FindAll(scenario => scenario.Name == mutant.ShownIn);
         if (named.Count == 1) return named;
+        // The README states its rules in tables, and a table is usually named after a part.
         var ofPart = usable.FindAll(scenario => scenario.Part == rule.Table);
         return ofPart.Count > 0 ? ofPart : usable;
     }

@@ -9,8 +9,9 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Finds time limits in hidden scenarios that don't come from a rule, and that students therefore can't know.</summary>
 /// <remarks>
-/// <para>Students can't read a hidden scenario. They see only the lab's <i>rules</i>, the requirements that its README states. So
-/// <c>WithinAsync(Rules.Answer, ...)</c> is fair, but <c>WithinAsync(400.Milliseconds(), ...)</c> is not.</para>
+/// <para>Students can't read a hidden scenario. They see only the lab's <i>rules</i>, the requirements that its README states. A
+/// <see cref="TimeRule"/> is a rule with a time limit. <c>WithinAsync</c> and <c>UntilAsync</c> fail the trial if a wait exceeds its limit.
+/// So <c>WithinAsync(Rules.Answer, ...)</c> is fair, but <c>WithinAsync(400.Milliseconds(), ...)</c> is not.</para>
 /// <para>A text search can't find these limits. Many times are harmless: <c>PassAsync(time)</c> only lets time pass. And most waits have
 /// overloads for both a rule and a time. So this class uses Roslyn's semantic model. <see cref="LimitIn"/> finds the places where a time
 /// becomes a limit, and <see cref="IsAtLeastRuleLimit"/> decides whether that time is fair.</para>
@@ -71,6 +72,7 @@ internal sealed class UnstatedTimeLimits
     {
         if (!IsTime(parameter.Type)) return null;
         var method = parameter.ContainingSymbol;
+        // For any method but TimeRule.Plus, what matters is how the method uses its parameter.
         if (!IsMember<TimeRule>(method, nameof(TimeRule.Plus)))
             return IsUsedAsLimit(parameter.OriginalDefinition) ? new Limit(time, method.Name, UseRule) : null;
 
@@ -110,28 +112,28 @@ internal sealed class UnstatedTimeLimits
             var declaration => declaration.FirstAncestorOrSelf<IsPatternExpressionSyntax>()?.Expression,
         };
 
-    // Reports two kinds of call. The first takes a time, but can't be resolved, as happens with a helper from another lab's files. The
-    // second checks a TimeRule by hand, as in "await PassAsync(time); rule.Check(task.IsCompleted, ...)", which ignores the rule's limit.
-    // Such a check is accepted if the enclosing member reads the limit of some TimeRule.
     private static string? ProblemOfCall(InvocationExpressionSyntax call, SemanticModel model)
     {
+        // The compilation lacks the files that the lab links from other labs, so a call may be unresolved. Report it if it takes a time.
         if (model.GetSymbolInfo(call).Symbol is not { } method)
         {
             bool hasTime = call.ArgumentList.Arguments.Any(argument => IsTime(model.GetTypeInfo(argument.Expression).Type));
             return hasTime ? $"Labs can't tell whether {call.Expression} sets a time limit; call it with full names, or pass a rule" : null;
         }
 
+        // Check, Broken and Fail report a violation, but ignore a TimeRule's limit. For example, this enforces a time that no rule states:
+        //     await PassAsync(time); rule.Check(task.IsCompleted, ...);
+        // So accept such a call only if the enclosing member reads the limit of some TimeRule.
         if (!IsMember<Rule>(method, nameof(Rule.Check), nameof(Rule.Broken), nameof(Rule.Fail))) return null;
         if (call.Expression is not MemberAccessExpressionSyntax { Expression: var rule }) return null;
         if (model.GetTypeInfo(rule).Type?.Name != nameof(TimeRule)) return null;
         var member = call.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
-        bool usesLimit = member.DescendantNodes().OfType<MemberAccessExpressionSyntax>()
-            .Any(access => ReadsRuleLimit(access, model));
+        bool usesLimit = member.DescendantNodes().OfType<MemberAccessExpressionSyntax>().Any(access => ReadsRuleLimit(access, model));
         return usesLimit ? null : $"{call.Expression} checks a rule without waiting for the rule's time; wait with WithinAsync({rule}, ...) instead";
     }
 
-    // [Scenario(LimitSeconds = ...)] limits the virtual time of the whole trial. A hidden scenario must allow at least the default time, or
-    // as much as some visible scenario.
+    // [Scenario(LimitSeconds = ...)] limits the virtual time of the whole trial. A hidden scenario's value is unfair if it is below both
+    // the default (ScenarioSeconds) and the values of all visible scenarios.
     private bool EndsTrialEarly(AttributeArgumentSyntax setting, SemanticModel model) =>
         setting.NameEquals?.Name.Identifier.Text == nameof(ScenarioAttribute.LimitSeconds)
         && model.GetConstantValue(setting.Expression).Value is int seconds
@@ -157,6 +159,7 @@ internal sealed class UnstatedTimeLimits
     private static bool IsPositiveIntConstant(ExpressionSyntax factor, SemanticModel model) =>
         model.GetConstantValue(factor).Value is int and >= 1;
 
+    // rule.ApplyIn(world) returns the rule's limit, as rule.Limit does.
     private static bool ReadsRuleLimit(ExpressionSyntax code, SemanticModel model) =>
         IsMember<TimeRule>(model.GetSymbolInfo(code).Symbol, nameof(TimeRule.Limit), nameof(TimeRule.ApplyIn));
 

@@ -14,6 +14,7 @@ internal static class UnusedProperties
     /// <param name="load">Loads a correct solution. It is called only if the suite has properties.</param>
     public static List<string> FindIn(Suite suite, Func<Subject> load, CancellationToken cancel)
     {
+        // Each property becomes one of the lab's rules. KeptRules omits the rules of those parts of the lab that the course has dropped.
         List<string> unused = [.. suite.KeptRules.Where(rule => rule.IsProperty).Select(rule => rule.Id)];
         if (unused.Count == 0) return [];
         var subject = load();
@@ -24,6 +25,7 @@ internal static class UnusedProperties
         foreach (var (scenario, number) in trials.TakeWhile(_ => unused.Count > 0))
         {
             cancel.ThrowIfCancellationRequested();
+            // Use the seed that this trial has in a default grade.
             var run = TrialRunner.Run(scenario, subject, Seeds.Derive(Seeds.OfLab(suite.Lab.Name), scenario.SeedName, number)).Run;
             if (run.Failure is not null) return [$"the solution fails {scenario.Name}, so it is not known whether each property applies"];
             unused.RemoveAll(id => run.Search?.AppliedRules.Contains(id) == true);

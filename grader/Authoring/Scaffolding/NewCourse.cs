@@ -26,6 +26,8 @@ internal static class NewCourse
         if (ProjectPatterns.SelectMany(pattern => Directory.EnumerateFiles(folder, pattern, topLevels)).FirstOrDefault() is { } project)
             throw new InputException($"a course can't be created here, because it would change the build of {project}; {Fix}");
 
+        // The launcher scripts, build settings and documents, and the packages themselves in a local feed. CourseSetup prefers the folder's
+        // own license and settings for Git and editors, so those never conflict.
         SourceFile[] files =
             [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), .. BundledFiles.AuthorsGuides()];
         var existing = new FileTree(folder);

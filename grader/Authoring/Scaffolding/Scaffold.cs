@@ -8,7 +8,7 @@ namespace Labs.Grader.Authoring;
 /// <summary>Generates a small, working lab from templates for <c>labs new</c>, as a starting point for a lab's author.</summary>
 /// <remarks>
 /// <para>The lab has two halves. <c>labs/NAME</c> is what students get: the README, interfaces, starter code and tests. The reference
-/// solution and its mutants go into the instructor's folder of solutions.</para>
+/// solution and its mutants (versions with a planted bug) go into the instructor's folder of solutions.</para>
 /// <para>The templates are under <see cref="BundledFiles.TemplatesFolder"/>. Each half combines the files for the chosen kind of lab (such
 /// as <c>service/lab</c>) with project files that all kinds share (<c>lab</c>). Placeholders such as <c>$name$</c> are replaced in both
 /// paths and contents.</para>
@@ -47,8 +47,9 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             List<string> instructorFiles =
                 [.. WriteTemplates($"{kind}/solution", solution, name), .. WriteTemplates("solution", solution, name)];
             if (newReadme is not null) OutputFile.Write(readme, newReadme);
-            // A course that uses the packages, unlike a clone of Labs, gets its general pages and settings with its first lab.
-            if (CourseLayout.VersionIn(catalog.Root) is not null) instructorFiles.AddRange(WriteTemplates("course", "", name));
+            // Only a course that uses the NuGet packages has a version file; a clone of Labs has none. Such a course gets its general
+            // pages, such as labs/README.md, and its settings with its first lab. For later labs, these files exist and are skipped.
+            if (CourseLayout.VersionIn(catalog.Root) is not null) instructorFiles.AddRange(WriteTemplates("course", target: "", name));
             AddToSlnFile(lab, studentFiles);
             AddToSlnFile(solution, instructorFiles);
             return [.. studentFiles, .. instructorFiles];
@@ -78,6 +79,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
         // The project for a student's own tests belongs only in the .sln file of the students' repository.
         var projects = written.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
             .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains(MyTests.Folder)).ToList();
+        // Dotnet.Run returns null on success. CourseLayout.Solution is the name of the .sln file.
         if (Dotnet.Run(catalog.Root, ["sln", CourseLayout.Solution, "add", "--solution-folder", folder, .. projects]) is { } error)
             throw new InputException($"{error}; add {string.Join(", ", projects)} to {CourseLayout.Solution} with dotnet sln");
     }

@@ -4,8 +4,8 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Measures pairwise coverage for <c>labs soak</c>: how many combinations of two stresses the trials have exercised.</summary>
 /// <remarks>Some bugs appear only when two things go wrong together. A <i>stress</i> is a kind of fault or load, such as a crash or many
-/// requests. A trial covers the ordered pair (A, B) if B begins during A or shortly after it; B may be the same kind as A. Only scenarios
-/// that Labs generates from a lab's declaration (its specification) report pairs.</remarks>
+/// requests; the output calls these "faults and sizes". A trial covers the ordered pair (A, B) if B begins during A or shortly after it. B
+/// may be the same kind as A. Only the randomized scenarios that Labs generates from a lab's specification report pairs.</remarks>
 internal sealed class PairTable
 {
     private readonly Lock _lock = new();

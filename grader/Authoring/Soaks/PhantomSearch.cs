@@ -19,6 +19,8 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
     private const int TrialsMax = 5;
 
     private readonly MutantBank _bank = MutantBank.Open(catalog, suite.Suite.Lab);
+
+    // Mutants are the author's code, so they may use APIs that are forbidden to students.
     private readonly MutantCompiler _compiler = new(suite, catalog, checksBans: false);
 
     // The report of each phantom, by the mutant's index, so that the order of the output doesn't depend on the threads.
@@ -50,9 +52,11 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
     {
         if (FindFailure(index, mutant) is not var (scenario, seed))
             return;
+        // An attempt is the input of one run: the seed, the number of servers, and the schedule, which lists the allowed deviations. The
+        // shrinker proposes attempts, and this callback runs them on the mutant.
         var shrinker = new Shrinker(attempts => attempts.Select(attempt => Run(scenario, mutant, attempt)), attemptsMax);
         shrinker.Run(seed, scenario.ServersOf(seed));
-        // Original is null if the failure can't be shrunk.
+        // Original is null if the failure can't be shrunk. Otherwise, Best is the smallest run that still fails.
         if (shrinker.Original is null)
             return;
         Interlocked.Increment(ref _shrunkCount);
@@ -75,7 +79,7 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
             for (int offset = 0; offset < scenarios.Count; offset++)
             {
                 var scenario = scenarios[(index + offset) % scenarios.Count];
-                ulong seed = Seeds.Derive(1, scenario.SeedName, trial);
+                ulong seed = Seeds.Derive(baseSeed: 1, scenario.SeedName, trial);
                 if (TrialRunner.Run(scenario, mutant, seed, new TrialOptions { Probing = Probing.Never }).Verdict == Verdict.Failed)
                     return (scenario, seed);
             }
@@ -84,6 +88,7 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
         return null;
     }
 
+    // Probing would repeat a failed trial to inspect the servers' state for a report. Only the verdict and the reason matter here.
     private static TrialResult Run(Scenario scenario, Subject subject, Attempt attempt) => TrialRunner.Run(
         scenario,
         subject,

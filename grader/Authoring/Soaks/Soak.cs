@@ -12,6 +12,8 @@ namespace Labs.Grader.Authoring;
 /// <para>To explain a student's failure, Labs shrinks it: it repeats the trial without some of its faults and delays (its
 /// <i>deviations</i>). Students can also replay a trial on fewer servers. Correct code must not fail such runs either, which
 /// <paramref name="Subsets"/> and <paramref name="Servers"/> test.</para>
+/// <para>A <i>search</i> is a scenario that chooses its steps at random, and the steps of one trial are its <i>plan</i>. Shrinking and
+/// replaying need a plan to give the same run after it has been saved as text and parsed again, so a soak checks that too.</para>
 /// </remarks>
 /// <param name="Subject">The solution, compiled and loaded.</param>
 /// <param name="Seed">The seed from which the seeds of all trials are derived.</param>
@@ -30,6 +32,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
     public bool Run(IReadOnlyList<Scenario> scenarios, TrialThreads threads)
     {
         bool havePassed = true;
+        // Skip the optional parts of the lab that the solution doesn't implement. Needs is the interface that such a part requires.
         var missing = scenarios.Where(scenario => scenario.Points == 0 && OptionalPart.IsMissing(scenario, Subject)).ToList();
         foreach (var scenario in missing.DistinctBy(scenario => scenario.Part))
             threads.Output.WriteLine($"Part {scenario.Part} was left out: it is optional, and no class implements {scenario.Needs!.Name}.");
@@ -49,7 +52,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
                     foreach (var result in RunsOf(scenario, Seeds.Derive(Seed, scenario.SeedName, trial)))
                     {
                         tally.Add(result, Stopwatch.GetElapsedTime(runStart));
-                        // Measure the coverage of pairs of faults only over as many trials as a grade has.
+                        // Count the pairs of faults that occur together, but only over as many trials as a grade has.
                         if (trial < scenario.Trials)
                             pairs.Add(result.Run.Search);
                         runStart = Stopwatch.GetTimestamp();
@@ -69,8 +72,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         return havePassed;
     }
 
-    // A search is a scenario that chooses its steps at random, and the steps of one trial are its plan. Shrinking and replaying need a plan
-    // to give the same run after it has been saved as text and parsed again. Checks that, and prints the result.
+    // Checks that a search's plans give the same runs after they have been saved and parsed, and prints the result.
     private bool CanSavePlans(TextWriter output, Scenario search, SoakTally tally)
     {
         var check = new PlanRoundTripCheck(search, Subject);
@@ -80,6 +82,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         if (tally.UnreadableSeed is { } unreadable) seeds.Add(unreadable);
         string? problem = check.Run(seeds);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
+        // Run also tries an example of each kind of step that none of these plans contains. Unchecked lists the kinds that lack an example.
         foreach (string step in check.Unchecked.Where(_ => problem is null))
             output.WriteLine($"  this step was not checked, because no trial drew it and one of its arguments has no Examples: {step}");
         return problem is null;
@@ -88,13 +91,14 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
     private IEnumerable<TrialResult> RunsOf(Scenario scenario, ulong seed) =>
         Subsets == 0 && Servers is null ? [TrialRunner.Run(scenario, Subject, seed, Options(scenario))] : RunWithSubsets(scenario, seed);
 
-    // A search reports its coverage only in a probed run, which reads the servers' state through their inspection methods. ChecksSteps
-    // makes a run note any step that couldn't be parsed back from a saved plan.
+    // A probed run also reads the servers' state through their inspection methods. A search reports its coverage only in such a run.
+    // ChecksSteps makes a run note any step that couldn't be parsed back from a saved plan.
     private static TrialOptions Options(Scenario scenario) =>
         new() { Probing = scenario.IsSearch ? Probing.Always : Probing.AfterFailure, ChecksSteps = true };
 
-    // Runs a trial with all its deviations, which Schedule.Everything makes it record, and then with random subsets of them. A scenario may
-    // rely on its faults or its usual number of servers, and is inconclusive without them. Such results are left out.
+    // Runs a trial in full, and then with random subsets of its deviations. A Schedule lists the deviations that may happen.
+    // Schedule.Everything allows all, and makes the run record those that did happen.
+    // A scenario may rely on its faults or on its usual number of servers, and is inconclusive without them. Such results are left out.
     private IEnumerable<TrialResult> RunWithSubsets(Scenario scenario, ulong seed)
     {
         var fullRun = TrialRunner.Run(

@@ -17,7 +17,7 @@ internal sealed class SoakTally
     // A line for each of a few trials that didn't pass. The lines begin with the seed, and only those that sort first are kept.
     private readonly SortedSet<string> _shownFailures = new(StringComparer.Ordinal);
 
-    // For each of the scenario's limits, such as the time to elect a leader, the largest value that any trial reached.
+    // For each of the scenario's limits, such as the time to elect a leader, the margin of the trial that used the most of it.
     private readonly Dictionary<(string What, long Limit, bool IsTime), Margin> _worst = [];
 
     // For each state that the scenario's author has named as worth reaching, the number of trials that reached it, which may be 0.
@@ -31,14 +31,17 @@ internal sealed class SoakTally
 
     private (TimeSpan Time, ulong Seed) _slowest;
     private TrialTally _trials = TrialTally.Empty;
+
+    // Whether the scenario records the clients' operations, but wouldn't check them if a trial ended early. That is the author's mistake.
     private bool _hasUncheckedHistory;
 
-    /// <summary>Whether all trials have passed. This is also true without any trials, as when the scenario can't run on the requested
-    /// number of servers.</summary>
+    /// <summary>Whether no trial has failed or been inconclusive.</summary>
+    /// <remarks>There may be no trials at all, as when the scenario can't run on the requested number of servers.</remarks>
     public bool HavePassed => _trials.Count == 0 || VerdictRule.AllMustPass.Judge(_trials) == Verdict.Passed;
 
-    /// <summary>The lowest seed of a trial with a random step that couldn't be parsed back from a saved plan; null if there is
-    /// none.</summary>
+    /// <summary>The lowest seed of a trial with an unreadable step; null if there is none.</summary>
+    /// <remarks>A scenario with random steps (a <i>search</i>) can save them as text, for replaying. A step is unreadable if its text can't
+    /// be parsed back.</remarks>
     public ulong? UnreadableSeed { get; private set; }
 
     /// <summary>Adds a trial, and the wall-clock time that it took. This method is thread-safe.</summary>
@@ -84,7 +87,7 @@ internal sealed class SoakTally
                 output.WriteLine("  WARNING: a trial that stops early may hide wrong answers; give ClientHistory a model, or register your own history check with World.AtAnyEnd");
             foreach (var (rule, (trials, seed)) in _advice)
                 output.WriteLine($"  trials that broke the advisory rule {rule}: {trials:N0}, such as {Seeds.Format(seed)}");
-            // A soak has no time limit, but a grade reports a very slow trial as a hang.
+            // A soak has no time limit. But a grade reports a very slow trial as a hang, so show that limit for comparison.
             string limit = $"a grade allows {TimeLimits.Trial.TotalSeconds} s of processor time";
             if (_trials.Count > 0) output.WriteLine($"  slowest trial: {Seeds.Format(_slowest.Seed)} took {_slowest.Time.TotalSeconds:N1} s; {limit}");
             foreach (var (end, trials) in _largeTrials)
