@@ -19,7 +19,8 @@ namespace Labs.Grader.Authoring;
 /// its replacement
 /// &gt;&gt;&gt;&gt;&gt;&gt;&gt;
 /// </code>
-/// <para>With <c>new:</c> instead of <c>file:</c>, the block has no <c>=======</c> line, and holds the whole text of a new file.</para>
+/// <para>A <c>file:</c> line applies to all edits up to the next such line. With <c>new:</c> instead, the block has no <c>=======</c> line,
+/// and holds the whole text of a new file. The caller decides which keys the header needs, and what they mean.</para>
 /// </remarks>
 internal sealed class EditFile
 {
@@ -76,8 +77,9 @@ internal sealed class EditFile
     ];
 
     /// <summary>Applies the edits in order, and returns all files of the changed solution, sorted by path.</summary>
-    /// <remarks>Each edit sees the result of the earlier edits. All files come back in UTF-8 with LF line endings.</remarks>
-    /// <param name="lab">The lab's name, which is the top folder of all paths.</param>
+    /// <remarks>Each edit sees the result of the earlier edits, but a file that <c>new:</c> has added can't be edited. All files come back
+    /// in UTF-8 with LF line endings.</remarks>
+    /// <param name="lab">The lab's name, with which all paths of the solution begin, as in <c>raft/src/Raft.cs</c>.</param>
     /// <exception cref="InputException">An edit does not match the solution.</exception>
     public IReadOnlyList<SourceFile> ApplyTo(IReadOnlyList<SourceFile> solution, string lab)
     {
@@ -109,12 +111,12 @@ internal sealed class EditFile
         {
             string line = _lines[_lineIndex].TrimEnd();
             if (line == Begin) ReadEdit();
-            else if (line.Length > 0) ReadHeader(line);
+            else if (line.Length > 0) ReadKeyLine(line);
             _lineIndex++;
         }
     }
 
-    private void ReadHeader(string line)
+    private void ReadKeyLine(string line)
     {
         int colon = line.IndexOf(':', StringComparison.Ordinal);
         if (colon <= 0 || line[..colon].Any(letter => !char.IsAsciiLetterLower(letter)))
@@ -143,8 +145,8 @@ internal sealed class EditFile
         _edits.Add(new SourceEdit(file, search, replacement, begin + 1));
     }
 
-    // Returns the lines between the current line and the next marker, which must be the given one, and stops on that marker. "begin" is the
-    // index of the edit's first line, for the error message.
+    // Returns the lines between the current line and the next marker, and leaves _lineIndex on that marker. Any marker other than "mark" is
+    // an error. "begin" is the index of the edit's first line, for the error message.
     private string ReadUntil(string mark, int begin)
     {
         var block = new List<string>();
@@ -200,9 +202,10 @@ internal sealed class EditFile
         };
     }
 
-    // Rewording a comment in the reference shouldn't break an edit. So this builds a fallback regex that matches the search text's code
-    // lines, with any whole-line comments between them. If the search text starts with a comment, the comments above its first code line
-    // are matched, too. Returns null if the search text contains no code.
+    // Builds the regex that is tried if the exact text isn't found, so that rewording a comment in the reference doesn't break an edit. The
+    // regex matches the code lines of the search text, with any whole-line comments between them. If the search text starts with a comment,
+    // the regex also matches the comments above the first code line. All matched comments are replaced along with the code. Returns null if
+    // the search text contains no code.
     private static string? PatternIgnoringComments(string search)
     {
         const string comments = @"(?:^[ \t]*//.*\n)*";

@@ -6,9 +6,9 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Generates mutants (copies of a solution with one small change), to find bugs that a lab's tests miss and for which nobody has
 /// written a mutant by hand.</summary>
-/// <remarks><see cref="MutationWalker"/> proposes the changes. A mutant is named after its changed line, as in <c>raft/src/Log.cs: i++;
-/// =&gt; i--;</c>. A lab can list known survivors by these names in <c>equivalent.txt</c> and <c>gaps.txt</c>, so changing the format of a
-/// name invalidates those files.</remarks>
+/// <remarks><see cref="MutationWalker"/> proposes the changes, such as negating a condition or removing a statement. A mutant is named
+/// after its changed line, as in <c>raft/src/Log.cs: i++; =&gt; i--;</c>. A lab's author lists the mutants that the tests are known to miss
+/// by these names, in <c>equivalent.txt</c> and <c>gaps.txt</c>. So changing the format of a name invalidates those files.</remarks>
 internal static class GeneratedMutants
 {
     /// <summary>Generates all mutants, in the order of files and positions.</summary>
@@ -28,7 +28,8 @@ internal static class GeneratedMutants
                 int occurrence = nameCounts[name] = nameCounts.GetValueOrDefault(name) + 1;
                 if (occurrence > 1) name += $" #{occurrence}";
                 var mutatedFile = source with { Content = Encoding.UTF8.GetBytes(changed) };
-                mutants.Add(new Mutant(name, "", "", [], [.. solution.Select(other => other == source ? mutatedFile : other)]));
+                mutants.Add(new Mutant(
+                    name, Title: "", Rule: "", Expect: [], Files: [.. solution.Select(other => other == source ? mutatedFile : other)]));
             }
         }
 

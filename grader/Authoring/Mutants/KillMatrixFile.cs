@@ -22,8 +22,7 @@ internal static class KillMatrixFile
         WriteIndented = true,
     };
 
-    /// <summary>Writes the matrix.</summary>
-    /// <remarks>Equal matrices give the same bytes.</remarks>
+    /// <summary>Writes the matrix, with the same bytes for equal matrices.</summary>
     /// <param name="isComplete">False if each mutant ran only until it was killed. Failure rates are meaningless then, so the file leaves
     /// out the counts of trials and the estimates that are based on them.</param>
     public static void Write(Stream stream, string lab, ulong baseSeed, KillMatrix matrix, bool isComplete)
@@ -36,7 +35,9 @@ internal static class KillMatrixFile
             Killed = matrix.Results.Count - matrix.Survivors.Count,
             Mutants = matrix.Results.Count,
             Survivors = matrix.Survivors.Select(result => result.Mutant.Name),
+            // The scenarios that killed no mutant.
             IdleScenarios = matrix.IdleScenarios.Select(scenario => scenario.Name),
+            // For each scenario, the trials that it needs to reliably kill the mutants that it detects best.
             TrialsNeeded = isComplete ? matrix.Scenarios.ToDictionary(scenario => scenario.Name, matrix.TrialsNeeded) : null,
             Results = matrix.Results.Select(result => Describe(matrix, result, isComplete)),
         };
@@ -49,9 +50,11 @@ internal static class KillMatrixFile
         result.Mutant.Name,
         Title = result.Mutant.Title.Length > 0 ? result.Mutant.Title : null,
         Rule = result.Mutant.Rule.Length > 0 ? result.Mutant.Rule : null,
+        // Expect has the kinds of failure that the mutant's file predicts, such as "safety". Kinds has those that occurred.
         result.Mutant.Expect,
         Killed = result.IsDead,
         result.Kinds,
+        // A lower bound on the probability that a normal grading takes points from the mutant.
         ChanceOfDeath = isComplete ? decimal.Round((decimal)matrix.ChanceOfDeath(result), 6) : (decimal?)null,
         Scenarios = isComplete ? result.Tests.Select(test => Describe(test, result)) : null,
     };

@@ -7,7 +7,8 @@ namespace Labs.Grader.Authoring;
 /// <param name="Title">A sentence that describes the bug or the design; empty if the solution has no header.</param>
 /// <param name="Rule">What the bug violates, as free text, such as a section of a paper; empty unless the solution comes from a mutant's
 /// file.</param>
-/// <param name="Expect">The expected kinds of failure, such as <c>safety</c>; empty for any kind.</param>
+/// <param name="Expect">The expected kinds of failure, such as <c>safety</c>; empty for any kind. A mutant that fails in another way is
+/// reported, but still counts as caught.</param>
 /// <param name="Files">All files of the solution, with the changes applied.</param>
 internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyList<string> Expect, IReadOnlyList<SourceFile> Files)
 {
@@ -21,8 +22,8 @@ internal sealed record Mutant(string Name, string Title, string Rule, IReadOnlyL
     /// <summary>The minimum rate at which the mutant must fail one scenario; null if the mutant only has to lose points.</summary>
     public FailureShare? Share { get; init; }
 
-    /// <summary>The ids of the lab's rules that the bug breaks. <c>rules --search</c> checks that the mutant fails by each of these
-    /// rules.</summary>
+    /// <summary>The ids of the lab's rules (the requirements in its README) that the bug breaks.</summary>
+    /// <remarks>Unlike <see cref="Rule"/>, this is verified: <c>rules --search</c> checks that the mutant violates each of them.</remarks>
     public IReadOnlyList<string> Breaks { get; init; } = [];
 
     /// <summary>The name of a scenario that is known to catch the bug, from the header line <c>shows:</c>; null without that

@@ -9,13 +9,14 @@ namespace Labs.Grader.Authoring;
 /// <summary>Loads the solutions with which an author tests a lab's test suite: wrong solutions that must lose points, and correct solutions
 /// that must not.</summary>
 /// <remarks>
-/// <para>Most are stored as edits of the reference solution (see <see cref="EditFile"/>). Each is loaded as a <see cref="Mutant"/>,
-/// whatever its kind. The kind depends on the subfolder of the reference solution's folder:</para>
+/// <para>Most are stored as an <see cref="EditFile"/>: a header of <c>key: value</c> lines, followed by edits of the reference solution.
+/// Each is loaded as a <see cref="Mutant"/>, even if it is correct. Its kind depends on the subfolder of the reference solution's
+/// folder:</para>
 /// <list type="bullet">
-/// <item><c>mutants/*.mutant</c>, the <i>bank</i> in the comments below: each adds a bug that must cost points.</item>
-/// <item><c>advice/*.mutant</c>: each adds a bug that breaks only an advisory rule, and so costs no points.</item>
-/// <item><c>variants</c> holds other correct designs, and <c>vacuous</c> holds solutions that do next to nothing and must get no points.
-/// Each is either a <c>*.variant</c> file with edits, or a folder with a whole solution.</item>
+/// <item><c>mutants/*.mutant</c>: each adds a bug that must cost points. Below, <i>the bank</i> means only these files.</item>
+/// <item><c>advice/*.mutant</c>: each adds a bug that the suite reports, but that costs no points.</item>
+/// <item><c>variants</c>: other correct designs. Each is a <c>*.variant</c> file with edits, or a folder with a whole solution.</item>
+/// <item><c>vacuous</c>: solutions that do next to nothing and must get no points, in the same two forms.</item>
 /// <item><c>stubs/*.variant</c>: each omits a feature, and must lose the points for that feature; see <see cref="Stub"/>.</item>
 /// </list>
 /// <para>An <i>attack</i> is an <c>*.attack</c> file with edits that try to get unearned points. It is loaded only by its path.</para>
@@ -28,7 +29,8 @@ internal sealed class MutantBank
 
     private static readonly string[] FailureKinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.KindName)];
 
-    // The known header keys of each kind of file. Other keys cause a warning.
+    // The known header keys of each kind of file; any other key causes a warning. framework/LAB-REFERENCE.md explains them for mutants,
+    // variants and stubs. An attack's 'must' (the expected outcome) and 'scenario' are interpreted only by the grader's own tests.
     private static readonly string[] MutantKeys = ["title", "rule", "expect", "breaks", "shows", "share"];
     private static readonly string[] VariantKeys = ["title", "base"];
     private static readonly string[] StubKeys = [.. VariantKeys, "part", "fails", "passes", "breaks"];
@@ -44,6 +46,7 @@ internal sealed class MutantBank
         Reference = SubmissionLocator.ReadSolution(catalog, lab).Files;
     }
 
+    /// <summary>The folder of the bank.</summary>
     public string Folder => Path.Combine(_solutionFolder, "mutants");
 
     /// <summary>The files of the unchanged reference solution.</summary>
@@ -100,14 +103,16 @@ internal sealed class MutantBank
     /// <exception cref="InputException">The file is malformed or does not match the reference.</exception>
     public Mutant LoadAttackOrVariant(UserPath path)
     {
-        if (IsAttack(path)) return ApplyEdits(path, EditFile.Read(path, "title", "must"), AttackKeys);
-        return ApplyEdits(path, EditFile.Read(path, "title"), IsStub(path) ? StubKeys : VariantKeys);
+        // The strings passed to Read are the keys that the header must contain.
+        if (IsAttack(path)) return LoadEdited(path, EditFile.Read(path, "title", "must"), AttackKeys);
+        return LoadEdited(path, EditFile.Read(path, "title"), IsStub(path) ? StubKeys : VariantKeys);
     }
 
     /// <summary>Finds a mutant by its name in the bank, or reads a mutant or a stub from any file.</summary>
     /// <exception cref="InputException">There is no such mutant, or it is malformed or does not match the reference.</exception>
     public Mutant Find(UserPath nameOrFile)
     {
+        // Shown is the argument as the user typed it. Passed as a string, a UserPath is the absolute path.
         string inBank = Path.Combine(Folder, nameOrFile.Shown + Extension);
         if (!nameOrFile.Shown.Contains('/') && File.Exists(inBank)) return LoadMutant(inBank);
         if (IsStub(nameOrFile)) return LoadStub(nameOrFile);
@@ -136,18 +141,20 @@ internal sealed class MutantBank
     private Mutant LoadStub(UserPath path)
     {
         var edits = EditFile.Read(path, "title", "part");
-        return ApplyEdits(path, edits, StubKeys) with { Stub = Stub.Of(edits) };
+        // Stub.Of reads the header keys that say which scenarios the stub must fail, and throws if they contradict each other.
+        return LoadEdited(path, edits, StubKeys) with { Stub = Stub.Of(edits) };
     }
 
-    // The edits apply to the reference, unless the header line 'base:' names a folder with another solution, relative to the edit file.
-    private Mutant ApplyEdits(UserPath path, EditFile edits, string[] knownKeys)
+    // Builds a variant, a stub or an attack. The edits apply to the reference, unless the header line 'base:' names a folder with another
+    // solution, relative to the edit file.
+    private Mutant LoadEdited(UserPath path, EditFile edits, string[] knownKeys)
     {
         string? name = edits.Header.GetValueOrDefault("base");
         string? baseFolder = name is null ? null : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, name));
         if (baseFolder is not null && !Directory.Exists(baseFolder))
             throw new InputException($"{path}: there is no folder '{name}' beside this file; correct or remove the line 'base:'");
         var files = edits.ApplyTo(baseFolder is null ? Reference : LoadFolder(baseFolder).Files, _lab.Name);
-        return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files)
+        return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], Rule: "", Expect: [], files)
         {
             Warnings = edits.UnknownKeys(knownKeys),
         };
@@ -156,9 +163,11 @@ internal sealed class MutantBank
     private IEnumerable<Mutant> VariantsIn(string folder) =>
         Files(folder, VariantExtension).Select(path => LoadAttackOrVariant(path)).Concat(Folders(folder).Select(LoadFolder));
 
+    // Reads a whole solution in the same way as a student's submission. It has no header.
     private Mutant LoadFolder(string folder) =>
-        new(Path.GetFileName(folder), "", "", [], new SubmissionLocator(_catalog, _lab).Read(folder).Files);
+        new(Path.GetFileName(folder), Title: "", Rule: "", Expect: [], new SubmissionLocator(_catalog, _lab).Read(folder).Files);
 
+    // The paths are sorted, and a missing folder counts as empty.
     private static string[] Files(string folder, string extension) => Grader.Folders.FilesIn(folder, "*" + extension);
 
     private static string[] Folders(string folder) => Directory.Exists(folder)
@@ -176,8 +185,9 @@ internal sealed class MutantBank
         {
             Warnings = file.UnknownKeys(MutantKeys),
             Breaks = file.ListOf("breaks"),
+            // A minimum failure rate, as in "share: 4% of Search_in_restarts".
             Share = header.GetValueOrDefault("share") is { } share ? FailureShare.Parse(path.Shown, share) : null,
-            // The scenario's name may be followed by an explanation, as in "shows: Scenario_name: what happens there".
+            // A scenario that catches the bug. An explanation may follow its name, as in "shows: Scenario_name: what happens there".
             ShownIn = header.GetValueOrDefault("shows")?.Split(':', ' ', ',')[0],
         };
     }

@@ -7,8 +7,8 @@ namespace Labs.Grader.Authoring;
 /// <summary>Compiles the solutions that test a lab's suite, such as mutants (the reference solution with a deliberate bug), so that trials
 /// can run on them.</summary>
 /// <remarks>These solutions are the instructors' own code. So unlike submissions, they need no sandboxed compiler, and are compiled in
-/// parallel in this process. If the lab builds on earlier labs, the solutions run on top of the reference solutions of those labs, unless
-/// <paramref name="models"/> says otherwise.</remarks>
+/// parallel in this process. A lab may build on earlier labs, as a key-value service builds on Raft. The constructor compiles the reference
+/// solutions of those labs once, and all mutants run on top of them.</remarks>
 /// <param name="checksBans">Whether to refuse code that is forbidden to students, such as threads or the real clock.</param>
 /// <param name="models">The earlier labs for which the suite's own stand-in (its <i>model</i> of that lab) replaces the reference solution;
 /// null for none.</param>
@@ -28,13 +28,14 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     public CompiledMutant[] CompileValid(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
         [.. TryCompile(mutants, cancel).Select(outcome => outcome.Compiled).OfType<CompiledMutant>()];
 
-    /// <summary>Compiles a mutant, and loads it into this process.</summary>
+    /// <summary>Compiles a mutant and loads it, so that scenarios can run on it in this process instead of in a worker process.</summary>
     /// <exception cref="InputException">The mutant does not compile, or uses forbidden code.</exception>
     public Subject Load(Mutant mutant) => Subject.Load(Compile(mutant).Job.Images).WithModels(models ?? []);
 
-    /// <summary>Compiles the unchanged reference solution in the same way.</summary>
+    /// <summary>Compiles the unchanged reference solution, into the form in which a worker process loads code.</summary>
     /// <exception cref="InputException">The reference does not compile.</exception>
-    public WorkerJob CompileReference(MutantBank bank) => Compile(new Mutant("the reference", "", "", [], bank.Reference)).Job;
+    public WorkerJob CompileReference(MutantBank bank) =>
+        Compile(new Mutant("the reference", Title: "", Rule: "", Expect: [], bank.Reference)).Job;
 
     private LoadedSubmission Compile(Mutant mutant) =>
         LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _earlierLabs, checksBans, models);
@@ -48,8 +49,9 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     {
         try
         {
+            // DemandsIn and FindNamedScenario check the mutant's header against the suite. Like Compile, they refuse a mutant by throwing.
             var demands = mutant.Stub?.DemandsIn(suite.Suite);
-            var shownIn = ShownIn(mutant);
+            var shownIn = FindNamedScenario(mutant);
             return (mutant.Name, new CompiledMutant(mutant, Compile(mutant), shownIn) { Demands = demands }, "");
         }
         catch (InputException error)
@@ -58,9 +60,11 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
         }
     }
 
-    // Finds the scenario that the mutant's header names. 'share:' takes precedence over 'shows:'. An unknown name is an error only after
-    // 'share:', whose minimum failure rate would otherwise go unchecked.
-    private Scenario? ShownIn(Mutant mutant)
+    // Finds the scenario that the mutant's header names, in one of two lines:
+    // - "share: 4% of NAME" demands a minimum failure rate, and takes precedence. An unknown name is an error, because the rate would go
+    //   unchecked.
+    // - "shows: NAME" only says which scenario is known to catch the bug. An unknown name gives null.
+    private Scenario? FindNamedScenario(Mutant mutant)
     {
         if (mutant.Share is not { Scenario: var name })
             return mutant.ShownIn is null ? null : suite.Suite.Find(mutant.ShownIn);

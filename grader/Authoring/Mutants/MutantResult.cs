@@ -8,16 +8,18 @@ namespace Labs.Grader.Authoring;
 /// <remarks>A scenario that the mutant fails <i>kills</i> it, and a mutant with at least one such scenario is <i>dead</i>. The record also
 /// holds the results of the other solutions that test a suite, such as correct variants. <see cref="VariantVerdict"/> judges
 /// those.</remarks>
-/// <param name="Tests">The result of each scenario, as in a grade.</param>
+/// <param name="Tests">The result of each scenario, as in a grade: its verdict, the counts of its trials, and its first few
+/// failures.</param>
 /// <param name="Times">The total wall-clock time of each scenario's trials, in the same order as <paramref name="Tests"/>.</param>
 internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tests, IReadOnlyList<TimeSpan> Times)
 {
-    /// <summary>The reference solution's result, by scenario name, wherever the reference also fails the mutant's first failed
-    /// trial.</summary>
-    /// <remarks>Such a failure shows a bug in the reference or in the suite, and says nothing about the mutant.</remarks>
+    /// <summary>The trials that the reference solution fails as well, by scenario name.</summary>
+    /// <remarks>For each scenario that the mutant fails, the first failed trial is repeated on the reference. A failure there shows a bug
+    /// in the reference or in the suite, and says nothing about the mutant.</remarks>
     public IReadOnlyDictionary<string, TrialResult> ReferenceFailures { get; init; } = new Dictionary<string, TrialResult>();
 
     /// <summary>The counts of each scenario's trial outcomes, by scenario name.</summary>
+    /// <remarks>These also tell whether a failure proves a bug, or is of a kind that a grading forgives in a few trials.</remarks>
     public IReadOnlyDictionary<string, TrialTally> Tallies { get; init; } = new Dictionary<string, TrialTally>();
 
     /// <summary>The trials in which the suite's own code threw an exception.</summary>
@@ -33,8 +35,8 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     public IReadOnlyDictionary<string, int> FailuresMin { get; init; } = new Dictionary<string, int>();
 
     /// <summary>The scenarios that detected the bug, sorted by failure rate, highest first.</summary>
-    /// <remarks>A scenario doesn't count if it fails because an optional part of the lab is not implemented, or if the reference fails it,
-    /// too.</remarks>
+    /// <remarks>Two kinds of failed scenario don't count: an optional one whose code the solution doesn't implement
+    /// (<see cref="TestResult.IsUnwrittenOptional"/>), and one that is in <see cref="ReferenceFailures"/>.</remarks>
     public IReadOnlyList<TestResult> Killers =>
     [
         .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsUnwrittenOptional && !ReferenceFailures.ContainsKey(test.Name))
@@ -47,6 +49,8 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     public TestResult? TooRare => Tests.FirstOrDefault(test => test.Failed < FailuresMin.GetValueOrDefault(test.Name));
 
     /// <summary>The kinds of the mutant's failures, such as <c>safety</c>, the most frequent first.</summary>
+    /// <remarks>Only the first few trials that didn't pass are counted for each scenario. A trial without a verdict has the kind
+    /// <c>inconclusive</c>.</remarks>
     public IReadOnlyList<string> Kinds =>
     [
         .. Tests.Where(test => !test.IsUnwrittenOptional).SelectMany(test => test.Failures)

@@ -12,10 +12,11 @@ namespace Labs.Grader.Authoring;
 /// <para>A failed trial proves nothing if correct code fails it, too. So each kill is double-checked on the reference solution.</para>
 /// </remarks>
 /// <param name="jobs">The number of threads, and so of trials that run at the same time.</param>
+/// <param name="limits">The time and memory at which a worker is stopped.</param>
 internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLimits limits)
 {
     /// <summary>Runs the suite on all mutants.</summary>
-    /// <param name="reference">The reference solution; null to skip the double check, as for solutions that are not mutants.</param>
+    /// <param name="reference">The compiled reference solution; null to skip the double check, as for correct solutions.</param>
     /// <param name="tried">Called for each planned trial that has run or was skipped, from any thread.</param>
     /// <param name="finished">Called with the index and result of each mutant, in any order and from any thread.</param>
     /// <returns>The results, in the order of the mutants.</returns>
@@ -26,8 +27,9 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         Action<int, MutantResult> finished,
         CancellationToken cancel)
     {
-        // With fewer mutants than threads, each mutant's scenarios are split into shards, so that no thread is idle. That is impossible
-        // with plan.Best, which must compare all scenarios of a mutant in the middle of the run.
+        // A shard is a subset of one mutant's scenarios, and runs on one thread. With fewer mutants than threads, each mutant is split into
+        // several shards, so that no thread is idle. But plan.Best compares all scenarios of a mutant during the run, and so needs a single
+        // shard.
         int shards = mutants.Count < jobs && plan.Best is null ? jobs : 1;
         var mutantTrials = mutants.Select(mutant => new MutantTrials(plan, mutant, shards)).ToArray();
         // This estimate only chooses the kind of worker: a long run gets workers that start more slowly, but run each trial faster. A
@@ -37,6 +39,7 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         var results = new MutantResult[mutants.Count];
         // All mutants get the same seeds, so several may fail the same trial. The cache saves repeating that trial on the reference.
         var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
+        // This blocks until all shards are done. It passes each call the index of its thread, which selects that thread's worker.
         Threads.ForEach(Enumerable.Range(0, mutants.Count * shards), jobs, RunShard, cancel);
         return results;
 
@@ -44,6 +47,7 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         {
             var (mutant, shard) = Math.DivRem(workItem, shards);
             var result = mutantTrials[mutant].Run(shard, (job, request) => pool.RunWithRetry(workerIndex, job, request, stop), tried);
+            // Only the last of a mutant's shards to finish gets a result, which covers all the shards.
             if (result is null) return;
             results[mutant] = result with { ReferenceFailures = CheckOnReference(result, workerIndex, stop) };
             finished(mutant, results[mutant]);
@@ -56,7 +60,8 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
             if (reference is null) return failures;
             foreach (var test in result.Killers)
             {
-                var request = new TrialRequest(test.Name, 0, test.Failures[0].Seed);
+                // The seed determines the run. The trial's number has no effect on it.
+                var request = new TrialRequest(test.Name, Number: 0, test.Failures[0].Seed);
                 var run = referenceRuns.GetOrAdd((test.Name, request.Seed), _ => pool.RunWithRetry(workerIndex, reference, request, stop));
                 if (run.Verdict == Verdict.Failed) failures.Add(test.Name, run);
             }
@@ -81,6 +86,8 @@ internal sealed record MutantPlan(IReadOnlyList<Scenario> Scenarios, ulong BaseS
     /// <summary>The number of planned trials for one mutant, over all scenarios.</summary>
     public int TrialsOfAll => Scenarios.Sum(TrialsOf);
 
-    /// <summary>Returns a scenario's number of planned trials. A scenario that replays a saved list of steps has only one trial.</summary>
+    /// <summary>Returns a scenario's number of planned trials.</summary>
+    /// <remarks><see cref="Scenario.Plan"/> is unrelated to this record. It is a saved list of steps, which is replayed as the scenario's
+    /// only trial.</remarks>
     public int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 }

@@ -4,17 +4,21 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Runs the trials of one mutant (a solution with a deliberate bug), and skips the trials that the plan makes
-/// unnecessary.</summary>
+/// <summary>Runs a lab's scenarios on one mutant (a solution with a deliberate bug), and skips the trials that aren't needed.</summary>
 /// <remarks>
-/// <para>The solution may also be a correct variant, or a <i>stub</i>, which omits a feature. A stub's <see cref="StubDemands"/> decide
-/// which of its trials run.</para>
+/// <para>The plan gives each scenario's number of trials. To save time, it can stop at the first scenario that the mutant fails
+/// (<see cref="MutantPlan.StopsAtDeath"/>), or continue only the scenarios that fail most often (<see cref="MutantPlan.Best"/>). But a
+/// mutant's file may demand a <i>minimum failure rate</i> in one scenario, and neither shortcut stops that scenario before the rate is
+/// reached.</para>
+/// <para>The solution may also be a correct one, or a <i>stub</i>, which omits a feature of one part of the lab. Only a stub has
+/// <see cref="CompiledMutant.Demands"/>, which list the scenarios that it must fail and pass, and so decide which trials run.</para>
 /// <para>The scenarios are split into shards, each of which runs on one thread. There are no locks: only a shard's own thread may touch the
 /// <see cref="ScenarioTrials"/> of its scenarios, until the last shard to finish combines them all. <see cref="MutantPlan.Best"/> compares
 /// all scenarios during the run, so it requires a single shard.</para>
 /// </remarks>
 internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int shards)
 {
+    // Each element accumulates the results of one scenario.
     private readonly ScenarioTrials[] _scenarios =
         [.. plan.Scenarios.Select(scenario => new ScenarioTrials(scenario, plan.TrialsOf(scenario), mutant))];
 
@@ -39,18 +43,19 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
             tried();
         }
 
+        // NeedsLargerSample: the mutant has lost the scenario's points, but has failed less often than its minimum rate demands.
         foreach (var trials in ofShard.Where(trials => trials.NeedsLargerSample)) RunLargerSample(trials, run);
         return Interlocked.Increment(ref _shardsDone) == shards ? Combine() : null;
     }
 
-    // To show that it works at all, a stub tries the other scenarios of its part of the lab until it passes one. These scenarios all go to
-    // the same shard, so that the number of shards doesn't affect which of them run.
+    // A stub must show that it isn't simply broken. So it tries OthersOfPart, the scenarios of its part that it isn't required to fail,
+    // until it passes one. These all go to shard 0, so that the number of shards doesn't affect which of them run.
     private int ShardOf(ScenarioTrials trials, int index) => IsOtherOfPart(trials) ? 0 : index % shards;
 
     private bool IsOtherOfPart(ScenarioTrials trials) => mutant.Demands?.OthersOfPart.Contains(trials.Scenario.Name) == true;
 
     // Most mutants fail early in some scenario, so the order is round robin: the first trial of every scenario, then the second, and so on.
-    // But if the run stops at the first failed scenario, all trials of the scenario that is known to catch the bug come first.
+    // With StopsAtDeath, all trials of ShownIn come first, because that scenario is known to catch the bug.
     private IEnumerable<(ScenarioTrials Trials, int Number)> InRunOrder(ScenarioTrials[] scenarios) => scenarios
         .SelectMany(trials => Enumerable.Range(0, trials.Planned), (trials, number) => (trials, number))
         .OrderByDescending(next => plan.StopsAtDeath && next.trials.Scenario == mutant.ShownIn)
@@ -58,6 +63,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
     private bool IsNeeded(ScenarioTrials trials, int number)
     {
+        // KeepOnlyBest drops scenarios. A scenario is given up after too many costly trials, such as those that hit the time limit.
         if (trials.IsDropped || trials.IsGivenUp) return false;
         if (mutant.Demands is { } stub) return IsNeededForStub(stub, trials, number);
         bool canStopEarly = plan.StopsAtDeath && _isDead;
@@ -65,7 +71,8 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         return !canStopEarly || trials.FailsTooRarely;
     }
 
-    // A scenario that the stub must fail runs until its points are lost. A scenario that the stub should pass runs only its first trial.
+    // A scenario in MustLose runs until its points are lost. MustPass has the scenarios of the lab's earlier parts, each of which runs only
+    // its first trial.
     private bool IsNeededForStub(StubDemands stub, ScenarioTrials trials, int number)
     {
         if (IsOtherOfPart(trials)) return number == 0 && !_scenarios.Any(other => IsOtherOfPart(other) && other.HasPassedTrial);
@@ -81,6 +88,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         // Probing reads a server's state only to explain a failure. It never changes a verdict, so it is turned off.
         var result = run(mutant.Submission.Job, new TrialRequest(trials.Scenario.Name, number, seed) { Probing = Probing.Never });
         trials.Add(number, result, Stopwatch.GetElapsedTime(start));
+        // A scenario may forgive a few failed trials. VerdictSoFar is the verdict that it gets if all remaining trials pass.
         if (trials.VerdictSoFar == Verdict.Failed) _isDead = true;
     }
 
@@ -88,6 +96,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private void RunLargerSample(ScenarioTrials trials, Func<WorkerJob, TrialRequest, TrialResult> run)
     {
         int first = trials.Planned;
+        // This multiplies Planned, and with it the number of failures that the minimum rate demands.
         trials.PlanLargerSample();
         for (int number = first; number < trials.Planned && IsNeeded(trials, number); number++) RunTrial(trials, number, run);
     }
@@ -104,7 +113,9 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
     private MutantResult Combine()
     {
+        // Each scenario gets its verdict as in a student's grade. Commands writes the command lines that replay failed trials.
         var tests = _scenarios.Select(trials => Scoring.Combine(trials.Scenario, trials.Results, mutant.Submission.Commands));
+        // The trials in which the suite's own code threw. They are inconclusive, and don't count as catching the bug.
         var exceptions =
             from trials in _scenarios
             from trial in trials.Results

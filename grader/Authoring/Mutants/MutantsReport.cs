@@ -10,15 +10,19 @@ namespace Labs.Grader.Authoring;
 /// known.</summary>
 /// <remarks>
 /// <para>Usually these solutions are <i>mutants</i>, each with a deliberate bug. A scenario that a mutant fails <i>kills</i> it, and a
-/// mutant that fails no scenario <i>survives</i>.</para>
+/// mutant that fails no scenario <i>survives</i>. A result's <see cref="MutantResult.Killers"/> are sorted by failure rate, highest first,
+/// so the first is the mutant's <i>best</i> scenario. Such a run ends with <see cref="PrintSummary"/>.</para>
 /// <para>In the other mode, the solutions are <i>variants</i> (correct, and must pass everything), <i>vacuous</i> solutions (do next to
-/// nothing, and must pass nothing) and <i>stubs</i> (omit a feature, and must lose the points for that feature).</para>
-/// <para>Only <see cref="AdvanceProgress"/> and <see cref="ReportFinished"/> may be called from several threads at once.</para>
+/// nothing, and must pass nothing) and <i>stubs</i> (omit a feature, and must lose the points for that feature). These are stored as a
+/// <see cref="Mutant"/>, too. Such a run ends with <see cref="PrintVariants"/>.</para>
+/// <para>This class only prints, and doesn't decide the command's exit status. Only <see cref="AdvanceProgress"/> and
+/// <see cref="ReportFinished"/> may be called from several threads at once.</para>
 /// </remarks>
 /// <param name="areVariants">Whether the solutions are variants, vacuous solutions and stubs, instead of mutants.</param>
 /// <param name="isQuiet">Whether to leave out the progress, the matrix and everything that goes through <see cref="PrintDetail"/>.</param>
 internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool isQuiet)
 {
+    // How many failed scenarios are listed for a broken stub.
     private const int DefectsListedMax = 3;
 
     // Results that are waiting, by index, for an earlier mutant to finish. _next is the index of the next result to report.
@@ -58,7 +62,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             while (_waitingResults.Remove(_next, out var ready))
             {
                 _next++;
-                if (_progress is null) PrintDetail($"{ready.Mutant.Name}: {Fate(ready)}");
+                if (_progress is null) PrintDetail($"{ready.Mutant.Name}: {DescribeOutcome(ready)}");
                 else _progress.Description = Markup.Escape(ready.Mutant.Name.Length > 40 ? ready.Mutant.Name[..40] : ready.Mutant.Name);
             }
         }
@@ -128,13 +132,15 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             string whyMustFail = stub is null ? "does nothing useful" : $"is a stub of part {stub.Part}";
             string whyMustPass = stub is null ? "is correct" : $"must be right before part {stub.Part}";
             var verdict = VariantVerdict.Of(result);
-            PrintList($"{name} {whyMustFail}, but passes:", verdict.Unearned);
-            PrintList($"{name} {whyMustPass}, but fails:", verdict.Unfair);
-            PrintList($"{name} passes, but a limit has left a few trials unchecked:", verdict.PartlyChecked);
-            // A stub that is simply broken would lose its points, too. So the run must also show that the rest of the stub works. A Defect
-            // means that the stub is broken, and a Gap means that the run can't tell.
+            // Unearned and Unfair are the scenarios that the suite has judged wrongly. PartlyChecked is tolerated: a limit has stopped a
+            // few of a variant's trials before they passed or failed.
+            PrintIfAny($"{name} {whyMustFail}, but passes:", verdict.Unearned);
+            PrintIfAny($"{name} {whyMustPass}, but fails:", verdict.Unfair);
+            PrintIfAny($"{name} passes, but a limit has left a few trials unchecked:", verdict.PartlyChecked);
+            // A stub that is simply broken would lose its points, too. So the run must also show that the stub works apart from its
+            // "subject", the feature that it omits. A Defect means that the stub is broken, and a Gap means that the run can't tell.
             if (verdict.Proof is StubProof.Defect defect)
-                PrintList($"{name} must work apart from its subject, but {defect.Reason}:", [.. defect.Tests.Take(DefectsListedMax)]);
+                PrintIfAny($"{name} must work apart from its subject, but {defect.Reason}:", [.. defect.Tests.Take(DefectsListedMax)]);
             if (verdict.Proof is StubProof.Gap gap) PrintUnchecked($"whether {name} works apart from its subject, because {gap.Reason}");
         }
 
@@ -152,7 +158,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     }
 
     /// <summary>Warns about each part of the lab that has scenarios in this run, but no stub.</summary>
-    /// <remarks>Scenarios that are generated from a declaration, or hidden from students, need no stub.</remarks>
+    /// <remarks>A part needs no stub if all its scenarios are hidden from students, or generated by Labs from a specification
+    /// (<see cref="Scenario.IsDeclared"/>).</remarks>
     public void PrintPartsWithoutStub(IReadOnlyList<Scenario> scenarios, IReadOnlyList<Mutant> solutions)
     {
         var stubbed = solutions.Select(solution => solution.Stub?.Part).OfType<string>();
@@ -161,11 +168,13 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             console.Print($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
     }
 
+    // Expect has the kinds of failure that the mutant's file predicts, such as "safety". Kinds has those that occurred.
     private static bool FailsWithUnexpectedKind(MutantResult result) =>
         result.IsDead && result.Mutant.Expect.Count > 0 && !result.Kinds.Any(result.Mutant.Expect.Contains);
 
-    // Reports on the minimum failure rate that a mutant's file may demand after 'share:'. The required number of failures is rounded down,
-    // so with too few trials it is 0, and nothing is checked.
+    // A mutant's file may demand a minimum failure rate, as in "share: 4% of Search_in_restarts". FailuresMin has the number of failures
+    // that this requires of each scenario. The number is rounded down, so with too few trials it is 0, and nothing is checked. TooRare is
+    // the result of the scenario that has missed its number.
     private void PrintShare(MutantResult result)
     {
         if (result.Mutant.Share is not { } share) return;
@@ -177,7 +186,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             + $"but must fail at least {result.FailuresMin[test.Name]:N0} ({share.Percent} %)");
     }
 
-    private void PrintList(string heading, IReadOnlyList<TestResult> tests)
+    private void PrintIfAny(string heading, IReadOnlyList<TestResult> tests)
     {
         if (tests.Count == 0) return;
         console.Print(heading);
@@ -203,6 +212,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             var (scenario, first) = result.SuiteExceptions[0];
             string trials = Count(result.SuiteExceptions.Count, "trial");
             console.Print($"  {result.Mutant.Name}, in {trials}, such as {scenario}, seed {Seeds.Format(first.Seed)}:");
+            // Such a trial is inconclusive, so Run.Inconclusive has the reason. PlainText.Line makes it a single, safe line.
             console.Print($"    {PlainText.Line(first.Run.Inconclusive!)}");
         }
     }
@@ -212,6 +222,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         string name = matrix.Scenarios[index].Name;
         int kills = matrix.Results.Count(result => result.IsKilledBy(matrix.Scenarios[index]));
         int bestFor = matrix.Results.Count(result => result.Killers is [var first, ..] && first.Name == name);
+        // The estimated number of trials with which the scenario reliably kills the mutants for which it is the best.
         int needed = matrix.TrialsNeeded(matrix.Scenarios[index]);
         string part = matrix.Scenarios[index].Part;
         console.Print($"{index + 1,4}  {part}  kills {kills,3}, best for {bestFor,2}, needs at least {needed,3} trials  {name}");
@@ -221,7 +232,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         foreach (var test in tests)
         {
-            // An inconclusive trial doesn't help to kill a mutant. But too many of them count against a variant, so they are shown.
+            // For a mutant, only failed trials count. For the other solutions, inconclusive trials count as well, because too many of them
+            // are an error.
             int count = areVariants ? test.Trials - test.Passed : test.Failed;
             console.Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
             if (test.Failures is not [var failure, ..]) continue;
@@ -229,6 +241,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         }
     }
 
+    // The last two columns are estimates. "Dies in a grade" is the chance that a normal grading takes points from the mutant. "99 % after"
+    // is how long the best scenario must run to have a failed trial with a probability of 99 %.
     private static Table Table(KillMatrix matrix)
     {
         var table = new Table().Border(TableBorder.Simple).AddColumns("Mutant", "Best killer");
@@ -265,7 +279,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     }
 
     // Describes in a few words how the suite has judged a solution, for the line that is printed when the solution finishes.
-    private string Fate(MutantResult result)
+    private string DescribeOutcome(MutantResult result)
     {
         var verdict = VariantVerdict.Of(result);
         if (result.Mutant.IsVacuous) return $"passes in {Count(verdict.Unearned.Count, "scenario")}";

@@ -1,12 +1,13 @@
 namespace Labs.Grader.Authoring;
 
 /// <summary>Removes what a course withholds from the Markdown pages of all labs, without leaving broken links behind.</summary>
-/// <remarks><see cref="LabPages"/> cuts the hints and the dropped parts from a single page. But any page, even of another lab, may link to
-/// a section that was cut. So this class first cuts every page, and then removes the dead links from all of them.</remarks>
+/// <remarks>A course can withhold the hints, and can drop parts of a lab, such as part C. <see cref="LabPages"/> cuts these from a single
+/// page. But any page, even of another lab, may link to a section that was cut. So this class first cuts every page, and then removes the
+/// dead links from all of them.</remarks>
 internal static class HandoutPages
 {
-    /// <summary>Returns the files with their pages cut. Other files, and pages from which nothing was cut, keep their exact
-    /// bytes.</summary>
+    /// <summary>Returns the files with their pages cut, and without the pages that were only about dropped parts.</summary>
+    /// <remarks>A file that needs no change keeps its exact bytes.</remarks>
     /// <param name="labs">The editor for each lab's pages, by the lab's name.</param>
     public static IReadOnlyList<SourceFile> Cut(IReadOnlyList<SourceFile> files, IReadOnlyDictionary<string, LabPages> labs)
     {
@@ -41,8 +42,8 @@ internal static class HandoutPages
         return pages;
     }
 
-    // Removing a link can also remove an anchor next to it, or leave a section empty, which Tidy then deletes. That can break further
-    // links, so repeat until nothing changes.
+    // Each pass removes the links to lost targets. Tidy then deletes the sections that have become empty, unless failure reports link to
+    // them. Deleting a section, or the anchor tag next to a link, can break further links. So the passes repeat until no page changes.
     private static Dictionary<string, string> RemoveDeadLinks(
         Dictionary<string, string> pages, Dictionary<string, string> originals, IReadOnlyDictionary<string, LabPages> labs)
     {

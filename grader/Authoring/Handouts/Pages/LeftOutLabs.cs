@@ -3,10 +3,13 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Removes the labs that students don't get from the course's overview pages.</summary>
-/// <remarks>Even a lab's name or title can be a secret, for example that of an exam. <c>labs/README.md</c> lists all labs of the course,
-/// and an instructor may have written further lists in the other pages directly in <c>labs/</c>. A list item or table row is removed if it
-/// links to a left-out lab, and to no lab that students get. So is a section whose heading has only such links. The pages inside a lab's
-/// folder are not changed, because a list there may state a requirement.</remarks>
+/// <remarks>
+/// <para>Even a lab's name or title can be a secret, for example that of an exam. The overview pages are the Markdown files directly in
+/// <c>labs/</c>: the README lists all labs of the course, and an instructor may have written further lists. The pages inside a lab's folder
+/// are not changed, because a list there may state a requirement.</para>
+/// <para>An <i>entry</i> is a list item or a table row. It is removed if it links to a left-out lab, and to no lab that students get. The
+/// same test on a heading removes the whole section.</para>
+/// </remarks>
 /// <param name="leftOut">The names of the labs that students don't get.</param>
 /// <param name="given">The names of the labs that students get.</param>
 internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOnlyList<string> given)
@@ -20,9 +23,9 @@ internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOn
 
         page.RemoveSections(LinksOnlyToLeftOut);
         page.RemoveEntries(LinksOnlyToLeftOut);
-        // The README also loses the entries that start with a left-out lab's name in backticks, and single sentences that link to such a
-        // lab. That would be unsafe on other pages, where the word may be a command that happens to share a lab's name, and the sentence
-        // may explain something that all labs need.
+        // The README also loses the entries that start with a left-out lab's name in backticks, and the sentences that link only to
+        // left-out labs. Both would be unsafe on other pages. There, the word in backticks may be a command with the same name as a lab,
+        // and the sentence may explain something that all labs need.
         if (name == "README.md")
         {
             page.RemoveEntries(entry => leftOut.Contains(FirstWordInBackticks().Match(entry).Groups["word"].Value));
@@ -33,6 +36,7 @@ internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOn
 
         bool LinksOnlyToLeftOut(string text)
         {
+            // TargetsOf resolves each link to a path from the repository's root, such as "labs/raft/README.md".
             string[] folders = [.. PageLinks.TargetsOf(file.Path, text).Select(FolderInLabs)];
             return folders.Intersect(leftOut).Any() && !folders.Intersect(given).Any();
         }

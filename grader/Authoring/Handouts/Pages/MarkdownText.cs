@@ -9,14 +9,18 @@ namespace Labs.Grader.Authoring;
 /// <para>Lines that an edit doesn't touch must stay exactly as they are. So the page is not parsed and printed again. It is kept as a list
 /// of lines, and headings, lists and tables are recognized line by line. This covers only a subset of Markdown: for example, a heading must
 /// begin with <c>#</c>, and a table row with <c>|</c>.</para>
-/// <para>A <i>fold</i> is a collapsible <c>&lt;details&gt;</c> block. A range of lines includes its begin, and excludes its end. Every edit
-/// shifts the later lines, so a method that makes several edits either searches again after each edit, or works from the bottom up.</para>
+/// <para>A <i>fold</i> is a collapsible <c>&lt;details&gt;</c> block, in which the pages keep their hints.</para>
+/// <para>A range of lines is a pair of indexes: <c>begin</c> is included, and <c>end</c> is not. Every edit shifts the later lines. So a
+/// method that makes several edits either works from the bottom up, or searches again from the top after each edit. In the second case, the
+/// edit must remove the match, or the loop never ends.</para>
 /// </remarks>
 internal sealed partial class MarkdownText
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
     private const int Timeout = 60_000;
 
+    // A line is a heading if its Level is above 0. Only the constructor detects code blocks, so a line that an edit inserts never counts as
+    // fenced code.
     private readonly List<Line> _lines = [];
 
     public MarkdownText(string text)
@@ -43,7 +47,9 @@ internal sealed partial class MarkdownText
 
     /// <summary>The anchors to which a link can point: those of the headings, and the explicit <c>&lt;a id="..."&gt;</c> tags.</summary>
     public IEnumerable<string> Anchors => Headings.Select(HandoutLinks.AnchorOf).OfType<string>()
-        .Concat(_lines.Where(line => !line.IsCode).SelectMany(line => Anchor().Matches(line.Text)).Select(tag => tag.Groups["id"].Value));
+        .Concat(_lines.Where(line => !line.IsCode)
+            .SelectMany(line => AnchorTag().Matches(line.Text))
+            .Select(tag => tag.Groups["id"].Value));
 
     /// <summary>Removes each section whose heading line is unwanted, including its subsections.</summary>
     public void RemoveSections(Func<string, bool> isUnwanted)
@@ -52,7 +58,9 @@ internal sealed partial class MarkdownText
             Remove(begin, EndOfSection(begin));
     }
 
-    /// <summary>Removes each unwanted line outside code blocks, together with the table rows directly below that line.</summary>
+    /// <summary>Removes each unwanted table, together with the marker line directly above it.</summary>
+    /// <param name="isUnwanted">Receives each line outside code blocks, and returns true for the marker of an unwanted table, such as
+    /// <c>&lt;!-- rules: C --&gt;</c>.</param>
     public void RemoveTables(Func<string, bool> isUnwanted)
     {
         while (_lines.FindIndex(line => !line.IsCode && isUnwanted(line.Text)) is >= 0 and var begin)
@@ -65,7 +73,7 @@ internal sealed partial class MarkdownText
     public void RemoveEntries(Func<string, bool> isUnwanted)
     {
         _lines.RemoveAll(line => !line.IsCode && line.Text.StartsWith('|') && isUnwanted(line.Text));
-        foreach (var (begin, end) in Paragraphs().Where(paragraph => Item().IsMatch(_lines[paragraph.Begin].Text)).Reverse())
+        foreach (var (begin, end) in Paragraphs().Where(paragraph => ItemMarker().IsMatch(_lines[paragraph.Begin].Text)).Reverse())
         {
             if (!isUnwanted(TextOf(begin, end))) continue;
             RenumberItemsAfter(begin);
@@ -86,8 +94,8 @@ internal sealed partial class MarkdownText
     }
 
     /// <summary>Removes every <c>&lt;details&gt;</c> block.</summary>
-    /// <remarks>If nothing remains in the place of a block, the sentence that introduces the block with a colon is removed as
-    /// well.</remarks>
+    /// <remarks>Text that shares a line with the outer tags stays. If nothing stays of a block, a lead-in such as "Here are some hints:" is
+    /// removed as well.</remarks>
     /// <param name="isKept">Whether a heading inside a block must stay on the page, for example because links point to it.</param>
     public void RemoveFolds(Func<string, bool> isKept)
     {
@@ -102,19 +110,21 @@ internal sealed partial class MarkdownText
         }
     }
 
-    /// <summary>Removes the unwanted sentences. If the first sentence of a list item is unwanted, the item's whole paragraph
-    /// goes.</summary>
-    /// <remarks>Otherwise, an unwanted sentence stays if removing it would damage the text around it: if the next sentence refers back to
-    /// it with a word such as "It", or if its parentheses are unbalanced.</remarks>
+    /// <summary>Removes the unwanted sentences from the paragraphs and list items.</summary>
+    /// <remarks>
+    /// <para>An unwanted sentence stays if removing it would damage the text around it: if the next sentence refers back to it with a word
+    /// such as "It", or if its parentheses are unbalanced.</para>
+    /// <para>The first sentence of a list item is a special case. If it is unwanted, the item's whole first paragraph is removed.</para>
+    /// </remarks>
     public void RemoveSentences(Func<string, bool> isUnwanted) => ChangeParagraphs(text =>
-        Item().Match(text) is { Success: true } item && isUnwanted(SentenceEnd().Split(text[item.Length..])[0])
+        ItemMarker().Match(text) is { Success: true } item && isUnwanted(SentenceEnd().Split(text[item.Length..])[0])
             ? ""
-            : Without(text, isUnwanted));
+            : WithoutSentences(text, isUnwanted));
 
     /// <summary>Rewrites each paragraph and each list item. If the function returns an empty string, the paragraph is removed.</summary>
     public void ChangeParagraphs(Func<string, string> change)
     {
-        foreach (var paragraph in Paragraphs().Reverse()) Change(paragraph, change);
+        foreach (var paragraph in Paragraphs().Reverse()) ChangeParagraph(paragraph, change);
     }
 
     /// <summary>Inserts a paragraph directly below a heading.</summary>
@@ -130,13 +140,13 @@ internal sealed partial class MarkdownText
     public override string ToString() => string.Join('\n', _lines.Select(line => line.Text)).TrimEnd('\n');
 
     // Removes the unwanted sentences, but keeps those that the text around them needs.
-    private static string Without(string paragraph, Func<string, bool> isUnwanted)
+    private static string WithoutSentences(string paragraph, Func<string, bool> isUnwanted)
     {
         // The regex captures the separator, so even indexes hold sentences, and odd indexes hold the white space between them.
         string[] pieces = SentenceEnd().Split(paragraph);
         string kept = "";
-        // The latest separator with a line break since the last kept sentence. It is carried across removed sentences, because dropping it
-        // would join two lines.
+        // Removing a sentence must not join two lines. So this remembers the latest separator with a line break, and the next kept sentence
+        // uses it in place of its own separator.
         string? lineBreak = null;
         for (int i = 0; i < pieces.Length; i += 2)
         {
@@ -162,8 +172,9 @@ internal sealed partial class MarkdownText
         return [.. headings.Prepend(before.TrimEnd()).Append(after.TrimStart()).Where(text => text.Length > 0)];
     }
 
-    // Finds the end of the fold that opens in line "begin". Folds can be nested, and a fold that is never closed ends with the page.
-    // "After" is the text that follows the closing tag on its line, where another fold may begin.
+    // Finds the end of the fold that opens in line "begin". Folds can be nested, and a fold that is never closed ends with the page. A
+    // closing tag before the first opening tag is ignored. "After" is the rest of the line behind the closing tag, which may open another
+    // fold.
     private (int End, string After) EndOfFold(int begin)
     {
         int depth = 0;
@@ -188,7 +199,7 @@ internal sealed partial class MarkdownText
         // If no paragraph precedes the gap, LastOrDefault returns (0, 0).
         if (Paragraphs().LastOrDefault(paragraph => paragraph.End <= gap) is not { End: > 0 } above) return;
         if (_lines[above.End..gap].TrueForAll(line => line.IsBlank))
-            Change(above, text => Without(text, sentence => sentence.EndsWith(':')));
+            ChangeParagraph(above, text => WithoutSentences(text, sentence => sentence.EndsWith(':')));
     }
 
     // A section ends at the next heading of the same or an outer level.
@@ -212,6 +223,7 @@ internal sealed partial class MarkdownText
     // Closes the gap that removing a numbered item will leave, by decrementing the numbers that continue its sequence.
     private void RenumberItemsAfter(int item)
     {
+        // "number" is the free number: first that of the removed item, and then that of the item that was just renumbered.
         if (_lines[item].Number is not { } number) return;
         for (int at = NextItem(item); at >= 0 && _lines[at].Number == number + 1; at = NextItem(at), number++)
         {
@@ -223,7 +235,7 @@ internal sealed partial class MarkdownText
     }
 
     private int EndOfParagraph(int begin) =>
-        begin + 1 + _lines.Skip(begin + 1).TakeWhile(line => line.IsProse && !Item().IsMatch(line.Text)).Count();
+        begin + 1 + _lines.Skip(begin + 1).TakeWhile(line => line.IsProse && !ItemMarker().IsMatch(line.Text)).Count();
 
     private string TextOf(int begin, int end) => string.Join('\n', _lines[begin..end].Select(line => line.Text));
 
@@ -240,7 +252,7 @@ internal sealed partial class MarkdownText
         }
     }
 
-    private void Change((int Begin, int End) paragraph, Func<string, string> change)
+    private void ChangeParagraph((int Begin, int End) paragraph, Func<string, string> change)
     {
         var (begin, end) = paragraph;
         string changed = change(TextOf(begin, end));
@@ -254,14 +266,14 @@ internal sealed partial class MarkdownText
         _lines.InsertRange(begin, changed.Split('\n').Select(text => new Line(text)));
     }
 
-    // Also removes an empty line above the class.
+    // Removes the lines of a class from a code block, and the line above the class if that line is empty.
     private void RemoveClass(int begin, int end)
     {
         int first = _lines[begin - 1].Text.Length == 0 ? begin - 1 : begin;
         _lines.RemoveRange(first, end - first);
     }
 
-    // If the removed lines have a blank line on both sides, one of the two blank lines is removed as well.
+    // Removes a range of lines. If that would leave two blank lines in a row, one of them is removed as well.
     private void Remove(int begin, int end)
     {
         bool isBetweenBlanks = begin > 0 && _lines[begin - 1].IsBlank && end < _lines.Count && _lines[end].IsBlank;
@@ -274,7 +286,7 @@ internal sealed partial class MarkdownText
     private static partial Regex Fence();
 
     [GeneratedRegex("""<a (id|name)="(?<id>[^"]+)">""", Options, Timeout)]
-    private static partial Regex Anchor();
+    private static partial Regex AnchorTag();
 
     // An opening or closing tag of a fold. A tag directly after a backtick is only quoted as inline code, and is skipped.
     [GeneratedRegex(@"(?<!`)((?<opening><details\b[^>]*>)|</details>)", Options | RegexOptions.IgnoreCase, Timeout)]
@@ -282,10 +294,12 @@ internal sealed partial class MarkdownText
 
     // The bullet or number that starts a list item: "- ", "* " or "1. ".
     [GeneratedRegex(@"^ *([-*]|[0-9]+\.) +", Options, Timeout)]
-    private static partial Regex Item();
+    private static partial Regex ItemMarker();
 
-    // The white space between two sentences, as in "ends. Next" or "ends.) `Next`". It doesn't match in "e.g. this", or after the "1." that
-    // starts a list item.
+    // The white space between two sentences, as in "ends. Next" or "ends.) `Next`". The conditions are:
+    // - before it comes ".", "!" or "?", perhaps followed by ")" or by the "*" that closes emphasis;
+    // - that period is not the one in the "1." that starts a list item;
+    // - after it comes a capital letter or opening punctuation, which rules out "e.g. this".
     [GeneratedRegex(@"(?<=[.!?][)*]*)(?<!^ *[0-9]+\.)(?<space>\s+)(?=[A-Z\[(`*<])", Options, Timeout)]
     private static partial Regex SentenceEnd();
 
@@ -295,7 +309,7 @@ internal sealed partial class MarkdownText
 
     // The start of a line that is not prose: a table row, an HTML comment, or a <details> or <summary> tag.
     [GeneratedRegex(@"^\s*(\||<!--|</?(details|summary)\b)", Options, Timeout)]
-    private static partial Regex Markup();
+    private static partial Regex NonProseStart();
 
     // IsCode is true for the lines of a fenced block, including the fences. Indented code is recognized separately, by IsIndented.
     private sealed record Line(string Text, bool IsCode = false)
@@ -307,9 +321,9 @@ internal sealed partial class MarkdownText
         public int Indent => Text.Length - Text.TrimStart().Length;
 
         // The number of an item such as "3. Text"; null for any other line.
-        public int? Number => !IsCode && int.TryParse(Item().Match(Text).Value.Trim(' ', '.'), out int number) ? number : null;
+        public int? Number => !IsCode && int.TryParse(ItemMarker().Match(Text).Value.Trim(' ', '.'), out int number) ? number : null;
 
-        public bool IsProse => !IsCode && !IsBlank && Level == 0 && !Markup().IsMatch(Text);
+        public bool IsProse => !IsCode && !IsBlank && Level == 0 && !NonProseStart().IsMatch(Text);
 
         // The level of a heading, which is its number of leading # characters; 0 for any other line.
         public int Level => !IsCode && Text.TrimStart('#') is [' ', ..] title ? Text.Length - title.Length : 0;

@@ -12,7 +12,7 @@ internal static partial class PageLinks
     // excludes URLs.
     private const string LinkPattern = @"\[(?<text>[^\[\]]*)\]\((?<path>[^()#:]*)(#(?<anchor>[^()]*))?\)";
 
-    // A link, with the anchor tag that may precede it.
+    // An entry of a table of contents: a link, with the <a id="..."></a> tag that may precede it.
     private const string EntryPattern = """(<a id="[^"]*"></a>)?""" + LinkPattern;
 
     /// <summary>Replaces each link to a file that students don't get with the link's text.</summary>
