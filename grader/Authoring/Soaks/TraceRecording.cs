@@ -11,7 +11,7 @@ namespace Labs.Grader.Authoring;
 /// some trials before a refactoring, and compares them afterwards. If they are all the same, the runs haven't changed, so nothing that was
 /// measured with the suite has to be measured again. The file has a line for each trial, <c>SCENARIO SEED VERDICT HASH</c>, and lines are
 /// compared as text.</remarks>
-/// <param name="load">Compiles and loads the solution to run. It is called only after the file has been checked.</param>
+/// <param name="load">Compiles and loads the solution to run. That is slow, so it is called only after the file has been checked.</param>
 internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThreads threads)
 {
     // The seeds of the recorded trials are derived from this one. A comparison takes its seeds from the file.
@@ -23,6 +23,7 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
     {
         // Refuse an unwritable file before spending time on the trials.
         OutputFile.Check(file);
+        // SeedName, unlike Name, stays the same when a scenario is renamed, so a rename doesn't change the seeds.
         var runs = suite.Scenarios.SelectMany(scenario =>
             Enumerable.Range(0, trials).Select(trial => (scenario.Name, scenario, Seeds.Derive(Seed, scenario.SeedName, trial))));
         string[] lines = Run([.. runs]);
@@ -42,6 +43,7 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
             .ToList();
         if (recorded.Count == 0) throw new InputException($"{file} has no trials; write it with labs record");
         string[] current = Run([.. recorded.Select(line => Parse($"{file}:{line.Index + 1}", line.Item))]);
+        // In each pair, First is the recorded line, and Second is the line of the new run.
         var differing = recorded.Select(line => line.Item).Zip(current).Where(pair => pair.First != pair.Second).ToList();
         foreach (var scenario in differing.GroupBy(pair => pair.First.Split(' ')[0]))
             threads.Output.WriteLine($"{scenario.Key}: {scenario.Count()} trials differ, first {scenario.First().First} (now {scenario.First().Second})");

@@ -24,12 +24,15 @@ internal sealed class TrialThreads(int jobs, CommandContext context)
             var allSteps = Task.Run(() => Threads.ForEach(Enumerable.Range(0, count), jobs, Work, context.Cancel), context.Cancel);
             var stopwatch = Stopwatch.StartNew();
             // A trial may never end, so Ctrl-C must not wait for the trials. They run in the background, and only this wait is interrupted.
+            // WaitAny returns -1 each time the period passes with work still running.
             while (Task.WaitAny([allSteps], (int)ProgressLinePeriod.TotalMilliseconds, context.Cancel) < 0)
             {
+                // The bar is null if the output is not a terminal.
                 if (bar is null && Volatile.Read(ref done) is > 0 and var finished)
                     context.Error.WriteLine($"{title}: {finished:N0} of {count:N0}, about {TimeLeft.InWords(stopwatch.Elapsed / finished * (count - finished))} left");
             }
 
+            // Rethrow the exception of a failed step, if any.
             allSteps.GetAwaiter().GetResult();
 
             void Work(int index, int thread, CancellationToken stop)

@@ -8,10 +8,10 @@ namespace Labs.Grader.Authoring;
 /// <remarks>There is no sandbox, so never use this class for a student's submission.</remarks>
 internal static class TrustedSolution
 {
-    /// <summary>Compiles and loads a solution, together with the lower labs that it builds on, as a key/value service builds on
-    /// Raft.</summary>
-    /// <remarks>A lower lab comes from <paramref name="folder"/> if it has a subfolder there, and otherwise from the reference solutions.
-    /// Code from the folder must obey the same restrictions as a submission, such as the ban on threads.</remarks>
+    /// <summary>Compiles and loads a solution, together with the solutions of the labs that it builds on (its <i>lower labs</i>).</summary>
+    /// <remarks>For example, Raft is a lower lab of a key/value service. A lower lab comes from <paramref name="folder"/> if it has a
+    /// subfolder there, and otherwise from the reference solutions. Code from the folder must obey the same restrictions as a submission,
+    /// such as the ban on threads.</remarks>
     /// <param name="folder">The solution's folder; null for the reference solution.</param>
     /// <param name="models">The lower labs that are not compiled, because the suite replaces them with its own fakes
     /// (<i>models</i>).</param>
@@ -21,11 +21,13 @@ internal static class TrustedSolution
         var lab = suite.Suite.Lab;
         if (folder is null && !Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab.Name)))
             throw new InputException($"there is no reference solution of {lab.Name} in this repository; name a solution with --submission");
+        // Each lab becomes one assembly, and the main lab's must come first. WithModels tells the scenarios which labs to fake.
         return Subject.Load([.. catalog.LabsBelow(lab, except: models).Prepend(lab).Select(each => Compile(each).Image)])
             .WithModels(models);
 
         CompiledSubmission Compile(Lab labToCompile)
         {
+            // Contracts are the assemblies with the interfaces that the solution must implement.
             if (folder is null || (labToCompile != lab && !HasFolderFor(labToCompile)))
                 return RoslynCompiler.CompileLab(
                     labToCompile, SubmissionLocator.ReadSolution(catalog, labToCompile).Files, suite.Files.Contracts);

@@ -5,7 +5,12 @@ namespace Labs.Grader.Running;
 
 /// <summary>Parses a history file into the <see cref="Checking.History"/> that the consistency checkers need, and remembers the line of
 /// each operation, so that errors and counterexamples can point into the file.</summary>
-/// <remarks>The format is described in <c>framework/Labs.Checking/HISTORIES.md</c>.</remarks>
+/// <remarks>
+/// <para>The file lists clients' operations with their times and results, usually as one JSON object per line. The format is described in
+/// <c>framework/Labs.Checking/HISTORIES.md</c>.</para>
+/// <para>A <i>model</i> specifies which operations exist, and which results are legal. It is either built in, such as <c>kv</c>, or comes
+/// from a lab that declares its own service. This class rejects only malformed histories, and doesn't judge the results.</para>
+/// </remarks>
 internal sealed class HistoryFile
 {
     // Operations are records, so two identical lines would give equal keys. Compare by reference instead.
@@ -16,6 +21,7 @@ internal sealed class HistoryFile
         var operations = new List<Operation>();
         foreach (var (line, operation) in parsed)
         {
+            // Objection says why the operation is malformed for this model, if it is: for example, a put lacks its value.
             if (model.Objection(operation) is { } objection) throw text.ErrorAt(line, objection);
             operations.Add(operation);
             _lines.Add(operation, line);
@@ -37,14 +43,16 @@ internal sealed class HistoryFile
     public static HistoryFile Read(HistoryText text, ServiceDeployment service, CancellationToken cancel)
     {
         var wrongFormat = new FormatException($"a history of {service.Model.Name} must be in the format that 'labs run' writes");
-        // Results are compared as text, and releases 1.4.0 and 1.5.0 wrote some results differently. Neither release named its format, so
-        // accept both spellings if the file does not name the current format.
-        Func<Operation, Operation> inModel = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
-        return new(text, service.Model, text.ParseItems(line => inModel(ReadDeclaredOperation(line)), _ => throw wrongFormat, cancel));
+        // The checker compares results as text, but release 1.4.0 formatted some results differently from later releases. A file that
+        // doesn't name the current format may be that old, so InModelWithEarlierTexts accepts either text.
+        Func<Operation, Operation> completeOperation = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
+        // fromCall is used only for a file from the testing tool Jepsen, which can't be checked against a lab's own model.
+        return new(text, service.Model,
+            text.ParseItems(fromLine: line => completeOperation(ReadDeclaredOperation(line)), fromCall: _ => throw wrongFormat, cancel));
 
-        // The file has no key for a declared operation. The call of inModel derives the key from "input".
+        // The file has no key. completeOperation later derives the key, and what else the model needs, from "op" and "input".
         static Operation ReadDeclaredOperation(HistoryLine line) =>
-            new(line.Required("client"), OperationKind.Defined, "", line.Required("call"), line.Number("return"))
+            new(line.Required("client"), OperationKind.Defined, Key: "", line.Required("call"), line.Number("return"))
             {
                 Name = line.Text("op"),
                 Input = line.Text("input") ?? "",
@@ -63,8 +71,8 @@ internal sealed class HistoryFile
         }
         catch (HistoryException error)
         {
-            // Either two operations of one client overlap (Other is then the index of the other operation), or an operation returns before
-            // it is called.
+            // error.Operation is the index of the invalid operation. If it overlaps another operation of the same client, error.Other is
+            // the index of that one. Otherwise the invalid operation returns before it is called.
             string hint = error.Other is { } index
                 ? $" (line {Line(operations[index])}); a client has one operation at a time, so use another client number for concurrent ones"
                 : "; take both times from a single clock that never goes back";

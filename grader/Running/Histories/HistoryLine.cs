@@ -96,8 +96,8 @@ internal sealed class HistoryLine
         int field = 0;
         while (field < KnownFields.Length && !IsName(ref reader, KnownFields[field].Name)) field++;
         reader.Read();
-        // Skip unknown fields. A "format" that is not a string counts as unknown, because histories from before release 1.6.0 may use that
-        // name for a field of their own.
+        // Skip unknown fields. Also skip a "format" that is not a string: the name was free before release 1.6.0, so another program's
+        // history may use it for something else.
         if (field == KnownFields.Length || (KnownFields[field].Name == "format" && reader.TokenType != JsonTokenType.String))
         {
             reader.Skip();
@@ -132,7 +132,7 @@ internal sealed class HistoryLine
         }
         catch (InvalidOperationException)
         {
-            // A name that is not valid text can't be a known one.
+            // The name in the file has an invalid escape, such as half of a surrogate pair, so it can't be a known name.
             return false;
         }
     }

@@ -6,9 +6,13 @@ namespace Labs.Grader.Running;
 
 /// <summary>Holds the bytes of a history file, detects its format, and splits it into operations, so that all models share the handling of
 /// encodings, formats and line numbers.</summary>
-/// <remarks>The grader's own format has one JSON object per line (<see cref="HistoryLine"/>). The formats of the testing tool Jepsen are
-/// also accepted (<see cref="JepsenHistory"/>). Parsers report invalid input with a <see cref="FormatException"/>, which this class turns
-/// into an error that names the file and line.</remarks>
+/// <remarks>
+/// <para>A history lists clients' operations, and is checked against a <i>model</i>, the specification of a service. The grader's own
+/// format has one JSON object per operation and line (<see cref="HistoryLine"/>). It has no header: the first operation may also name the
+/// model and the format's version. The formats of the testing tool Jepsen are accepted too (<see cref="JepsenHistory"/>).</para>
+/// <para>Parsers report invalid input with a <see cref="FormatException"/>, which this class turns into an error that names the file and
+/// line.</para>
+/// </remarks>
 /// <param name="Path">The file's path as error messages show it.</param>
 /// <param name="Content">The text in UTF-8, without a byte order mark.</param>
 internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
@@ -40,13 +44,14 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     public static HistoryText Of(string path, byte[] bytes)
     {
         // A history can be very large, and the parsers work on UTF-8 directly. So only the other encodings are converted.
+        // RequireIntact throws an InputException if any of their bytes are invalid.
         if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..])
             bytes = Encoding.UTF8.GetBytes(TextDecoder.Decode(bytes).RequireIntact(path));
         return new HistoryText(path, bytes.AsMemory(bytes.AsSpan().StartsWith("\uFEFF"u8) ? 3 : 0));
     }
 
-    /// <summary>Returns the name of the model that the first operation names or, in a Jepsen history, implies; null if there is
-    /// none.</summary>
+    /// <summary>Returns the name of the history's model; null if the file doesn't tell.</summary>
+    /// <remarks>A Jepsen history names no model, so the model is inferred from the first call.</remarks>
     public string? Model() => JepsenHistory.Of(this) is { } jepsen ? jepsen.Model() : FirstLineField("model");
 
     /// <summary>Whether the first operation says that the file has the current <see cref="Format"/>.</summary>
@@ -56,10 +61,11 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     /// <param name="fromLine">Parses a line, if the file has the grader's format.</param>
     /// <param name="fromCall">Converts a call, if the file is from Jepsen. It returns null to leave out a call that had no effect.</param>
     /// <exception cref="InputException">The file is invalid.</exception>
-    public IEnumerable<(int Line,
-        T Item)> ParseItems<T>(Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
+    public IEnumerable<(int Line, T Item)> ParseItems<T>(
+        Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
         where T : class
     {
+        // JepsenHistory.Of looks at the start of the file, and returns null if it is not from Jepsen.
         if (JepsenHistory.Of(this) is not { } jepsen)
         {
             RefuseLaterFormat();
@@ -83,7 +89,7 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
             throw new InputException($"{Path} has the format {PlainText.Line(format, HistoryLine.ShownMax)}; check it with a later release of Labs");
     }
 
-    // Returns null if the field is missing or the first line is invalid. An invalid line is reported when Items parses it.
+    // Returns null if the field is missing or the first line is invalid. An invalid line is reported when ParseItems parses it.
     private string? FirstLineField(string name)
     {
         try

@@ -15,15 +15,16 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
     /// <summary>Writes an operation as one line.</summary>
     public void Write(Operation operation)
     {
-        // In the sessions model, a client may give up on a put and carry on, and the put can still take effect later. The format expresses
-        // that as an operation that never returned.
+        // In the file, the result "maybe" means that a put took effect before it returned, or never will. But in the sessions model (a
+        // weakly consistent store), a put that its client gave up on can still take effect later. So write it as one that never returned.
         if (model == ServiceModel.Sessions && operation.Result == OperationResult.Maybe) operation = operation with { Return = null };
         _json.WriteStartObject();
         _json.WriteNumber("client", operation.Client);
-        // Only operations that a lab declares itself have a Name. They have an input instead of a key.
+        // A built-in operation, such as put, has a Kind and a Key. An operation that a lab declares has a Name and an Input instead.
         if (operation.Name is null) _json.WriteString("key", operation.Key);
         _json.WriteString("op", operation.Name ?? OperationText.Name(operation.Kind));
         if (operation.Input is not null) _json.WriteString("input", operation.Input);
+        // Value is what a write wrote, or what a read returned. So a read that never returned has none.
         if (!operation.IsRead || operation.Return is not null) _json.WriteString("value", operation.Value);
         if (operation.Kind == OperationKind.Cas) _json.WriteString("expected", operation.Expected);
         if (model == SequentialModel.VersionedKv || model == ServiceModel.Sessions) _json.WriteNumber("version", operation.Version);
@@ -34,6 +35,7 @@ internal sealed class HistoryWriter(Stream stream, ServiceModel model) : IDispos
         if (operation.Return is { } returned)
         {
             _json.WriteNumber("return", returned);
+            // For a compare-and-set, "ok" says whether the comparison succeeded. For other operations, a missing "result" means success.
             if (operation.Kind == OperationKind.Cas) _json.WriteBoolean("ok", operation.Result == OperationResult.Ok);
             else if (operation.Result != OperationResult.Ok) _json.WriteString("result", OperationText.Name(operation.Result));
         }

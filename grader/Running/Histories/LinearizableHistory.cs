@@ -21,6 +21,7 @@ internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment?
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.Cancel);
         deadline.CancelAfter(timeLimit);
         long start = Stopwatch.GetTimestamp();
+        // At a limit, the checker doesn't throw, but reports the remaining keys as undecided.
         var result = new LinearizabilityChecker(model).Check(file.History, new CheckLimit
         {
             BytesMax = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2,
@@ -41,9 +42,10 @@ internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment?
 
     private void Print(TextWriter writer, HistoryFile file, CheckResult result, TimeSpan time)
     {
+        // A configuration is a state of the search: the operations that have taken effect, and the resulting state of the model.
         string work = $"{result.States:N0} configurations in {time.TotalSeconds:N3} s";
         int keys = file.History.Operations.Select(operation => operation.Key).Distinct().Count();
-        // A declared service need not be a keyed store. Speak of keys only if each of its operations has a string key.
+        // A declared service need not be a keyed store. HasOnlyNewKeys is true if each of its operations has a string key.
         bool mentionsKeys = declared is null || declared.HasOnlyNewKeys;
         string history = $"{Count(file.History.Operations.Count, "operation")}{(mentionsKeys ? $" on {Count(keys, "key")}" : "")}";
         string illegal = mentionsKeys ? $": {Count(result.Contradictions.Count, "key")} without a legal order" : "";
@@ -53,6 +55,7 @@ internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment?
             CheckVerdict.Illegal => $"ILLEGAL: {history}, not linearizable as {model.Name}{illegal}; {work}.",
             _ => $"UNKNOWN: {history}, undecided as {model.Name}; {work}.",
         });
+        // Each key without a legal order has a contradiction, which Tell describes in several lines. "place" labels each operation.
         foreach (var contradiction in result.Contradictions.Take(KeysShownMax))
         {
             foreach (string line in contradiction.Tell(place: operation => $"line {file.Line(operation)}: ")) writer.WriteLine(line);

@@ -17,6 +17,7 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
     {
         if (html is not null) throw new InputException("--html can't draw transactions yet, only operations on keys; leave it out");
         var lines = new Dictionary<Transaction, int>(ReferenceEqualityComparer.Instance);
+        // The two overloads of Read parse the grader's own format, and that of the testing tool Jepsen.
         foreach (var (number, transaction) in text.ParseItems(TransactionReader.Read, TransactionReader.Read, context.Cancel))
             lines.Add(transaction, number);
         Transaction[] transactions = [.. lines.Keys];
@@ -27,7 +28,7 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
         context.Print(anomaly is null
             ? $"OK: {count}, strictly serializable; {time}."
             : $"ILLEGAL: {count}, not strictly serializable; {time}.");
-        foreach (string line in anomaly?.Tell(transaction => $"line {lines[transaction]}: ") ?? []) context.Print(line);
+        foreach (string line in anomaly?.Tell(place: transaction => $"line {lines[transaction]}: ") ?? []) context.Print(line);
         return anomaly is null ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
@@ -39,7 +40,8 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
         }
         catch (HistoryException error)
         {
-            // Other is set if a number is appended to the same key twice. It is the index of the transaction that appended it first.
+            // The history is malformed, and error.Operation is the index of the transaction at fault. If that transaction appends a number
+            // to a key again, error.Other is the index of the transaction that appended it first.
             string other = error.Other is { } index
                 ? $" (line {lines[transactions[index]]}); give each value of a key its own number"
                 : "";

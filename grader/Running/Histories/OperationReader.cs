@@ -14,9 +14,9 @@ namespace Labs.Grader.Running;
 /// <c>ok</c> is false if the comparison failed.</item>
 /// <item><c>kv</c>: a get with the value null has read the empty string.</item>
 /// <item><c>versioned-kv</c>: each put and each successful get needs a <c>version</c>. Only this model allows a <c>result</c> other than
-/// ok.</item>
-/// <item><c>sessions</c>: each operation that returned needs a <i>stamp</i>, the number that orders the puts to a key. The stamp is written
-/// as <c>version</c>. A value may be null.</item>
+/// <c>ok</c>: <c>no-key</c> (the key doesn't exist), <c>version</c> (the put named the wrong one), or <c>maybe</c> (the client can't
+/// tell whether the put took effect).</item>
+/// <item><c>sessions</c>: each operation that returned needs a <c>version</c>, which orders the puts to a key. A value may be null.</item>
 /// </list>
 /// <para>Keep these rules in step with <c>framework/Labs.Checking/HISTORIES.md</c>.</para>
 /// </remarks>
@@ -26,9 +26,9 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         new[] { OperationResult.Ok, OperationResult.Version, OperationResult.NoKey, OperationResult.Maybe }
             .ToDictionary(OperationText.Name);
 
-    private bool HasVersions => model == SequentialModel.VersionedKv;
+    private bool IsVersionedKv => model == SequentialModel.VersionedKv;
 
-    private bool HasStamps => model == ServiceModel.Sessions;
+    private bool IsSessions => model == ServiceModel.Sessions;
 
     private bool HasReturned => line.Text("return") is not null;
 
@@ -69,11 +69,12 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
     {
         bool isRead = kind.IsRead();
         if (isRead && (!HasReturned || result == OperationResult.NoKey)) return null;
+        // Has is true even for "value":null. Text returns null both for that and for a missing field.
         if (!line.Has("value")) throw new FormatException(isRead ? "value is missing, although the operation returned" : "value is missing");
         if (line.Text("value") is { } value) return value;
-        if (model == SequentialModel.Register || HasStamps) return null;
+        if (model == SequentialModel.Register || IsSessions) return null;
         // In the kv model, a missing key reads as the empty string. In versioned-kv, it has the result no-key instead.
-        return kind == OperationKind.Get && !HasVersions ? "" : throw new FormatException("value is null");
+        return kind == OperationKind.Get && !IsVersionedKv ? "" : throw new FormatException("value is null");
     }
 
     private string? Expected(OperationKind kind) => kind != OperationKind.Cas || line.Has("expected")
@@ -84,13 +85,14 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
     {
         // A versioned put names the version to replace, so its version is known even without a reply. Any other version is part of a
         // successful reply.
-        bool isSentByClient = HasVersions && kind == OperationKind.Put;
-        bool isInAnswer = (HasVersions || HasStamps) && HasReturned && result == OperationResult.Ok;
-        return isSentByClient || isInAnswer ? line.Required("version") : 0;
+        bool isSentByClient = IsVersionedKv && kind == OperationKind.Put;
+        bool isInReply = (IsVersionedKv || IsSessions) && HasReturned && result == OperationResult.Ok;
+        return isSentByClient || isInReply ? line.Required("version") : 0;
     }
 
-    // Combines the optional fields "result" and "ok". For a cas, "ok":false means that the comparison failed. For any other operation that
-    // returned, it is ambiguous unless "result" says how the operation failed.
+    // Combines the optional fields "result" and "ok". Both default to success. "ok":false means:
+    // - for a cas, that the comparison failed (Refused);
+    // - for another operation, that it failed in some way. If the operation returned, "result" must then say how.
     private OperationResult Result(OperationKind kind)
     {
         var namedResult = ResultField();
@@ -99,7 +101,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         if (kind == OperationKind.Cas) return OperationResult.Refused;
         if (namedResult is { } result) return result;
         if (!HasReturned) return OperationResult.Ok;
-        throw new FormatException(HasVersions
+        throw new FormatException(IsVersionedKv
             ? $"ok is false; add the result of the {OperationText.Name(kind)}: no-key, version or maybe"
             : $"ok can't be false for a {OperationText.Name(kind)}; remove the line if the operation certainly did not happen, or remove return if that is unknown");
     }
@@ -110,7 +112,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         string shown = PlainText.Line(name, HistoryLine.ShownMax);
         if (!ResultsByName.TryGetValue(name, out var result))
             throw new FormatException($"unknown result '{shown}'; {DidYouMean.Hint(shown, ResultsByName.Keys)}");
-        return HasVersions || result == OperationResult.Ok
+        return IsVersionedKv || result == OperationResult.Ok
             ? result
             : throw new FormatException($"{model.Name} has no result '{shown}', only 'ok'");
     }

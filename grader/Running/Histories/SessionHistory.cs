@@ -23,7 +23,7 @@ internal sealed class SessionHistory() : HistoryModel(ServiceModel.Sessions.Name
         context.Print(anomaly is null
             ? $"OK: {history}, all session guarantees kept; {work}."
             : $"ILLEGAL: {history}, a session guarantee broken; {work}.");
-        foreach (string line in anomaly?.Tell(operation => $"line {file.Line(operation)}: ") ?? []) context.Print(line);
+        foreach (string line in anomaly?.Tell(place: operation => $"line {file.Line(operation)}: ") ?? []) context.Print(line);
         return anomaly is null ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 }

@@ -16,7 +16,7 @@ internal static class TransactionReader
     {
         long? returned = line.Number("return");
         string json = line.Text("txn") ?? throw new FormatException("txn is missing");
-        ListStep[] steps = Steps(json, returned is not null);
+        ListStep[] steps = Steps(json, hasResults: returned is not null);
         return new Transaction(line.Required("client"), steps, line.Required("call"), returned)
         {
             IsAborted = line.Text("ok") is "false",
@@ -27,22 +27,24 @@ internal static class TransactionReader
     /// <exception cref="FormatException">The call is not a transaction on lists.</exception>
     public static Transaction Read(JepsenCall call)
     {
-        // Prefer the steps of a successful completion, because only they contain the lists that were read.
+        // Jepsen lists the steps twice: in the invocation (Argument), and again if the call succeeded (Result). Prefer Result, because only
+        // it contains the lists that were read.
         if (call.Function is not (null or "txn") || (call.Result ?? call.Argument) is not { ValueKind: JsonValueKind.Array } steps)
             throw new FormatException("this is not a transaction: f must be txn, and value a list of steps");
         string json = Encoding.UTF8.GetString(JsonMarshal.GetRawUtf8Value(steps));
         return new Transaction(call.Process, Steps(json, call.Result is not null), call.Call, call.Return) { IsAborted = call.HasFailed };
     }
 
-    private static ListStep[] Steps(string stepsJson, bool hasReturned)
+    private static ListStep[] Steps(string stepsJson, bool hasResults)
     {
         try
         {
             using var json = JsonDocument.Parse(stepsJson);
-            return [.. json.RootElement.EnumerateArray().Select((step, i) => Step(step, i, hasReturned))];
+            return [.. json.RootElement.EnumerateArray().Select((step, i) => Step(step, i, hasResults))];
         }
         catch (JsonException error)
         {
+            // The text has already been parsed once, with a higher depth limit. So only the depth can be at fault.
             throw new FormatException("txn has too many lists inside each other", error);
         }
         catch (InvalidOperationException error)
@@ -51,7 +53,7 @@ internal static class TransactionReader
         }
     }
 
-    private static ListStep Step(JsonElement step, int index, bool hasReturned)
+    private static ListStep Step(JsonElement step, int index, bool hasResults)
     {
         if (step.ValueKind == JsonValueKind.Array && step.GetArrayLength() is 2 or 3 && Key(step[1]) is { } key)
         {
@@ -60,9 +62,8 @@ internal static class TransactionReader
             if (name == "append" && Number(value) is { } number) return ListStep.Append(key, number);
             if (name is "read" or "r")
             {
-                // A read without a list has seen an empty list if the transaction returned (in Jepsen's format: succeeded). Otherwise its
-                // result is unknown (null).
-                if (value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null) return ListStep.Read(key, hasReturned ? [] : null);
+                // If the transaction has results, a read without a list saw an empty list. Otherwise what it saw is unknown (null).
+                if (value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null) return ListStep.Read(key, hasResults ? [] : null);
                 if (List(value) is { } list) return ListStep.Read(key, list);
             }
         }

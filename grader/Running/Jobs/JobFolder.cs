@@ -7,8 +7,8 @@ namespace Labs.Grader.Running;
 /// <remarks>It starts with copies of the user's input files, so that the student's code never touches the originals. Disposing deletes the
 /// folder, with everything that the workers wrote.</remarks>
 /// <param name="Inputs">The text of each input file, by file name.</param>
-/// <param name="Skipped">The user's files that were not copied because a shared folder doesn't allow their names. Hidden files are left out
-/// too, but are not listed.</param>
+/// <param name="Skipped">The user's files that were not copied because a shared folder doesn't allow their names, such as a name with a
+/// colon. Hidden files are left out too, but are not listed.</param>
 internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string> Inputs, IReadOnlyList<string> Skipped) : IDisposable
 {
     /// <summary>Creates the folder, and copies the files of the user's folder into it. Subfolders are ignored.</summary>
@@ -26,6 +26,7 @@ internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string
             var inputs = namesByValidity[true].ToDictionary(name => name, name => InputFile.ReadText(given.Combine(name)));
             if (inputs.Count == 0) throw new InputException($"{given} has no files; name a folder with text files");
             string path = Folders.CreateTemporary("labs-job-").FullName;
+            // SharedFiles is the class through which the workers access the folder, too.
             var files = new SharedFiles(path);
             foreach (var (name, text) in inputs) files.Write(name, text);
             return new JobFolder(path, inputs, [.. namesByValidity[false]]);

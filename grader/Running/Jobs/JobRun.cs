@@ -10,8 +10,11 @@ namespace Labs.Grader.Running;
 /// <summary>Runs a batch job, such as MapReduce, as real processes, and kills workers at random to test that the submission
 /// recovers.</summary>
 /// <remarks>
-/// <para>The coordinator and each worker get a process. <see cref="Run"/> polls their state until all have finished. It does not check the
-/// job's output.</para>
+/// <para>The coordinator, which hands out tasks, and each worker get a child process. A process reports <c>IsReady</c> once the student's
+/// code has started. It reports <c>HasEndedJob</c> once its worker has returned, or its coordinator considers the job done. Even then the
+/// process stays alive until this class kills it, so any other exit is a failure.</para>
+/// <para><see cref="Run"/> polls these flags until all processes have ended the job. It does not check the job's output. Real processes
+/// are not deterministic, so a run has no seed and can't be replayed.</para>
 /// <para>Each process's reports arrive on a separate thread, so <c>_gate</c> guards the processes and the failure. Times such as
 /// <c>_nextKill</c> are values of <see cref="Elapsed"/>.</para>
 /// </remarks>
@@ -41,10 +44,12 @@ internal sealed class JobRun : IDisposable
 
     private readonly long _start;
 
-    // Why the first process died without being killed by this class; null if none has.
+    // Explains the first unexpected exit of a process; null if there has been none.
     private NodeEnd? _failure;
 
+    // Zero until the first kill has been scheduled.
     private TimeSpan _nextKill;
+
     private TimeSpan _nextHint = TimeSpan.MaxValue;
     private TimeSpan _workerLastRunningAt;
 
@@ -55,6 +60,7 @@ internal sealed class JobRun : IDisposable
         _print = print;
         _addresses = [.. Enumerable.Range(0, workers).Select(JobDeployment.WorkerAddress), JobDeployment.CoordinatorAddress];
         var ports = _addresses.Zip(LoopbackPorts.Find(_addresses.Length)).ToDictionary();
+        // Images are the submission's compiled assemblies. The key is a secret that keeps other programs from connecting to the nodes.
         _config = new NodeConfig(suite, submission.Job.Images, ports, NodeConfig.NewKey())
         {
             Disk = folder.Path,
@@ -62,12 +68,14 @@ internal sealed class JobRun : IDisposable
         };
         _processes = new NodeProcess[_addresses.Length];
         _start = Stopwatch.GetTimestamp();
+        // A process can report before Start has stored it. The lock makes OnReport wait until then.
         lock (_gate)
         {
             for (int node = 0; node < _processes.Length; node++) Start(node);
         }
     }
 
+    /// <summary>The number of kills so far, to be read only on the thread that calls <see cref="Run"/>.</summary>
     public int Kills => _killed.Count;
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_start);
@@ -85,10 +93,11 @@ internal sealed class JobRun : IDisposable
             cancel.ThrowIfCancellationRequested();
             lock (_gate)
             {
-                if (_failure is var (reason, isOfMachine)) return isOfMachine ? throw new GraderException(reason) : reason;
+                if (_failure is var (reason, isMachineFault)) return isMachineFault ? throw new GraderException(reason) : reason;
                 if (_processes.All(process => process.HasEndedJob)) return null;
                 if (Coordinator.HasEndedJob)
                 {
+                    // The job is done, so the workers must end too. LastAnswers is the grace period for them to find that out.
                     workersDeadline ??= Elapsed + TimeLimits.LastAnswers;
                     if (Elapsed > workersDeadline)
                         return $"the job is done, but not all workers ended within {TimeLimits.LastAnswers.TotalSeconds} s";
@@ -119,15 +128,15 @@ internal sealed class JobRun : IDisposable
         foreach (var process in all) process.Dispose();
     }
 
-    // Kills a random worker and restarts it at once, with empty memory. Waits while any process is still starting.
+    // Kills a random worker and restarts it at once, with empty memory. Does nothing while any process is still starting.
     private void KillWorkerIfDue()
     {
         if (_nextKill > Elapsed || !_processes.All(process => process.IsReady)) return;
-        bool isUnscheduled = _nextKill == TimeSpan.Zero;
+        bool isFirstScheduling = _nextKill == TimeSpan.Zero;
         // The first time, only schedule a kill, and schedule it early, because a short job would otherwise have none.
-        var (least, most) = isUnscheduled ? (TimeSpan.Zero, KillPeriodMin) : (KillPeriodMin, KillPeriodMax);
+        var (least, most) = isFirstScheduling ? (TimeSpan.Zero, KillPeriodMin) : (KillPeriodMin, KillPeriodMax);
         _nextKill = Elapsed + least + (_random.NextDouble() * (most - least));
-        if (isUnscheduled) return;
+        if (isFirstScheduling) return;
         int victim = _random.Next(_processes.Length - 1);
         if (_killed.Count(killed => killed.Worker == victim) == KillsPerWorkerMax) return;
         _processes[victim].Kill();
@@ -137,8 +146,9 @@ internal sealed class JobRun : IDisposable
         Start(victim);
     }
 
-    // Whether all workers ended a while ago, although the job is not done. The grace period is needed because the coordinator may notice
-    // the end of the job a little later than the workers. A kill restarts even a worker that has ended, which resets this clock.
+    // Whether all workers ended more than a grace period (LastAnswers) ago. The period is needed because the coordinator may notice the end
+    // of the job a little later than the workers. A kill restarts even a worker that has ended, and so begins the period again.
+    // This method also updates _workerLastRunningAt, so it must be called at every poll while the job is not done.
     private bool HaveWorkersGivenUp()
     {
         if (!_processes.SkipLast(1).All(worker => worker.HasEndedJob)) _workerLastRunningAt = Elapsed;
@@ -159,7 +169,7 @@ internal sealed class JobRun : IDisposable
         _processes[node] = new NodeProcess(config, (process, report) => OnReport(node, process, report));
     }
 
-    // A null report means that the process has exited.
+    // Runs on the process's reporting thread. A null report means that the process has exited.
     private void OnReport(int node, NodeProcess process, NodeReport? report)
     {
         lock (_gate)
@@ -167,6 +177,7 @@ internal sealed class JobRun : IDisposable
             // Ignore a process that was killed and replaced, and all processes after Dispose.
             if (_processes[node] != process) return;
             string name = _addresses[node].Replace('/', ' ');
+            // ApplyReport updates IsReady and HasEndedJob, and prints any output of the student's code.
             if (report is null) _failure ??= process.Explain(name);
             else process.ApplyReport(report, name, _print);
         }

@@ -12,6 +12,9 @@ namespace Labs.Grader.Running;
 /// <para>For example, <c>{:f :cas, :value [1 nil]}</c> becomes <c>{"f":"cas","value":[1,null]}</c>. This is a recursive descent parser
 /// whose translation is lossy. Tags such as <c>#inst</c> are dropped. Every collection inside an event, even a map, becomes an array. Every
 /// token other than <c>nil</c> or a 64-bit integer becomes a string.</para>
+/// <para>The base class handles the list around the events, and calls <see cref="ReadEvent"/> for each event. It also holds the cursor:
+/// <c>Rest</c> is the unread input, and increasing <c>Position</c> consumes bytes. Invalid input must cause a
+/// <see cref="FormatException"/>, so make sure that <c>Rest</c> is not empty before reading <c>Rest[0]</c>.</para>
 /// </remarks>
 /// <param name="text">The history in UTF-8.</param>
 internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(text)
@@ -41,10 +44,11 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         return JsonElement.Parse(_buffer.WrittenSpan, new JsonDocumentOptions { MaxDepth = DepthMax });
     }
 
+    // The base method skips whitespace, commas and ';' comments. This override also skips the values that '#_' comments out.
     protected override void SkipSpace()
     {
         base.SkipSpace();
-        // '#_' comments out the next value. The marks add up, so '#_ #_ a b' comments out both a and b.
+        // Each '#_' discards one more value, so '#_ #_ a b' discards both a and b.
         for (int valuesToDiscard = 0; valuesToDiscard > 0 || Rest.StartsWith("#_"u8); base.SkipSpace())
         {
             if (Rest.StartsWith("#_"u8))
@@ -80,14 +84,17 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         }
     }
 
-    // Skips space and tags, and makes sure that input is left. A tag is '#' and a word. The '#' of a set, '#{', is skipped as an empty tag.
-    // But '##Inf' and "#'name" are values, not tags.
+    // Skips space and tags, and throws if no input is left. A '#' can begin:
+    // - a tag, such as #inst, which is skipped;
+    // - a set or a regular expression, #{...} or #"...", of which only the '#' is skipped;
+    // - a value, such as ##Inf or #'name, which is left for the caller.
     private void SkipTags()
     {
         for (SkipSpace(); Rest is [(byte)'#', not ((byte)'#' or (byte)'\''), ..]; SkipSpace()) ReadToken();
         if (Rest.IsEmpty) throw TruncatedFileError();
     }
 
+    // Skips space, and consumes the bracket if it is next. If this returns false, Rest is not empty.
     private bool TryReadClosing(char bracket)
     {
         SkipSpace();
@@ -139,8 +146,8 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         return token;
     }
 
-    // Expects the input at the opening quote. A JSON parser won't do here: EDN has the escapes of JSON, but its strings may contain line
-    // breaks, and its regular expressions have further escapes.
+    // Reads a string, starting at its opening quote. A JSON parser won't do here: EDN's strings may contain line breaks, and its regular
+    // expressions have escapes that JSON lacks.
     private string ReadString()
     {
         var result = new StringBuilder();
@@ -156,8 +163,8 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         }
     }
 
-    // Expects the input just after the backslash. An unknown escape, such as \d in a regular expression, is kept as it is written: this
-    // method returns the backslash and consumes nothing.
+    // Reads an escape sequence, starting just after its backslash. An unknown escape, such as \d in a regular expression, is kept as it is
+    // written: this method then returns the backslash and consumes nothing.
     private char ReadEscape()
     {
         if (Rest is [(byte)'u', _, _, _, _, ..]
@@ -167,6 +174,7 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
             return (char)code;
         }
 
+        // The two strings correspond by position: this one lists the escape letters, and the one below their characters.
         int escapeIndex = "\"\\ntrbf"u8.IndexOf(Rest[0]);
         if (escapeIndex < 0) return '\\';
         Position++;

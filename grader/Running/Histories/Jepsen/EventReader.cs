@@ -5,11 +5,12 @@ namespace Labs.Grader.Running;
 /// <summary>Splits a history from the testing tool Jepsen into its events, one at a time, and tracks line numbers for error
 /// messages.</summary>
 /// <remarks>Each event is a map. A file is either a bare sequence, <c>{...} {...}</c>, or a single list, <c>[{...} {...}]</c>. This class
-/// handles that outer structure, and a subclass parses the maps in its notation, JSON or EDN.</remarks>
+/// handles that outer structure, and a subclass parses the maps in its notation: JSON, or Clojure's EDN, in which a list may also be
+/// written in parentheses.</remarks>
 /// <param name="text">The history in UTF-8.</param>
 internal abstract class EventReader(ReadOnlyMemory<byte> text)
 {
-    /// <summary>The maximum nesting depth of lists and maps in an event.</summary>
+    /// <summary>The maximum nesting depth in an event, which keeps a recursive parser from overflowing the stack.</summary>
     public const int DepthMax = 200;
 
     private int _linesCountedUpTo;
@@ -45,6 +46,7 @@ internal abstract class EventReader(ReadOnlyMemory<byte> text)
                 ? null
                 : throw new FormatException($"the file ends before the list's '{_closingBracket}'; it may be cut off");
         if (Rest[0] != _closingBracket) return ReadEvent();
+        // The list has ended, so the file must end too.
         Position++;
         _closingBracket = null;
         SkipSpaceAndCountLines();

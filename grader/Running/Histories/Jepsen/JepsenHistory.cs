@@ -10,17 +10,20 @@ namespace Labs.Grader.Running;
 /// <para>Jepsen writes two events for each call. The first has the type <c>invoke</c>. The next event of the same process (client)
 /// completes the call, with the type <c>ok</c> (it took effect), <c>fail</c> (it had no effect) or <c>info</c> (its outcome is unknown).
 /// Events of the process <c>nemesis</c>, Jepsen's fault injector, are ignored.</para>
+/// <para>The file is in EDN (Clojure's notation) or JSON. An event in EDN looks like <c>{:process 0, :type :ok, :f :read, :value 3}</c>,
+/// where <c>f</c> is the function that was called. The <see cref="EventReader"/> turns each event into a JSON object.</para>
 /// <para>An instance reads through the file only once. After <see cref="Model"/> or <see cref="Calls"/>, get a new one from
 /// <see cref="Of"/>.</para>
 /// </remarks>
 internal sealed partial class JepsenHistory
 {
+    // How much of the file's start is examined to recognize EDN.
     private const int DetectionBytes = 4096;
 
     private readonly HistoryText _text;
     private readonly EventReader _reader;
     private readonly Dictionary<long, JepsenCall> _pendingByProcess = [];
-    private long _now = -1;
+    private long _eventTime = -1;
 
     private JepsenHistory(HistoryText text, EventReader reader) => (_text, _reader) = (text, reader);
 
@@ -42,7 +45,9 @@ internal sealed partial class JepsenHistory
         }
     }
 
-    /// <summary>Infers the model's name from the function of the first of the <see cref="Calls"/>; null if no model fits.</summary>
+    /// <summary>Infers which model (specification) to check the history against, and returns its name; null if no model fits.</summary>
+    /// <remarks>The function of the first of the <see cref="Calls"/> decides. For example, <c>read</c> means a register, <c>get</c> a
+    /// key/value store, and <c>txn</c> or no function at all means transactions on lists.</remarks>
     /// <exception cref="InputException">The history is invalid.</exception>
     public string? Model() => Calls(CancellationToken.None).FirstOrDefault() switch
     {
@@ -95,15 +100,15 @@ internal sealed partial class JepsenHistory
     // Returns the call that the event completes, or null if it completes none.
     private JepsenCall? ApplyEvent(JsonElement map)
     {
-        // The order of the events in the file is authoritative, and their times may be missing or out of order. So raise each time above
-        // the previous one. The cap leaves room to do that without overflow.
-        _now = Math.Max(_now + 1, Math.Min(Number(map, "time") ?? 0, long.MaxValue / 2));
+        // The checkers order operations by time. But in Jepsen's files the order of the events counts, and times may be missing or out of
+        // order. So raise each time above the previous one. The cap leaves room to do that without overflow.
+        _eventTime = Math.Max(_eventTime + 1, Math.Min(Number(map, "time") ?? 0, long.MaxValue / 2));
         if (Text(map, "process") == "nemesis") return null;
         long process = Number(map, "process") ?? throw new FormatException("process must be a whole number, or nemesis");
         string type = Text(map, "type") ?? throw new FormatException("type is missing");
         if (type == "invoke")
         {
-            var call = new JepsenCall(_reader.Line, process, Text(map, "f"), Text(map, "key"), Field(map, "value"), _now);
+            var call = new JepsenCall(_reader.Line, process, Text(map, "f"), Text(map, "key"), Field(map, "value"), _eventTime);
             return _pendingByProcess.TryAdd(process, call) ? null : throw new FormatException(
                 $"process {process} invokes an operation before the one in line {_pendingByProcess[process].Line} has completed; add its ok, fail or info");
         }
@@ -114,11 +119,16 @@ internal sealed partial class JepsenHistory
             return type == "info" ? null : throw new FormatException($"process {process} completes an operation that it has not invoked; add its invoke");
         if (Text(map, "f") is { } function && function != pending.Function)
             throw new FormatException($"process {process} completes a different function from the one that it invoked in line {pending.Line}");
-        return type == "info" ? pending : pending with { Return = _now, Result = type == "ok" ? Field(map, "value") : null };
+        // A call with an unknown outcome gets no Return, because it may still take effect. A failed call gets a Return, but no Result.
+        return type == "info" ? pending : pending with { Return = _eventTime, Result = type == "ok" ? Field(map, "value") : null };
     }
 
-    // Matches a start that our own format can't have, and that is read as EDN (Clojure's notation): a list in parentheses, an empty vector,
-    // or, after an optional '[', a comment (';' or '#_'), a tagged map ('#name{'), or a map that begins with a keyword ('{:').
+    // Matches the beginnings that mark a file as EDN, because our own format can't have them. The last three may follow a '['.
+    //   (         a list in parentheses
+    //   []        an empty list
+    //   ; or #_   a comment
+    //   #name{    a tagged map
+    //   {:        a map that begins with a keyword
     [GeneratedRegex(@"\A\s*(?:\(|\[\s*\]|(?:\[\s*)?(?:;|#_|#[\w.:/-]+\s*\{|\{\s*:))", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex EdnStart();
 }

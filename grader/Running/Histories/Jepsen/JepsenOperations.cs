@@ -5,7 +5,13 @@ using Labs.Reporting;
 namespace Labs.Grader.Running;
 
 /// <summary>Converts the calls in a history from the testing tool Jepsen into operations for the linearizability checker.</summary>
-/// <remarks>Use a new instance for each history, because an instance remembers how the history writes its keys.</remarks>
+/// <remarks>
+/// <para>A call has a function, such as <c>read</c>, <c>write</c> or <c>cas</c> (compare-and-set), and up to two values: the
+/// <c>Argument</c> of its invocation and, if it succeeded, the <c>Result</c> of its completion. A read's value is in the result, and any
+/// other call's in the argument. <c>Return</c> is null if the outcome is unknown.</para>
+/// <para>Use a new instance for each history, because an instance remembers how the history writes its keys.</para>
+/// </remarks>
+/// <param name="model">The specification against which the history will be checked.</param>
 internal sealed class JepsenOperations(ServiceModel model)
 {
     // Whether this history writes its values as [KEY VALUE]; null until the first value has decided it.
@@ -14,7 +20,7 @@ internal sealed class JepsenOperations(ServiceModel model)
     /// <summary>The key/value models that can check such a history. The others need versions, which Jepsen doesn't record.</summary>
     public static IReadOnlyList<ServiceModel> Models { get; } = [SequentialModel.Register, SequentialModel.Kv];
 
-    /// <summary>Finds the kind of operation that a function stands for; null if the model has none.</summary>
+    /// <summary>Finds the model's kind of operation that has the same name as a Jepsen function; null if there is none.</summary>
     public static OperationKind? KindOf(ServiceModel model, string? function) =>
         model.Kinds.Cast<OperationKind?>().FirstOrDefault(kind => OperationText.Name(kind.GetValueOrDefault()) == function);
 
@@ -47,14 +53,17 @@ internal sealed class JepsenOperations(ServiceModel model)
 
     private static bool IsPair(JsonElement value) => value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == 2;
 
-    // A history names its keys in a field "key", or writes each value as [KEY VALUE], as Jepsen's tests with independent keys do. If it
-    // does neither, it has a single key, for which the empty string stands.
+    // A history gives its keys in one of three ways:
+    // - in a field "key";
+    // - by writing each value as [KEY VALUE], as Jepsen's tests with independent keys do;
+    // - not at all. It then has a single key, for which the empty string stands.
     private (string Key, JsonElement Value) SplitKeyAndValue(JepsenCall call, OperationKind kind, JsonElement value)
     {
         if (call.Key is { } key) return (key, value);
         // The value of a compare-and-set is a pair anyway, [EXPECTED NEW]. With a key, it is [KEY [EXPECTED NEW]].
         bool includesKey = IsPair(value) && (kind != OperationKind.Cas || IsPair(value[1]));
-        // All values must have the same form. A read's value comes from its completion, whose key must match that of the invocation.
+        // The first value decides the form, and all later values must have it too. Also, the key in a read's result must be the key that
+        // the read asked for.
         bool isConsistent = includesKey == (_valuesIncludeKeys ??= includesKey)
             && (!includesKey
                 || (IsPair(call.Argument) && JepsenCall.Text(call.Argument[0], "the key") == JepsenCall.Text(value[0], "the key")));
