@@ -7,11 +7,15 @@ namespace Labs.Grader.Running;
 /// <summary>Records a load test of real servers: writes the clients' operations to a history file, which is checked afterwards, and
 /// measures latencies and the outages that faults and membership changes cause.</summary>
 /// <remarks>
+/// <para>An <i>outage</i> is a time in which the clients get no service. <see cref="OutageMeter"/> computes the outages from the
+/// operations' times, and stores each in its <see cref="InjectedFault"/> or <see cref="MemberChange"/>.</para>
 /// <para>Recording starts with <see cref="Begin"/>. Operations arrive with raw <see cref="Stopwatch"/> timestamps, and are written with
 /// nanoseconds since the start. A write error is not thrown, but stored in <see cref="WriteError"/>, which the caller must check.</para>
 /// <para>Operations arrive on a different thread than faults and changes, hence the lock. <see cref="Faults"/> and <see cref="Changes"/>
 /// are live lists, so they must not be read while entries are being added.</para>
 /// </remarks>
+/// <param name="file">The history file, which <see cref="Dispose"/> closes.</param>
+/// <param name="model">The specification against which the history will be checked. It determines which fields are written.</param>
 /// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known. The lock is held during the
 /// call.</param>
 internal sealed class LoadRecord(Stream file, ServiceModel model, Action<InjectedFault> recovered) : IDisposable
@@ -26,7 +30,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
     // The stopwatch timestamp at Begin, or 0 before Begin.
     private long _start;
-    private bool _isClosed;
+    private bool _isDisposed;
 
     /// <summary>The time since the load began; zero before.</summary>
     public TimeSpan Elapsed => _start == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(_start);
@@ -43,10 +47,11 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>The reason why the history can't be written, such as a full disk; null if there is no problem.</summary>
     public string? WriteError { get; private set; }
 
-    /// <summary>The number of operations that were reported without a return time.</summary>
+    /// <summary>The number of operations that the clients were still waiting for when they stopped.</summary>
     public int Unanswered { get; private set; }
 
-    /// <summary>Whether an operation that began after the last fault has returned. It is also true before the first fault.</summary>
+    /// <summary>Whether the service has recovered from the latest fault: an operation that began after that fault has returned.</summary>
+    /// <remarks>It is also true before the first fault.</remarks>
     public bool IsAnswered
     {
         get
@@ -60,7 +65,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>The membership changes and leadership transfers, in order.</summary>
     public IReadOnlyList<MemberChange> Changes => _outages.Changes;
 
-    /// <summary>Called for each change as soon as its <see cref="MemberChange.Outage"/> is known.</summary>
+    /// <summary>Called, under the lock, for each change as soon as its <see cref="MemberChange.Outage"/> is known.</summary>
     public Action<MemberChange>? Changed { get; init; }
 
     /// <summary>The longest time in which no operation returned.</summary>
@@ -70,7 +75,8 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
     /// <summary>Writes an operation that returned before the load into the history, at time 0, without counting it in the
     /// statistics.</summary>
-    /// <remarks>It takes no lock, so it must be called before <see cref="Begin"/>.</remarks>
+    /// <remarks>The check needs such an operation if it may have changed the service's state. This method takes no lock, so it must be
+    /// called before <see cref="Begin"/>.</remarks>
     public void AddBeforeStart(Operation operation) => TryWrite(() => _writer.Write(operation with { Call = 0, Return = 0 }));
 
     public void AddFault(InjectedFault fault)
@@ -84,21 +90,21 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         lock (_lock) _outages.AddChange(change);
     }
 
-    /// <summary>Records that the command for a change has ended.</summary>
+    /// <summary>Records that the request for a change has ended, which lets a later operation end the change's outage.</summary>
     /// <param name="isDone">Whether the service confirmed the change.</param>
     public void End(MemberChange change, bool isDone)
     {
         lock (_lock) (change.Until, change.IsDone) = (Elapsed, isDone);
     }
 
-    /// <summary>Records operations, which must arrive in the order of their returns. Ignores them before the start and after
-    /// disposal.</summary>
+    /// <summary>Records operations, unless the load has not begun or the record is disposed.</summary>
+    /// <remarks>Operations must arrive in the order of their returns, because outages are measured between consecutive returns.</remarks>
     public void AddOperations(IReadOnlyList<Operation> operations)
     {
         lock (_lock)
         {
             // After a write error, the writer can't be used again.
-            if (_isClosed || _start == 0 || WriteError is not null) return;
+            if (_isDisposed || _start == 0 || WriteError is not null) return;
             TryWrite(() =>
             {
                 foreach (var operation in operations) WriteAndMeasure(operation);
@@ -122,7 +128,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     {
         lock (_lock)
         {
-            _isClosed = true;
+            _isDisposed = true;
             TryWrite(_writer.Dispose);
         }
     }
@@ -141,6 +147,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
     private void WriteAndMeasure(Operation operation)
     {
+        // Return is null for an unanswered operation, and stays null. The history needs such an operation, as it may have taken effect.
         _writer.Write(operation with
         {
             Call = (operation.Call - _start) * NanosecondsPerTick,
@@ -154,6 +161,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
         _latenciesInMs.Add((float)Stopwatch.GetElapsedTime(operation.Call, returned).TotalMilliseconds);
         var (calledAt, returnedAt) = (Stopwatch.GetElapsedTime(_start, operation.Call), Stopwatch.GetElapsedTime(_start, returned));
+        // Both calls finish the outages that this return ends, and invoke their callback for each. MeasureGap also updates LongestOutage.
         _outages.MeasureFaults(calledAt, returnedAt, recovered);
         _outages.MeasureGap(calledAt, returnedAt, Changed);
     }

@@ -8,19 +8,24 @@ namespace Labs.Grader.Running;
 
 /// <summary>Prints the console output of a load test: its progress, a line for each fault and membership change, and a final
 /// summary.</summary>
-/// <remarks>The line for a fault or change includes the outage that it caused, so it is printed only once the service answers again, but
-/// with the time at which the fault or change began. Those lines come from another thread than the progress, so printing takes a
-/// lock.</remarks>
+/// <remarks>
+/// <para>The load runs inside <see cref="RunWithProgress"/>, and calls <see cref="Update"/> and the <c>PrintLine</c> overloads from there.
+/// Afterwards, <see cref="Print"/> prints the summary.</para>
+/// <para>The line for a fault or change includes its <i>outage</i>, the time for which clients got no service. So the line is printed only
+/// once the service answers again, but it shows the time at which the fault or change began.</para>
+/// <para>Those lines come from another thread than the progress, so printing takes a lock. That thread already holds the lock of the
+/// <see cref="LoadRecord"/>. To avoid a deadlock, don't call the record while holding this class's lock.</para>
+/// </remarks>
 internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadPlan plan)
 {
     private static readonly TimeSpan ProgressLinePeriod = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
 
-    // Null if the console is not interactive. Progress is then printed as a line now and then.
+    // The progress bar; null if the console is not interactive. Progress is then printed as a line every ProgressLinePeriod.
     private ProgressTask? _progress;
 
-    // Set only while Watch runs. At other times, messages have no timestamp.
+    // Set only while RunWithProgress runs. At other times, messages have no timestamp.
     private LoadRecord? _record;
 
     private (TimeSpan At, int Operations) _lastProgressLine;
@@ -33,7 +38,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
             + $"{(plan.Gets is { } gets ? $"; {gets} % gets" : "")}{(request.Reads is { } reads ? $"; reads: {reads}" : "")}.");
         LoadResult? result = null;
         _record = record;
-        console.RunWithProgress(false, "Starting", (int)plan.Duration.TotalMilliseconds, bar =>
+        console.RunWithProgress(isQuiet: false, "Starting", steps: (int)plan.Duration.TotalMilliseconds, bar =>
         {
             _progress = bar;
             result = run();
@@ -50,6 +55,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         lock (_lock)
         {
             string time = at > TimeSpan.Zero ? $"{Seconds(at),8}  " : "";
+            // PrintAboveBar keeps the line from being mixed with the progress bar. Wrap breaks it between words on a terminal.
             console.PrintAboveBar([console.Wrap(time + text)]);
         }
     }
@@ -70,16 +76,18 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         PrintLine($"{verb} {servers}{leader}: new operations succeeded again after {Seconds(fault.Outage!.Value)}", fault.At);
     }
 
+    /// <summary>Prints a change whose outage is known: a server was added, was removed, or was made the leader.</summary>
     public void PrintLine(MemberChange change)
     {
-        string done = change.Name switch
+        string doneText = change.Name switch
         {
             CommandCall.Add => $"added server {change.Server}",
             CommandCall.Remove => $"removed server {change.Server}{(change.HitLeader ? ", the leader" : "")}",
             _ => $"made server {change.Server} the leader",
         };
-        string text = change.IsDone ? done : $"'{change.Name} {change.Server}' was not confirmed";
-        PrintLine($"{text}{Circumstances(change)}: no answers for {Seconds(change.Outage)}", change.At);
+        // IsDone means that the service has confirmed the change.
+        string text = change.IsDone ? doneText : $"'{change.Name} {change.Server}' was not confirmed";
+        PrintLine($"{text}{OverlapNote(change)}: no answers for {Seconds(change.Outage)}", change.At);
     }
 
     /// <summary>Refreshes the progress. It may be called only while <see cref="RunWithProgress"/> runs.</summary>
@@ -108,9 +116,9 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         if (record.Unanswered > 0) PrintLine($"{Count(record.Unanswered, "operation")} never got an answer.");
         foreach (var faults in record.Faults.GroupBy(Group).OrderBy(group => group.Key, StringComparer.Ordinal))
             PrintOutages(faults.Key, [.. faults]);
-        // Leave out a change that was still running when the load ended, because it has no result.
+        // Until is null for a change that was still running when the load ended. Leave that change out, because it has no result.
         var endedChanges = record.Changes.Where(change => change.Until is not null);
-        foreach (var changes in endedChanges.GroupBy(Group).OrderBy(group => group.Key, StringComparer.Ordinal))
+        foreach (var changes in endedChanges.GroupBy(ChangeLabel).OrderBy(group => group.Key, StringComparer.Ordinal))
             PrintLine($"  {changes.Count():N0} x {changes.Key}: {Times([.. changes.Select(change => change.Outage).Order()])}");
         if (plan.Faults.Count > 0) PrintLine($"The longest gap between any two answers, including those to older operations, was {Seconds(record.LongestOutage)}.");
     }
@@ -134,18 +142,18 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
 
     private static TimeSpan MedianOf(TimeSpan[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
-    private static string Group(MemberChange change) =>
-        $"{change.Name}{(change is { Name: CommandCall.Remove, HitLeader: true } ? " the leader" : "")}{Circumstances(change)}"
+    private static string ChangeLabel(MemberChange change) =>
+        $"{change.Name}{(change is { Name: CommandCall.Remove, HitLeader: true } ? " the leader" : "")}{OverlapNote(change)}"
         + (change.IsDone ? "" : ", not confirmed");
 
-    private static string Circumstances(MemberChange change) => change.HadFault ? ", during another fault" : "";
+    private static string OverlapNote(MemberChange change) => change.HadFault ? ", during another fault" : "";
 
-    private void PrintOutages(string name, IReadOnlyList<InjectedFault> faults)
+    private void PrintOutages(string label, IReadOnlyList<InjectedFault> faults)
     {
         TimeSpan[] outages = [.. faults.Select(fault => fault.Outage).OfType<TimeSpan>().Order()];
-        // A fault has no outage value if the service never answered after it. If that holds for all of these faults, Times already says so.
+        // Outage is null if the service never answered after the fault. If that holds for all of these faults, Times already says so.
         int unrecovered = outages.Length == 0 ? 0 : faults.Count - outages.Length;
-        PrintLine($"  {faults.Count:N0} x {name}: {Times(outages)}{(unrecovered == 0 ? "" : $"; {unrecovered:N0} of them until the end")}");
+        PrintLine($"  {faults.Count:N0} x {label}: {Times(outages)}{(unrecovered == 0 ? "" : $"; {unrecovered:N0} of them until the end")}");
     }
 
     private string FaultKindNames() => plan.Faults.Count == 0 ? "none" : string.Join(", ", plan.Faults.Select(SimulatedFaults.Name));

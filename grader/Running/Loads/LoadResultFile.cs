@@ -3,8 +3,9 @@ using System.Text.Json;
 namespace Labs.Grader.Running;
 
 /// <summary>Writes the results of a load test (throughput, latencies and outages) as JSON, for <c>labs run --json</c>.</summary>
-/// <remarks>Users' scripts read this file, so the member names below, in camel case, are a public format. It is documented under "Figures
-/// of a load test" in <c>grader/reference/files.md</c>. In these names, "away" means an outage.</remarks>
+/// <remarks>Users' scripts read this file, so the member names below, in camel case, are a public format. Many are inferred from a
+/// property, as with <c>fault.HitLeader</c>, so renaming that property changes the format too. It is documented under "Figures of a load
+/// test" in <c>grader/reference/files.md</c>. In these names, "away" means an outage: a time in which clients got no service.</remarks>
 internal static class LoadResultFile
 {
     private const string Schema = "labs-run/1";
@@ -12,7 +13,8 @@ internal static class LoadResultFile
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>Writes the results as one JSON object.</summary>
-    /// <param name="verdict">The <see cref="ExitStatus"/> of the consistency check of the clients' history.</param>
+    /// <param name="verdict">The <see cref="ExitStatus"/> of the consistency check of the clients' history. <c>PointsLost</c> means that
+    /// the history is illegal.</param>
     public static void Write(Stream stream, RunRequest request, LoadPlan plan, LoadResult result, int verdict) =>
         JsonSerializer.Serialize(
             stream,
@@ -38,9 +40,10 @@ internal static class LoadResultFile
                     fault.Servers,
                     fault.HitLeader,
                     AtSeconds = fault.At.TotalSeconds,
+                    // Null if the service never answered after the fault.
                     AwaySeconds = fault.Outage?.TotalSeconds,
                 }),
-                // Leave out a membership change that was still running when the load ended.
+                // Membership changes and leadership transfers. Until is null for a change that was still running when the load ended.
                 Changes = result.Record.Changes.Where(change => change.Until is not null).Select(change => new
                 {
                     Kind = change.Name,

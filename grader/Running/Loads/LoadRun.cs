@@ -8,9 +8,13 @@ namespace Labs.Grader.Running;
 /// <summary>Conducts a load test: starts a submission's servers as real processes, lets clients send operations nonstop, and injects
 /// faults.</summary>
 /// <remarks>
-/// <para>The test waits for a first reply, so that startup is not measured. It then runs the load with faults for the planned time. Finally
-/// it ends all faults, and gives the clients time to finish. The operations go into <paramref name="record"/>, whose history the caller
-/// checks for consistency afterwards.</para>
+/// <para>All clients run in one child process, which generates the operations and reports them in batches, on another thread. They go into
+/// <paramref name="record"/>, whose history the caller checks for consistency afterwards. The phases are:</para>
+/// <list type="number">
+/// <item>Start the processes, and wait for a first reply, so that startup is not measured.</item>
+/// <item>Order the clients to start, and inject faults for the planned time.</item>
+/// <item>End all faults, and order the clients to stop. They finish their operations, and read the stored data back.</item>
+/// </list>
 /// <para><see cref="RunningService.ThrowIfMachineFault"/> throws if a process died through no fault of the submission. It must be called
 /// before a failure is blamed on the submission.</para>
 /// </remarks>
@@ -27,12 +31,14 @@ internal sealed class LoadRun(
     /// <param name="cancel">Aborts the load with an <see cref="OperationCanceledException"/>.</param>
     public LoadResult Run(CancellationToken cancel)
     {
-        using var service = new RunningService(request, disks, print, _ => { }, OnOperations, cancel);
+        // The constructor starts all processes, and waits until they are ready. Disposal kills them.
+        using var service = new RunningService(request, disks, print, printLeader: _ => { }, OnOperations, cancel);
         if (plan.Faults.Contains(FaultKind.Members)) CheckMemberChangesSupported(service);
         bool isAnswered = AwaitFirstAnswer(service, cancel);
         service.ThrowIfMachineFault();
+        // service.Failure says why a process has died by itself, and is null if none has.
         if (!isAnswered)
-            return new LoadResult(TimeSpan.Zero, 0, record, service.Failure ?? $"no operation was answered within {TimeLimits.FirstAnswer.TotalSeconds} s");
+            return new LoadResult(TimeSpan.Zero, Operations: 0, record, service.Failure ?? $"no operation was answered within {TimeLimits.FirstAnswer.TotalSeconds} s");
 
         record.Begin();
         // Keys are prefixed with the number of this run, so that they don't collide with keys that earlier runs left on the same disks.
@@ -44,7 +50,7 @@ internal sealed class LoadRun(
         catch (OperationCanceledException)
         {
             // Have the clients report their unfinished operations. These may have taken effect, so the history needs them.
-            StopClients(service, TimeSpan.Zero, CancellationToken.None);
+            StopClients(service, timeout: TimeSpan.Zero, CancellationToken.None);
             throw;
         }
     }
@@ -53,6 +59,7 @@ internal sealed class LoadRun(
     // it lacks both, and only warn if it lacks one.
     private void CheckMemberChangesSupported(RunningService service)
     {
+        // Missing maps each command that the submission lacks to a message for the user.
         string[] reasons =
             [.. new[] { CommandCall.Transfer, CommandCall.Add }.Select(service.Clients.Missing.GetValueOrDefault).OfType<string>()];
         if (reasons.Length == 2) throw new InputException($"the fault 'members' is not possible: {reasons[0]}; {reasons[1]}");
@@ -68,6 +75,7 @@ internal sealed class LoadRun(
             cancel.ThrowIfCancellationRequested();
             if (record.WriteError is { } problem) throw new InputException(problem);
             service.ThrowIfMachineFault();
+            // Each Step ends or begins a fault or a membership change if one is due. Hit holds the servers that have a fault now.
             faults.Step();
             members?.Step(faults.Hit);
             update();
@@ -75,9 +83,10 @@ internal sealed class LoadRun(
         }
 
         var (time, operations) = (record.Elapsed, record.Returned);
+        // Restart or resume all servers and heal the network, so that every pending operation can get its answer.
         service.EndFaults();
-        // At the end, the clients read each key once more. Workload uses a new key every 200 operations, so this takes about 1/200 of the
-        // load's duration. Allow four times as much.
+        // At the end, the clients read each key once more. The key/value workload uses a new key every 200 operations, so these reads take
+        // about 1/200 of the load's duration. Allow four times as much, on top of the fixed time for pending operations.
         var limit = TimeLimits.LastAnswers + (plan.Duration / 50);
         bool hasEnded = StopClients(service, limit, cancel);
         service.ThrowIfMachineFault();
@@ -91,21 +100,21 @@ internal sealed class LoadRun(
     // Sends one operation to find out when the service is up. Returns false if no reply comes in time, or if the client crashes.
     private bool AwaitFirstAnswer(RunningService service, CancellationToken cancel)
     {
+        // A ServiceDeployment belongs to a lab that declares its own operations. For other labs, read an arbitrary key.
         var declared = request.Deployment as ServiceDeployment;
         var first = declared?.FirstOperation()
-            ?? new Operation(0, request.Deployment.Model.Kinds.First(kind => kind.IsRead()), "first", 0, null);
+            ?? new Operation(Client: 0, request.Deployment.Model.Kinds.First(kind => kind.IsRead()), Key: "first", Call: 0, Return: null);
         try
         {
             var asked = service.AskAsync(first);
             if (!asked.Wait((int)TimeLimits.FirstAnswer.TotalMilliseconds, cancel)) return false;
-            // A lab that declares its own operations may have no read-only operation. This first operation may then have changed the state,
-            // so it belongs in the history.
+            // The declared operations may include no read. This first operation may then have changed the state, so the history needs it.
             if (declared is not null) record.AddBeforeStart(asked.Result);
             return true;
         }
         catch (AggregateException)
         {
-            // The client has crashed, and the service reports the reason.
+            // The task was cancelled because the clients' process has died. service.Failure has the reason.
             return false;
         }
     }
@@ -114,7 +123,7 @@ internal sealed class LoadRun(
     // process doesn't confirm the end, even with some extra time.
     private bool StopClients(RunningService service, TimeSpan timeout, CancellationToken cancel)
     {
-        // If a client's code threw an exception, the load has already ended.
+        // If the clients' process has died, as after an exception in a client's code, the load has already ended.
         if (_clientsEnded.Task.IsCompleted) return true;
         service.Clients.Send(new NodeOrder(EndLoad: timeout));
         return _clientsEnded.Task.Wait(timeout + 5.Seconds(), cancel);

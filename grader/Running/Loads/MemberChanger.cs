@@ -4,11 +4,17 @@ namespace Labs.Grader.Running;
 
 /// <summary>Injects the fault <c>members</c> into a load test of <c>labs run</c>: at random moments, it adds a server to the group, removes
 /// a member, or transfers the leadership.</summary>
-/// <remarks>Only one change is in progress at a time, and the group alternates between its initial size and one member more. Other faults,
-/// such as kills, can begin during a change. A removed server keeps running, so the members must cope with its requests.</remarks>
+/// <remarks>
+/// <para>The group starts with <c>request.Servers</c> members, and alternates between that size and one member more. The added server is a
+/// <i>spare</i>, an extra server that the run has for this purpose, or a server that was removed earlier. A removed server keeps running,
+/// so the members must cope with its requests.</para>
+/// <para>A client requests each change through the student's code. Only one change is in progress at a time, but other faults, such as
+/// kills, can begin during it. The changes go into <paramref name="record"/>, which measures their outages and provides the clock.</para>
+/// </remarks>
 internal sealed class MemberChanger(RunningService service, RunRequest request, LoadRecord record)
 {
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(1000);
+    // The longest random wait between the end of one change and the next change.
+    private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(1000);
 
     private readonly Random _random = new();
     private (MemberChange Change, Task<CommandReply> Reply)? _inProgress;
@@ -23,48 +29,50 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
         if (_inProgress is var (change, reply))
         {
             if (!reply.IsCompleted) return;
-            record.End(change, reply is { IsCompletedSuccessfully: true, Result.Outcome: CommandOutcome.Done });
-            (_inProgress, _next) = (null, record.Elapsed + (_random.NextDouble() * PauseMax));
+            record.End(change, isDone: reply is { IsCompletedSuccessfully: true, Result.Outcome: CommandOutcome.Done });
+            (_inProgress, _next) = (null, record.Elapsed + (_random.NextDouble() * RestMax));
         }
         else if (_next <= record.Elapsed && Draw([.. service.Working.Except(faultedServers)]) is var (name, server))
         {
-            var begun = new MemberChange(name, server, service.Leaders.Contains(server), record.Elapsed)
+            var begun = new MemberChange(name, server, HitLeader: service.Leaders.Contains(server), At: record.Elapsed)
             {
+                // IsAnswered is false until the service has recovered from the latest fault, even if that fault has ended.
                 HadFault = faultedServers.Count > 0 || !record.IsAnswered,
             };
             record.AddChange(begun);
             // The load test uses the clients below request.Clients. The client with that number is an extra one, reserved for changes.
-            _inProgress = (begun, service.Clients.CallAsync(new CommandCall(name, [], server), request.Clients));
+            _inProgress = (begun, service.Clients.CallAsync(new CommandCall(name, Arguments: [], server), client: request.Clients));
         }
     }
 
-    // Picks a command and its target server. Returns null if no change is possible now, as when there is no working leader.
+    // Picks a command and its target server. Returns null if no change is possible now, as when there is no working leader. A working
+    // server is one that is up and ready, and has no fault.
     private (string Name, int Server)? Draw(int[] working)
     {
+        // Members is the group as the latest leader has reported it. Leaders can hold several servers, since a deposed leader may not know.
         var members = service.Members;
         int[] workingMembers = [.. members.Intersect(working)];
         int[] leaders = [.. service.Leaders.Intersect(workingMembers)];
         if (leaders.Length == 0) return null;
+        // Transfers and membership changes are optional parts of the lab. Missing holds the commands that the submission lacks.
         bool canTransfer = !service.Clients.Missing.ContainsKey(CommandCall.Transfer) && workingMembers.Length > 1;
-        // Transfers and membership changes are both optional parts of the lab. If the submission has both, a third of the changes are
-        // transfers.
+        // If the submission has both parts, a third of the changes are transfers.
         if (service.Clients.Missing.ContainsKey(CommandCall.Add) || (canTransfer && _random.Next(3) == 0))
             return canTransfer ? Any(CommandCall.Transfer, workingMembers.Except(leaders)) : null;
         if (members.Count <= request.Servers)
         {
-            // Spares are the extra servers that can join the group. One that is started here becomes a candidate in a later call.
+            // Start the spares that have never run. They are not yet in "working", so only a later call can pick them.
             service.StartSpares();
             return Any(CommandCall.Add, working.Except(members));
         }
 
         // Remove a member only if a majority of the remaining members are working. A quarter of the removals aim at the leader.
-        int[] removable =
-            [.. members.Where(member => workingMembers.Count(other => other != member) > (members.Count - 1) / 2)];
+        int[] removable = [.. members.Where(member => workingMembers.Count(other => other != member) > (members.Count - 1) / 2)];
         return (_random.Next(4) == 0 ? Any(CommandCall.Remove, removable.Intersect(leaders)) : null)
             ?? Any(CommandCall.Remove, removable);
     }
 
-    // Returns null if there are no servers to choose from.
+    // Pairs the command with a random one of the servers. Returns null if there are no servers to choose from.
     private (string Name, int Server)? Any(string name, IEnumerable<int> servers) =>
         servers.ToArray() is [_, ..] all ? (name, all[_random.Next(all.Length)]) : null;
 }

@@ -15,6 +15,7 @@ internal static class SimulatedFaults
         if (deployment.Faults.ContainsKey(kind)) return;
         string survivedHint =
             deployment.Faults.Count == 0 ? "" : $"; it survives {string.Join(", ", deployment.Faults.Keys.Select(Name))}";
+        // Members stands for membership changes. For any other fault, Weakness is the lab's own reason for not surviving it.
         if (kind == FaultKind.Members) throw new InputException($"{lab} can't change its members{survivedHint}");
         throw new InputException($"'{Name(kind)}' is refused, because {lab} need not survive it: {deployment.Weakness}{survivedHint}");
     }

@@ -9,11 +9,16 @@ namespace Labs.Grader.Running;
 /// <para>The history of each key is checked afterwards, and must stay short enough for that however long the test runs. So keys are
 /// numbered, and most operations go to a sliding window of the newest keys. A few go to any key, so that the test also detects when an old
 /// value is lost.</para>
+/// <para>The lab's <paramref name="model"/> lists the kinds of operations, such as get, put and append. Two kinds are <i>conditional
+/// writes</i>: a compare-and-swap (<c>Cas</c>) names the value that it replaces, and a put in <c>VersionedKv</c> names the version. A
+/// successful put increments that version.</para>
 /// <para>All clients share one instance. They run on a single thread, so there is no locking.</para>
 /// </remarks>
+/// <param name="isEnding">Returns true once the test's time is up.</param>
 internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> isEnding)
 {
-    // The window holds KeysAtOnce keys, and moves on by one key after every OperationsPerKey operations.
+    // The window holds KeysAtOnce keys, and moves on by one key after every OperationsPerKey operations. Fewer operations per key mean more
+    // final reads, and LoadRun's time limit for those reads assumes this value.
     private const int KeysAtOnce = 5;
     private const int OperationsPerKey = 200;
 
@@ -29,12 +34,14 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
     /// time.</summary>
     public async Task RunAsync(Client client)
     {
-        // The value and version of each key as this client last saw them. Other clients may have changed them since.
+        // The value and version of each key as this client last saw them. Other clients may have changed them since. An Operation serves as
+        // the holder, and only its Value and Version count.
         var knownStates = new Dictionary<string, Operation>();
         while (!isEnding())
         {
             var next = Next(client.Node.Random, knownStates);
             if (!next.Kind.IsRead()) _writesBegun++;
+            // DoAsync calls the student's client, and adds the operation to the history.
             var result = await client.DoAsync(next);
             if (StateAfter(result) is { } state) knownStates[result.Key] = state;
             else knownStates.Remove(result.Key);
@@ -45,7 +52,7 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
     }
 
     // Builds an operation without sending it. The client's number and the times are placeholders, which Client.DoAsync fills in.
-    private static Operation Ask(OperationKind kind, string key) => new(0, kind, key, 0, null);
+    private static Operation Ask(OperationKind kind, string key) => new(Client: 0, kind, key, Call: 0, Return: null);
 
     private Operation Ask(OperationKind kind, int key) => Ask(kind, string.Create(CultureInfo.InvariantCulture, $"{load.Prefix}{key}"));
 
@@ -58,10 +65,10 @@ internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> is
         // for the conditional writes that are replaced by reads below.
         bool isRead = load.Gets is { } getsPercent ? _writesBegun * 100 >= (100L - getsPercent) * number : random.Next(2) == 0;
         var kind = isRead ? _read : _writes[random.Next(_writes.Length)];
+        // Each write has a unique value, so that a read shows which writes it saw.
         var operation = Ask(kind, key) with { Value = kind.IsRead() ? null : $"{number}" };
         if (kind != OperationKind.Cas && (kind != OperationKind.Put || model != SequentialModel.VersionedKv)) return operation;
-        // What remains is a conditional write: a compare-and-swap, or a put with a version. It must name the value or version that it
-        // replaces, so read the key instead if the client knows neither.
+        // What remains is a conditional write. If the client doesn't know the value or version to replace, it reads the key instead.
         return knownStates.TryGetValue(operation.Key, out var state)
             ? operation with { Version = state.Version, Expected = state.Value }
             : Ask(_read, key);

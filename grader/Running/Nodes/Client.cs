@@ -8,7 +8,7 @@ namespace Labs.Grader.Running;
 /// that is checked later.</summary>
 /// <remarks>A client performs one operation at a time. The times are raw <see cref="Stopwatch"/> timestamps.</remarks>
 /// <param name="perform">Calls the clerk, and returns the operation with its result.</param>
-/// <param name="ended">Receives each operation that has returned.</param>
+/// <param name="ended">Receives each operation that has returned, for the history.</param>
 internal sealed class Client(int id, INode node, ServiceModel model, Func<Operation, Task<Operation>> perform, Action<Operation> ended)
 {
     public INode Node => node;
@@ -24,7 +24,8 @@ internal sealed class Client(int id, INode node, ServiceModel model, Func<Operat
         Current = operation with { Client = id, Call = Stopwatch.GetTimestamp() };
         var done = await perform(Current);
         done = done with { Return = Stopwatch.GetTimestamp() };
-        // An objection means that the result is invalid in any history, whatever the other operations did.
+        // Objection looks at this operation alone, and says why it is malformed for the lab's model. It doesn't judge whether the result is
+        // right.
         if (model.Objection(done) is { } objection)
             throw new InvalidOperationException($"the clerk's {done.Kind} of \"{done.Key}\" returned an impossible result: {objection}");
         Current = null;

@@ -8,24 +8,31 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The entry point of the child processes in which <c>labs run</c> runs a submission outside the simulator.</summary>
-/// <remarks>The parent process first sends a <see cref="NodeConfig"/> through a pipe. This class loads the submission, and hands over to
-/// <see cref="ServerMain"/> (one server), <see cref="ClientMain"/> (all clients) or <see cref="JobMain"/> (one node of a batch job). From
-/// then on, the parent sends <see cref="NodeOrder"/>s and gets <see cref="NodeReport"/>s.</remarks>
+/// <remarks>
+/// <para>The parent process first sends a <see cref="NodeConfig"/> through a pipe. This class loads the submission and the lab's
+/// <i>deployment</i>, the class in its tests that knows how to start the student's code. From then on, the parent sends
+/// <see cref="NodeOrder"/>s and gets <see cref="NodeReport"/>s.</para>
+/// <para>The configuration selects the process's role: one node of a batch job (<see cref="JobMain"/>) if it has inputs, otherwise one
+/// server (<see cref="ServerMain"/>) if it has an address, and otherwise all clients (<see cref="ClientMain"/>). None of these
+/// returns.</para>
+/// </remarks>
 internal static class NodeMain
 {
     /// <summary>The hidden subcommand with which the grader starts its own program as such a process.</summary>
     public const string Verb = "node";
 
     /// <summary>Runs the process's nodes until it is killed, or until the parent closes the pipe.</summary>
+    /// <param name="side">This process's ends of the two pipes to the parent.</param>
     /// <returns>The exit status. The method returns only if the process never got its configuration.</returns>
     public static int Run(ChildSide side)
     {
         if (side.Incoming.Read<NodeConfig>() is not { } config) return ChildExit.Done;
+        // Don't outlive the parent. The inbox kills this process when the pipe closes, but can't while the process is paused. For that
+        // case, KillOnParentExit has Linux do it.
         ParentDeath.KillOnParentExit();
-
-        // The inbox also ends this process when the pipe closes, as it does if the parent dies.
         var inbox = new OrderInbox<NodeOrder>(side.Incoming);
         var outbox = new ReportOutbox(side.Outgoing);
+        // Forward whatever the student's code prints to the parent.
         Console.SetOut(new PrintedLines(outbox.Send));
         try
         {
@@ -33,8 +40,9 @@ internal static class NodeMain
         }
         catch (Exception error) when (error is HostException or SubjectException)
         {
-            // These messages are written for the user, and need no stack trace.
-            outbox.FailAndExit(new NodeFailure(config.Address ?? "", error.Message, ""));
+            // The host can't start (as when its port is in use), or the submission doesn't fit the lab. These messages are written for the
+            // user, and need no stack trace. FailAndExit sends the report, and kills this process.
+            outbox.FailAndExit(new NodeFailure(config.Address ?? "", error.Message, Details: ""));
         }
         catch (Exception error) when (!LoadError.Is(error))
         {
@@ -47,7 +55,7 @@ internal static class NodeMain
 
     private static void Run(NodeConfig config, OrderInbox<NodeOrder> inbox, ReportOutbox outbox)
     {
-        // Weaving would add the simulator's checks for endless loops. Here the host's watchdog catches those (TurnTimeMax).
+        // Weaving would insert the simulator's checks for endless loops into the student's code. Here the host catches such loops instead.
         var subject = Subject.Load(config.Images, weave: false);
         if (config.Inputs is not null)
         {
@@ -56,12 +64,14 @@ internal static class NodeMain
         }
 
         var deployment = BuiltSuite.LoadDeployment(config.Suite) ?? throw new InvalidOperationException("the suite has no deployment");
+        // The commands and read modes for which the submission lacks an optional part of the lab, each with a message for the user.
         var missingFeatures = deployment.FindMissing(subject);
         if (missingFeatures.TryGetValue(CommandCall.Add, out string? reason))
         {
             // The submission can't add members, so it counts every server that it sees as a member. Hide the spares, which are the extra
             // servers that could otherwise join later.
             config = config.WithoutSpares();
+            // Refuse to run if this process is itself a spare. The parent starts a spare whose disk is left from an earlier run.
             if (config.Address is not null && !config.Ports.ContainsKey(config.Address))
                 throw new SubjectException($"its disk is from a run that added it to the group, but {reason}");
         }
@@ -69,11 +79,14 @@ internal static class NodeMain
         // Only the clients' process has no address. It alone tells the parent which optional features the submission lacks.
         if (config.Address is null) outbox.Send(new NodeReport(Missing: missingFeatures));
         var host = StartHost(config);
+        // A server can restart during a network partition. Apply the partition before the student's code can send anything.
         foreach (string address in config.CutOff) host.Cut(address);
         if (config.Address is { } server) ServerMain.Run(config, server, deployment, subject, host, inbox, outbox);
         else new ClientMain(config, deployment, subject, host, outbox).Run(inbox);
     }
 
+    // The host runs all nodes of this process on one thread. Code that runs for longer than TurnTimeMax without an await counts as an
+    // endless loop. All clients share one port, so the port of client 0 is that of the clients' process.
     private static NodeHost StartHost(NodeConfig config) => NodeHost.Start(new HostOptions
     {
         Ports = config.Ports,

@@ -30,7 +30,7 @@ internal sealed record LoadOrder(string Prefix, int Clients, int? Gets);
 /// <summary>A message from a child process to <c>labs run</c>.</summary>
 /// <remarks>This is a union too: each report says exactly one thing, and a receiver may ignore the rest once it has found a property that
 /// is set.</remarks>
-/// <param name="IsReady">The student's constructors have returned.</param>
+/// <param name="IsReady">The process has started, and the constructors of the student's classes have returned.</param>
 /// <param name="Status">The server's new status, such as that it is the leader.</param>
 /// <param name="CutOff">Confirms <see cref="NodeOrder.CutOff"/> by repeating its list.</param>
 /// <param name="Operations">Operations for the history. An operation without a return time got no answer.</param>

@@ -20,8 +20,9 @@ internal sealed class NodeProcess : IDisposable
     // The limit of the process's heap, in bytes. It is large because a student's server keeps all its data in memory.
     private const long Memory = 1024L * 1024 * 1024;
 
-    // Idle threads normally spin for a while before they sleep. With several processes per core, that only takes time from the others.
-    private static readonly ChildKind Kind =
+    // The child is the grader's own program, run with the subcommand NodeMain.Verb. The setting stops its idle threads from spinning before
+    // they sleep. With several processes per core, spinning only takes time from the others.
+    private static readonly ChildKind NodeKind =
         new(NodeMain.Verb, NodeJson.Default) { Settings = [("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", 0)] };
 
     private readonly ChildProcess<NodeReport> _process;
@@ -33,23 +34,26 @@ internal sealed class NodeProcess : IDisposable
         CutOff = config.CutOff;
         // The sandbox grants access to the suite's files, the node's folder, and the ports of this run.
         var access = SandboxAccess.Reading(config.Suite.All()) with { Folder = config.Disk, Ports = [.. config.Ports.Values.Distinct()] };
-        var kind = Kind with { Access = access };
+        var kind = NodeKind with { Access = access };
+        // Linux kills this child when the thread that started it ends. So ProcessStarter starts it from a thread that never ends.
         _process = ProcessStarter.Run(() => new ChildProcess<NodeReport>(kind, Memory));
         _process.Send(config);
         new Thread(() =>
         {
+            // Without a timeout, TryTake returns false only when all reports have been taken and no more will come.
             while (_process.TryTake(out var report, Timeout.InfiniteTimeSpan, CancellationToken.None)) received(this, report);
             received(this, null);
         })
         { IsBackground = true, Name = "reports" }.Start();
     }
 
-    /// <inheritdoc cref="ChildProcess{TReport}.HasStarted"/>
+    /// <summary>Whether the process is running in its sandbox, which happens before it loads the submission.</summary>
     public bool HasStarted => _process.HasStarted;
 
     /// <summary>Whether the student's constructors have returned.</summary>
     public bool IsReady { get; private set; }
 
+    /// <summary>For a batch job: whether the worker has ended, or the coordinator considers the job done.</summary>
     public bool HasEndedJob { get; private set; }
 
     public bool IsPaused { get; private set; }
@@ -57,9 +61,8 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>The addresses of the servers whose messages the process drops, as it has last confirmed.</summary>
     public IReadOnlyList<string> CutOff { get; private set; }
 
-    /// <summary>
-    /// The server's last reported status; null before the first. The owner sets it, because <see cref="ApplyReport"/> does not.
-    /// </summary>
+    /// <summary>The server's last reported status, such as that it is the leader; null before the first report.</summary>
+    /// <remarks>The owner sets it, because <see cref="ApplyReport"/> does not.</remarks>
     public ServerStatus? Status { get; set; }
 
     /// <summary>The error that the process reported before it ended itself; null if there is none.</summary>
@@ -71,6 +74,7 @@ internal sealed class NodeProcess : IDisposable
     /// <param name="name">The process's name in messages, such as <c>server 1</c>.</param>
     public void ApplyReport(NodeReport report, string name, Action<string> print)
     {
+        // Text from the submission is untrusted. PrintedLines.Safe here, and PlainText below, escape it for the terminal.
         if (report.Printed is { } text) print($"{name} prints: {PrintedLines.Safe(text)}");
         Failure = report.Failure ?? Failure;
         CutOff = report.CutOff ?? CutOff;
@@ -83,6 +87,8 @@ internal sealed class NodeProcess : IDisposable
     /// <remarks>Call it only after the last report, and before <see cref="Dispose"/>.</remarks>
     public NodeEnd Explain(string name)
     {
+        // Reap collects the exit status and the console output, from which IsSubmissionFault is inferred. A process that has reported a
+        // Failure then kills itself, so its exit status must be ignored.
         var death = _process.Reap();
         if (Failure is null && !death.IsSubmissionFault) return new NodeEnd(PlainText.Lines(death.Explain(name)), IsMachineFault: true);
         var (message, stack) = (Failure, death.Status) switch
@@ -101,6 +107,7 @@ internal sealed class NodeProcess : IDisposable
         return new NodeEnd(string.Join("\n  ", [PlainText.Line(message), .. frames]), IsMachineFault: false);
     }
 
+    /// <summary>Freezes the process until <see cref="Resume"/>, without notifying it.</summary>
     public void Pause()
     {
         _process.Signal(ProcessSignal.Pause);
@@ -116,6 +123,7 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>Kills the process like <c>kill -9</c>.</summary>
     public void Kill() => _process.Signal(ProcessSignal.Kill);
 
+    /// <summary>Kills the process if it is still alive, and waits for it to exit.</summary>
     public void Dispose() => _process.Dispose();
 }
 

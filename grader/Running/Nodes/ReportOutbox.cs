@@ -48,7 +48,7 @@ internal sealed class PrintedLines(Action<NodeReport> send) : TextWriter
 {
     private const int PieceLengthMax = 1000;
 
-    // Safe replaces an invisible character with its code, which takes at most this many characters.
+    // The method Safe replaces an invisible character with its code, which takes at most this many characters.
     private const int EscapeLengthMax = 10;
 
     private readonly StringBuilder _line = new();
@@ -60,8 +60,10 @@ internal sealed class PrintedLines(Action<NodeReport> send) : TextWriter
 
     public override void Write(char value)
     {
-        // Don't split a surrogate pair. Don't split before a '\r' either: it probably starts "\r\n", which would leave an empty piece. A
-        // second '\r' in a row does split, so that a run of them can't grow the piece forever.
+        // A full piece is sent before the next character, with two exceptions:
+        // - The character completes a surrogate pair.
+        // - It is a '\r', which probably starts "\r\n". Splitting there would leave an empty piece. Only the first '\r' in a row is exempt,
+        //   so that the piece can't grow forever.
         bool isFull = _line.Length >= PieceLengthMax
             && !char.IsSurrogatePair(_line[^1], value)
             && (value != '\r' || _line[^1] == '\r');

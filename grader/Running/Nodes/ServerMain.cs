@@ -14,6 +14,8 @@ internal static class ServerMain
     private static readonly TimeSpan StatusPeriod = 20.Milliseconds();
 
     /// <summary>Runs the server, and executes orders until the process ends.</summary>
+    /// <param name="deployment">The lab's code for creating the student's server.</param>
+    /// <param name="subject">The loaded submission.</param>
     public static void Run(
         NodeConfig config,
         string address,
@@ -24,15 +26,16 @@ internal static class ServerMain
         ReportOutbox outbox)
     {
         _ = ReportFailureAsync(host, outbox);
+        // AddNode loads the node's saved state from the folder config.Disk, and queues the callback for the host's thread.
         host.AddNode(address, config.Disk, node =>
         {
             // An address is "server/N" for a server, or "NAME/0" for a coordinator: an extra process such as a view service.
             string group = address.Split('/')[0];
             if (deployment.Coordinators.Contains(group)) deployment.StartCoordinator(subject, node, group, config.Options!);
-            else ReportStatusChanges(node, deployment.StartServer(subject, node, config.Options!), outbox);
+            else ReportStatusChanges(node, getStatus: deployment.StartServer(subject, node, config.Options!), outbox);
             outbox.Send(new NodeReport(IsReady: true));
         });
-        // NodeMain has already applied the initial cuts to the host.
+        // The caller has already applied config.CutOff to the host. Cut drops all messages to and from an address, until Restore.
         var cutOff = config.CutOff;
         while (true)
         {

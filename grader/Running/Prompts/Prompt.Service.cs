@@ -4,9 +4,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <content>The commands of the <c>labs run</c> prompt that only some labs have: the lab's own commands, the choice of a client and a
-/// server for them, and membership changes. The lab's <see cref="Deployment"/> says which of these apply. The prompt only parses a command
-/// and prints the reply; a client in another process carries the command out.</content>
+/// <content>
+/// <para>The commands of the <c>labs run</c> prompt that only some labs have. The lab's <see cref="Deployment"/> says which apply:</para>
+/// <list type="bullet">
+/// <item>the lab's own commands, which replace the generic <c>get</c> and <c>put</c>;</item>
+/// <item><c>session N</c> and <c>at N</c>, which choose the client that sends those commands, and the server that receives them;</item>
+/// <item>membership changes and leadership transfers.</item>
+/// </list>
+/// <para>A <see cref="PromptCommand"/> consists of a usage line, a help text, and a handler that gets the words after the command's name. A
+/// handler rejects bad input with an <see cref="InputException"/>, whose message the prompt prints before it goes on. Handlers only parse
+/// the words and print the reply; a client in another process carries the command out.</para>
+/// </content>
 internal sealed partial class Prompt
 {
     // The server that "at N" has chosen for the lab's commands; null lets the client choose.
@@ -20,6 +28,7 @@ internal sealed partial class Prompt
     {
         string[] usage = command.Usage.Split(' ');
         int argumentsMax = usage.Length - 1;
+        // With EndsWithText, the last argument takes the rest of the line, so that it can contain spaces.
         string[] arguments = command.EndsWithText && words.Length > argumentsMax
             ? [.. words[..(argumentsMax - 1)], string.Join(' ', words[(argumentsMax - 1)..])]
             : words;
@@ -27,7 +36,7 @@ internal sealed partial class Prompt
             throw new InputException(argumentsMax == 0 ? $"write {command.Usage}, without arguments" : $"write {command.Usage}");
         // Refuse the command if it needs an optional part of the lab that the submission lacks.
         _service.Clients.Require(usage[0]);
-        Call(new CommandCall(usage[0], arguments, _targetServer), _request.Deployment.HasSessions ? _session : null);
+        SendCommand(new CommandCall(usage[0], arguments, _targetServer), client: _request.Deployment.HasSessions ? _session : null);
     });
 
     private IEnumerable<PromptCommand> SessionCommands() => !_request.Deployment.HasSessions ? [] :
@@ -35,6 +44,7 @@ internal sealed partial class Prompt
         new("at N [COMMAND]", "sends one command to server N, or all later ones; 'at any' lets the client choose again", At),
         new("session N", $"continues as another client; sessions are 0 to {_request.Clients - 1}", words =>
         {
+            // One returns the only argument, and throws unless there is exactly one.
             string text = One(words, "session N");
             _session = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int session) && session < _request.Clients
                 ? session
@@ -47,11 +57,13 @@ internal sealed partial class Prompt
     {
         if (words.Length == 0) throw new InputException("write at N, or at N COMMAND, such as at 1 get x");
         int? previousTarget = _targetServer;
+        // _service.Find parses a server's number, and throws if there is no such server.
         _targetServer = words[0] == "any" ? null : _service.Find(words[0]);
         if (words.Length == 1) return;
         try
         {
-            var command = Find(words[1]);
+            var command = FindCommand(words[1]);
+            // Only the lab's own commands use _targetServer. Others, such as "kill", would silently ignore it.
             if (!_request.Deployment.Commands.Any(own => own.Usage == command.Usage))
                 throw new InputException($"'{command.Name}' is not sent to a server; leave out 'at {words[0]}'");
             command.Do(words[2..]);
@@ -78,15 +90,17 @@ internal sealed partial class Prompt
         _service.Clients.Require(name);
         int server = _service.Find(One(words, $"{name} N"));
         if (name == CommandCall.Add && !_service.IsUp(server)) _service.Start(server);
-        Call(new CommandCall(name, [], server), client: null);
+        SendCommand(new CommandCall(name, Arguments: [], server), client: null);
     });
 
-    // Has a client carry out the command, and prints the reply. If "client" is null, any idle client does it.
-    private void Call(CommandCall call, int? client) => WaitForAnswer(PrintReplyAsync(_service.Clients.CallAsync(call, client)));
+    // Has a client carry out the command, and prints the reply. If "client" is null, any idle client does it. WaitForAnswer blocks for a
+    // limited time, so a late reply is printed while the prompt has already moved on.
+    private void SendCommand(CommandCall call, int? client) => WaitForAnswer(PrintReplyAsync(_service.Clients.CallAsync(call, client)));
 
     private async Task PrintReplyAsync(Task<CommandReply> calling)
     {
         var reply = await calling;
+        // Invalid means that the lab rejected the user's arguments. A script with such a command exits with an error status.
         _allCommandsValid &= reply.Outcome != CommandOutcome.Invalid;
         Print(reply.Lines.Select(line => PlainText.Line(line)));
     }

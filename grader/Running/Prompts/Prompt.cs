@@ -10,8 +10,9 @@ namespace Labs.Grader.Running;
 /// <summary>The prompt of <c>labs run</c>, where a user tries out a submission that runs as real processes, by sending requests and
 /// injecting faults.</summary>
 /// <remarks>
-/// <para>The prompt is a table of <see cref="PromptCommand"/>s, which depends on the lab. A client's commands, such as <c>put x 1</c>, go
-/// to the student's code. An operator's commands, such as <c>kill 0</c>, act on the processes of the <see cref="RunningService"/>.</para>
+/// <para>The prompt is a table of <see cref="PromptCommand"/>s, which depends on the lab's <see cref="Deployment"/>. A client's commands,
+/// such as <c>put x 1</c>, go to the student's code. An operator's commands, such as <c>kill 0</c>, act on the processes of the
+/// <see cref="RunningService"/>. The commands that only some labs have are in <c>Prompt.Service.cs</c>.</para>
 /// <para>A command rejects bad input by throwing <see cref="InputException"/>, whose message is printed before the prompt goes on. The
 /// commands may also come from a script instead of a terminal, and then any invalid command makes the exit status an error.</para>
 /// </remarks>
@@ -31,8 +32,10 @@ internal sealed partial class Prompt : IDisposable
         _console = new PromptLine(context);
         (_request, _cancel) = (request, cancel);
         _console.Print($"Starting {request.Suite.Suite.Lab.Name} with the code in '{request.Submission.Name}' ...");
-        _service = new RunningService(request, disks, _console.Print, _console.Print, (_, _) => { }, cancel);
-        // Offer the lab's own commands if it has any, and otherwise the operations of its model, such as get and put.
+        // This starts all processes, and waits until they are ready. The callback "ended" matters only in a load test.
+        _service = new RunningService(request, disks, _console.Print, printLeader: _console.Print, ended: (_, _) => { }, cancel);
+        // Offer the lab's own commands if it has any. Otherwise offer the operations of its model, such as get and put, unless clients
+        // can't call those (HasOperations). OperationCommand has no syntax for a compare-and-swap (Cas).
         var clientCommands = request.Deployment.Commands.Count > 0 || !request.Deployment.HasOperations
             ? request.Deployment.Commands.Select(LabCommand)
             : request.Deployment.Model.Kinds.Where(kind => kind != OperationKind.Cas).Select(OperationCommand);
@@ -51,7 +54,7 @@ internal sealed partial class Prompt : IDisposable
             if (words[0] is "quit" or "exit") break;
             try
             {
-                Find(words[0]).Do(words[1..]);
+                FindCommand(words[0]).Do(words[1..]);
             }
             catch (InputException error)
             {
@@ -76,26 +79,29 @@ internal sealed partial class Prompt : IDisposable
         }
         catch (OperationCanceledException)
         {
+            // End the half-typed input line, so that later output starts on a new line.
             _console.Leave();
             throw;
         }
     }
 
-    private PromptCommand Find(string name) =>
+    private PromptCommand FindCommand(string name) =>
         _commands.FirstOrDefault(command => command.Name == name)
         ?? throw new InputException($"unknown command '{PlainText.Line(name)}'; {DidYouMean.Hint(name, _commands.Select(command => command.Name), "'help' shows them all")}");
 
     // ---- Commands of a client ------------------------------------------------------------------------------------------------
 
+    // In each new Operation, the client's number and the times are placeholders, which the client that performs it fills in.
     private PromptCommand OperationCommand(OperationKind kind)
     {
         string name = OperationText.Name(kind);
         return kind.IsRead()
-            ? new($"{name} KEY", "shows a key's value", words => Ask(new Operation(0, kind, One(words, $"{name} KEY"), 0, null)))
+            ? new($"{name} KEY", "shows a key's value", words =>
+                Ask(new Operation(Client: 0, kind, One(words, $"{name} KEY"), Call: 0, Return: null)))
             : new($"{name} KEY VALUE", kind == OperationKind.Append ? "appends to a key's value" : "sets a key's value", words =>
             {
                 if (words.Length < 2) throw new InputException($"write {name} KEY VALUE, such as {name} x 1");
-                Ask(new Operation(0, kind, words[0], 0, null) { Value = string.Join(' ', words[1..]) });
+                Ask(new Operation(Client: 0, kind, words[0], Call: 0, Return: null) { Value = string.Join(' ', words[1..]) });
             });
     }
 
@@ -120,12 +126,13 @@ internal sealed partial class Prompt : IDisposable
         }
     }
 
+    // AskAsync gives the operation to an idle client, and returns it with its result. It throws InputException if all clients are busy.
     private async Task PerformAndPrintAsync(Operation operation)
     {
         if (_request.Deployment.Model == SequentialModel.VersionedKv && operation.Kind == OperationKind.Put)
         {
             // In this model, a put succeeds only if it names the key's current version. Fetch that for the user.
-            var current = await _service.AskAsync(new Operation(0, OperationKind.Get, operation.Key, 0, null));
+            var current = await _service.AskAsync(new Operation(Client: 0, OperationKind.Get, operation.Key, Call: 0, Return: null));
             operation = operation with { Version = current.Version };
         }
 
@@ -148,16 +155,18 @@ internal sealed partial class Prompt : IDisposable
 
     // ---- Commands of an operator ---------------------------------------------------------------------------------------------
 
+    // The service's lists hold server numbers: Servers has all servers, Down those without a process, and Working those that are ready and
+    // not paused.
     private IEnumerable<PromptCommand> OperatorCommands() =>
     [
         new("kill N", "kills a server's process, as kill -9 does; 'kill all' kills every server", words =>
-            _service.Kill(Servers(words, _service.Servers.Except(_service.Down), FaultKind.Kill))),
+            _service.Kill(Servers(words, all: _service.Servers.Except(_service.Down), FaultKind.Kill))),
         new("start N", "restarts a server with the data on its disk", Start),
         new("pause N", "suspends a server's process", words =>
-            _service.Pause(Servers(words, _service.Working, FaultKind.Pause))),
-        new("resume N", "resumes a paused server", words => _service.Unpause(Servers(words, _service.Paused))),
+            _service.Pause(Servers(words, all: _service.Working, FaultKind.Pause))),
+        new("resume N", "resumes a paused server", words => _service.Unpause(Servers(words, all: _service.Paused))),
         new("cut N M", "drops all messages between two servers, or without M, between N and all others", words =>
-            Cut(Servers(words, _service.Servers, FaultKind.Cut))),
+            Cut(Servers(words, all: _service.Servers, FaultKind.Cut))),
         new("heal", "reconnects all servers", _ => _service.Heal()),
         new("status", "shows the state of every server", _ => Print(_service.Describe())),
         new("scenarios", "lists the scenarios that inject these faults in the simulation", _ =>
@@ -175,7 +184,7 @@ internal sealed partial class Prompt : IDisposable
     private void Start(string[] words)
     {
         if (!_request.Deployment.CanRestart) throw new InputException("in this lab, a server that has stopped never starts again");
-        _service.Start(Servers(words, _service.Down));
+        _service.Start(Servers(words, all: _service.Down));
     }
 
     // Exactly two servers name one link. Otherwise each of the servers is cut off from all others.
@@ -193,12 +202,12 @@ internal sealed partial class Prompt : IDisposable
         _cancel.WaitHandle.WaitOne(TimeSpan.FromSeconds((double)seconds));
     }
 
-    // Parses server numbers and coordinator names, or "all", which stands for the eligible servers. If the command injects a fault, this
-    // first checks that the lab's service must survive that fault.
-    private List<int> Servers(string[] words, IEnumerable<int> eligible, FaultKind? fault = null)
+    // Parses the servers that a command names: numbers, names of coordinators (extra processes such as a view service), or the word "all".
+    // If the command injects a fault, this first throws InputException unless the lab's service must survive that fault.
+    private List<int> Servers(string[] words, IEnumerable<int> all, FaultKind? fault = null)
     {
         if (fault is { } kind) SimulatedFaults.Check(_request.Suite.Suite.Lab.Name, _request.Deployment, kind);
-        List<int> servers = words is ["all"] ? [.. eligible] : [.. words.Select(_service.Find).Distinct()];
+        List<int> servers = words is ["all"] ? [.. all] : [.. words.Select(_service.Find).Distinct()];
         return servers.Count > 0 ? servers : throw new InputException(words.Length == 0 ? "name a server by its number" : "this is not possible for any server now; 'status' shows their states");
     }
 

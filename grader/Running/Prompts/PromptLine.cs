@@ -6,7 +6,7 @@ namespace Labs.Grader.Running;
 /// <summary>A minimal line editor for the prompt of <c>labs run</c>, which keeps messages from garbling the command being typed.</summary>
 /// <remarks>
 /// <para>Servers can report something, such as a new leader, at any moment and from other threads. <see cref="Print"/> then erases the
-/// input line, prints the message, and redraws the input line below it. A lock keeps that apart from the handling of keys.</para>
+/// input line, prints the message, and redraws the input line below it. The lock keeps key presses from interfering.</para>
 /// <para>If the commands come from a script, or the terminal may lack escape codes, there is no input line: whole lines are read, and
 /// messages are printed as they come.</para>
 /// </remarks>
@@ -27,7 +27,7 @@ internal sealed class PromptLine(CommandContext context)
     /// <summary>Whether a user types the commands on a terminal. If not, they come from a script.</summary>
     public bool IsTerminal => context.IsInteractive;
 
-    // Windows sets no TERM. There, the console itself lets the user edit a line.
+    // TERM tells whether the terminal understands escape codes. Windows sets no TERM, but its console lets the user edit a line anyway.
     private bool HasInputLine => IsTerminal && context.Variable("TERM") is not (null or "" or "dumb");
 
     // EraseRow clears only one row, so the text must not wrap: show only as much of its end as fits, with a column left for the cursor. A
@@ -36,6 +36,7 @@ internal sealed class PromptLine(CommandContext context)
     {
         get
         {
+            // WindowWidth and ReadKey are null only without a terminal, and then there is no input line.
             int columns = context.WindowWidth!() - PromptMark.Length - 1;
             return columns <= 0 || _text.Length <= columns ? _text.ToString() : _text.ToString(_text.Length - columns, columns);
         }
@@ -57,12 +58,13 @@ internal sealed class PromptLine(CommandContext context)
     public string? Read()
     {
         if (!HasInputLine) return context.Input.ReadLine();
-        Show(true);
+        Show(isShown: true);
         try
         {
             int historyIndex = _history.Count;
             while (true)
             {
+                // ReadKey blocks, so it must stay outside the lock. It doesn't echo the key.
                 var key = context.ReadKey!();
                 if (key.Key == ConsoleKey.Enter) return Enter();
                 if (key is { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control } && _text.Length == 0) return null;
@@ -76,14 +78,14 @@ internal sealed class PromptLine(CommandContext context)
         }
         finally
         {
-            Show(false);
+            Show(isShown: false);
         }
     }
 
     /// <summary>Moves the cursor off the input line, for a caller that has abandoned a <see cref="Read"/>, as on Ctrl-C.</summary>
     public void Leave()
     {
-        if (_isShown) Show(false);
+        if (_isShown) Show(isShown: false);
     }
 
     // Text is edited only at its end. historyIndex is the command that the arrow keys have recalled, or _history.Count for a new one.

@@ -34,15 +34,19 @@ internal sealed class DiskFolder : IDisposable
     /// <exception cref="InputException">The folder can't be used, is in use, or contains something else.</exception>
     public static DiskFolder Open(UserPath? given, string lab, int servers)
     {
-        return InputException.WrapFileErrors($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks",
+        // WrapFileErrors turns an I/O error into an InputException that starts with this text. That includes the error from opening a
+        // run.json that another run has locked.
+        return InputException.WrapFileErrors(
+            $"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks",
             () =>
-        {
-            string path = (given is null ? Folders.CreateTemporary("labs-run-") : Directory.CreateDirectory(given)).FullName;
-            return Open(path, given, lab, servers);
-        });
+            {
+                string path = (given is null ? Folders.CreateTemporary("labs-run-") : Directory.CreateDirectory(given)).FullName;
+                return Open(path, given, lab, servers);
+            });
     }
 
     /// <summary>Returns the folder of a server's disk, and creates the folder if it is missing.</summary>
+    /// <param name="address">The server's address, such as <c>server/0</c>.</param>
     public string Of(string address)
     {
         Directory.CreateDirectory(PathOf(address));
@@ -86,7 +90,7 @@ internal sealed class DiskFolder : IDisposable
         var stream = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         try
         {
-            var previous = stream.Length == 0 ? new RunFile(lab, servers, 0) : Read(stream, given);
+            var previous = stream.Length == 0 ? new RunFile(lab, servers, Runs: 0) : Read(stream, given);
             if (previous.Lab != lab || previous.Servers != servers)
             {
                 throw new InputException(string.Create(
@@ -102,7 +106,7 @@ internal sealed class DiskFolder : IDisposable
             stream.SetLength(stream.Position);
             stream.Flush();
             DiskFlush.Flush(stream.SafeFileHandle, file);
-            return new DiskFolder(path, given is not null, stream, current.Runs);
+            return new DiskFolder(path, isKept: given is not null, stream, number: current.Runs);
         }
         catch
         {
@@ -123,5 +127,6 @@ internal sealed class DiskFolder : IDisposable
         }
     }
 
+    // The content of run.json. The property names are its JSON keys, so renaming one makes existing folders unusable.
     private sealed record RunFile(string Lab, int Servers, int Runs);
 }
