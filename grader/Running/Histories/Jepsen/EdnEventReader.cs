@@ -63,6 +63,12 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         }
     }
 
+    // Whether the next token only marks the value that follows it. A '#' can begin:
+    // - a tag, such as #inst;
+    // - a set or a regular expression, #{...} or #"...", whose '#' is treated as a tag;
+    // - a whole value, such as ##Inf or #'name, which is no tag.
+    private bool IsAtTag => Rest is [(byte)'#', not ((byte)'#' or (byte)'\''), ..];
+
     private static FormatException TruncatedFileError() =>
         new("the file ends inside this operation; a bracket or a quotation mark is missing");
 
@@ -75,7 +81,7 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         for (int depth = 0; ; base.SkipSpace())
         {
             if (Rest.IsEmpty) throw TruncatedFileError();
-            bool isTag = Rest[0] == '#' && !Rest.StartsWith("##"u8);
+            bool isTag = IsAtTag;
             if (Rest[0] == '"') ReadString();
             else if ("([{"u8.Contains(Rest[0])) (depth, Position) = (depth + 1, Position + 1);
             else if (depth > 0 && ")]}"u8.Contains(Rest[0])) (depth, Position) = (depth - 1, Position + 1);
@@ -84,13 +90,10 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         }
     }
 
-    // Skips space and tags, and throws if no input is left. A '#' can begin:
-    // - a tag, such as #inst, which is skipped;
-    // - a set or a regular expression, #{...} or #"...", of which only the '#' is skipped;
-    // - a value, such as ##Inf or #'name, which is left for the caller.
+    // Skips space and tags, and throws if no input is left.
     private void SkipTags()
     {
-        for (SkipSpace(); Rest is [(byte)'#', not ((byte)'#' or (byte)'\''), ..]; SkipSpace()) ReadToken();
+        for (SkipSpace(); IsAtTag; SkipSpace()) ReadToken();
         if (Rest.IsEmpty) throw TruncatedFileError();
     }
 

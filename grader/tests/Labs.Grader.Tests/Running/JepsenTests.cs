@@ -11,6 +11,7 @@ public sealed class JepsenTests
     [TestCase(1, $"({Write1} {Invoke2} {{:process 1 :type :fail :f :write :value 2}} {Read2})")]
     [TestCase(1, $"{Write1} {Read2} {Invoke2}")]
     [TestCase(1, $"; a comment\n{Write1} #_{Invoke2} {Read2}")]
+    [TestCase(0, $"{Write1} #_ #'name {Invoke2} {Read2}")]
     [TestCase(0, $"{Write1} {{:process 1 :type :invoke :f :cas :value [1 2]}} {Read2}")]
     [TestCase(1, $"{Write1} {{:process 1 :type :invoke :f :cas :value [3 2]}} {Read2}")]
     [TestCase(1, $"{Write1} {{:process 2 :type :invoke :f :read}} {{:process 2 :type :ok :f :read :value nil}}")]
