@@ -8,6 +8,7 @@ namespace Labs.Grader;
 /// folder may contain symbolic links. The recursive operations don't follow them, so they stay inside the folder.</remarks>
 internal static class Folders
 {
+    // The recursive listing silently leaves out anything that is nested more deeply.
     private const int DepthMax = 64;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -30,6 +31,7 @@ internal static class Folders
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
+            // Explain returns "the disk is full (...); free some space, and try again", or null for any other error.
             string problem = FullDisk.Explain(error) is { } full ? $"{full}, or" : $"{error.Message.TrimEnd('.')};";
             string variable = OperatingSystem.IsWindows() ? "TMP" : "TMPDIR";
             throw new GraderException(
@@ -75,7 +77,7 @@ internal static class Folders
     public static void Move(string folder, string target) =>
         Move(folder, target, OperatingSystem.IsWindows() ? Patience : TimeSpan.Zero);
 
-    /// <inheritdoc cref="Move(string, string)"/>
+    /// <summary>Renames a folder, and retries after an error until <paramref name="patience"/> has elapsed.</summary>
     public static void Move(string folder, string target, TimeSpan patience)
     {
         for (var watch = Stopwatch.StartNew(); ; Thread.Sleep(RetryInterval))

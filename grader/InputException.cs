@@ -47,5 +47,6 @@ internal sealed class InputException(string message) : Exception(message)
     }
 }
 
-/// <summary>An error in the grader or a suite, not in the submission.</summary>
+/// <summary>An error in the grader, a test suite or the machine, not in the submission.</summary>
+/// <remarks>The command prints the message, and exits with <see cref="ExitStatus.GraderFailed"/>.</remarks>
 internal sealed class GraderException(string message) : Exception(message);

@@ -4,8 +4,11 @@ namespace Labs.Grader;
 
 /// <summary>Reads the files that the user names, and reports any problem as an <see cref="InputException"/> with the path as it was
 /// typed.</summary>
-/// <remarks>A file is read into memory whole. Its size is limited, because the user may have named a huge file or an endless device by
-/// mistake.</remarks>
+/// <remarks>
+/// <para>A file is read into memory whole. Its size is limited, because the user may have named a huge file or an endless device by
+/// mistake.</para>
+/// <para>A <see cref="UserPath"/> prints as it was typed, but converts implicitly to the absolute path for calls to the file system.</para>
+/// </remarks>
 internal static class InputFile
 {
     /// <summary>The default limit on the size of a file.</summary>
@@ -13,9 +16,11 @@ internal static class InputFile
 
     private const int Megabyte = 1024 * 1024;
 
-    /// <summary>Reads a text file: as Unicode if it has a byte order mark or is UTF-8, and otherwise in the path's
-    /// <see cref="UserPath.Encoding"/>.</summary>
-    /// <exception cref="InputException">The file does not exist, can't be read, is too large, or has another encoding.</exception>
+    /// <summary>Reads a text file: as Unicode if it has a byte order mark or is UTF-8, and otherwise in the encoding that the user
+    /// has named.</summary>
+    /// <remarks><c>path.Encoding</c> is the value of <c>--encoding</c>. It is null if the command has no such option, and the error message
+    /// then doesn't suggest the option.</remarks>
+    /// <exception cref="InputException">The file does not exist, can't be read, is too large, or has undecodable bytes.</exception>
     public static string ReadText(UserPath path, int bytesMax = BytesMax) =>
         TextDecoder.Decode(Read(path, bytesMax), path.Encoding).RequireIntact(path.Shown, hasOption: path.Encoding is not null);
 

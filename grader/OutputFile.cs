@@ -4,9 +4,12 @@ using Labs.Testing;
 namespace Labs.Grader;
 
 /// <summary>Writes the files that the user asks for, without leaving a half-written file behind if that can be avoided.</summary>
-/// <remarks>The content normally goes into a temporary file, which is then renamed over the target, so readers see either the old file or
-/// the new one. But a rename would replace a symbolic link, a pipe or a device with an ordinary file. So <c>Write</c> overwrites links and
-/// files of length zero in place. It does the same if it is denied permission to replace an existing file.</remarks>
+/// <remarks>
+/// <para>The content normally goes into a temporary file, which is then renamed over the target, so readers see either the old file or the
+/// new one. But a rename would replace a symbolic link, a pipe or a device with an ordinary file, so <c>Write</c> overwrites these in
+/// place. It also overwrites a file that it has no permission to replace.</para>
+/// <para>A <see cref="UserPath"/> prints as it was typed, but converts implicitly to the absolute path for calls to the file system.</para>
+/// </remarks>
 internal static class OutputFile
 {
     /// <summary>Checks that a file can be written, so that a command can fail before it does any lengthy work.</summary>
@@ -53,14 +56,16 @@ internal static class OutputFile
     {
         foreach (var file in files)
         {
+            // file.Path is relative, and has forward slashes on every system.
             var path = folder.Combine(file.Path.Split('/'));
             CreateFolder(path.Folder());
             Write(path, file.Content);
         }
     }
 
-    /// <summary>Replaces a file atomically, and retries while a virus scanner has the old file open. I/O errors are passed on to the
-    /// caller.</summary>
+    /// <summary>Creates or replaces a file through a temporary file, and never overwrites it in place.</summary>
+    /// <remarks>I/O errors are passed on as they are, and not as an <see cref="InputException"/>. After an error, the temporary file is
+    /// deleted.</remarks>
     /// <param name="ending">The suffix that is appended to the path to name the temporary file; null for a random suffix.</param>
     public static void Replace(string path, Action<FileStream> write, string? ending = null) =>
         AtomicFile.Replace(path, write, ending, rename: temporaryPath => Rename(temporaryPath, path));
@@ -69,6 +74,7 @@ internal static class OutputFile
     {
         try
         {
+            // On Windows, this retries for a short while if another process, such as a virus scanner, has the file open.
             BusyFile.Move(temporaryPath, path);
         }
         catch (UnauthorizedAccessException error) when (OperatingSystem.IsWindows())

@@ -2,7 +2,8 @@ namespace Labs.Grader.Files;
 
 /// <summary>Lets Labs edit part of a user's text file, such as a README, while preserving the file's encoding and byte order
 /// mark.</summary>
-/// <remarks>Line endings are not converted, so added lines should use <see cref="LineBreakOf"/>.</remarks>
+/// <remarks>A file without a byte order mark is read as UTF-8. Invalid bytes become placeholders in <see cref="Text"/>, so such a file can
+/// be read but not written back. Line endings are not converted, so added lines should use <see cref="LineBreakOf"/>.</remarks>
 internal sealed class EditedText
 {
     private readonly UserPath _path;

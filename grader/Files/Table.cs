@@ -32,8 +32,8 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
 
     /// <summary>Reads a table from a file.</summary>
-    /// <param name="path">The file. Its <see cref="UserPath.Encoding"/> applies if it is a text that is not Unicode.</param>
-    /// <param name="sheet">The name of a workbook's sheet; null for the first that is visible and not empty.</param>
+    /// <param name="path">The file. The path carries the value of <c>--encoding</c>, which applies to text that is not Unicode.</param>
+    /// <param name="sheet">The name of a workbook's sheet; null for the first sheet that is visible and not empty.</param>
     /// <exception cref="InputException">The file can't be read, is not a table, or is too large.</exception>
     public static Table Read(UserPath path, string? sheet = null) =>
         Parse(path.Shown, InputFile.Read(path, BytesMax), path.Encoding, sheet);

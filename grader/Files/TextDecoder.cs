@@ -5,9 +5,9 @@ namespace Labs.Grader.Files;
 
 /// <summary>Decodes a user's text file without ever guessing its encoding.</summary>
 /// <remarks>
-/// <para>A byte order mark decides first. Without a mark, the file is read as UTF-8, unless it is not UTF-8 and the user has named an
-/// encoding. A file in a legacy code page, such as Windows-1252, doesn't say which code page it uses, and a wrong guess would silently
-/// garble it.</para>
+/// <para>A file in a legacy code page, such as Windows-1252, doesn't say which code page it uses, and a wrong guess would silently garble
+/// the text. So a byte order mark decides first. A file without a mark is read as UTF-8 if it is valid UTF-8, and otherwise in the encoding
+/// that the user has named. If the user has named none, UTF-8 is used anyway.</para>
 /// <para>Decoding never throws. Invalid bytes become <see cref="Encodings.ReplacementChar"/>, which is good enough to search or display the
 /// text. Code that takes values from the text, or writes it back, must call <see cref="DecodedText.RequireIntact"/>.</para>
 /// </remarks>

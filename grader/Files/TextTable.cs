@@ -4,9 +4,9 @@ using Labs.Reporting;
 namespace Labs.Grader.Files;
 
 /// <summary>Reads a CSV file or a similar text table, whose separator is not known in advance.</summary>
-/// <remarks>Programs separate cells with commas, semicolons, tabs or bars, depending on the program and the country. A first line such as
-/// <c>sep=;</c>, a convention of Excel, declares the separator. Otherwise, each candidate is scored on the first lines, and the best score
-/// wins. The header alone can't decide, because there may be a title above it.</remarks>
+/// <remarks>Cells are separated by commas, semicolons, tabs or bars, depending on the exporting program and the country. A first line such
+/// as <c>sep=;</c>, a convention of Excel, declares the separator. Otherwise, each candidate is scored on a sample of lines, and the best
+/// score wins. The first line alone is not enough, because it may be a title above the header.</remarks>
 internal static class TextTable
 {
     private const int SampleLinesMax = 100;
@@ -21,7 +21,9 @@ internal static class TextTable
         [','] = "commas",
     };
 
-    /// <summary>Reads a table. The name is used only in error messages, and the encoding only if the content is not Unicode.</summary>
+    /// <summary>Decodes the content, finds its separator, and parses it into rows.</summary>
+    /// <param name="name">The file's name, for error messages.</param>
+    /// <param name="encoding">The value of <c>--encoding</c>, or null. It applies only if the content is not Unicode.</param>
     /// <exception cref="InputException">The content is not a table, or is too large.</exception>
     public static Table Read(string name, byte[] content, Encoding? encoding)
     {
@@ -32,14 +34,17 @@ internal static class TextTable
         var (declared, declarationLine) = ReadSeparatorDeclaration(text);
         text = text[declarationLine.Length..];
         char separator = declared ?? GuessSeparator(text);
-        // Estimate the size without parsing. Lines may end with LF, CRLF or CR, and each cell ends at a separator or a line break.
+        // Reject a huge table before parsing it. For the estimate, lines may end with LF, CRLF or CR, and each cell ends at a separator or
+        // a line break.
         int lines = Math.Max(text.AsSpan().Count('\n'), text.AsSpan().Count('\r'));
-        Table.CheckSize(name, lines, lines + text.AsSpan().Count(separator));
+        Table.CheckSize(name, rows: lines, cells: lines + text.AsSpan().Count(separator));
         try
         {
+            // A quoted cell may span several lines, so csv.Line gives the line on which a row begins. The "sep=" line was cut off above,
+            // but still counts in these line numbers.
             var csv = CsvTable.Read(text, separator, firstLine: declared is null ? 1 : 2);
-            string form = $"{Encodings.NameOf(source.Encoding)}, separated by {Separators.GetValueOrDefault(separator, $"'{separator}'")}";
-            return new Table([.. Enumerable.Range(0, csv.Count).Select(row => new TableRow(csv.Line(row), csv.Row(row)))], form)
+            string description = $"{Encodings.NameOf(source.Encoding)}, separated by {Separators.GetValueOrDefault(separator, $"'{separator}'")}";
+            return new Table([.. Enumerable.Range(0, csv.Count).Select(row => new TableRow(csv.Line(row), csv.Row(row)))], description)
             {
                 Source = source,
                 Separator = separator,
@@ -60,6 +65,7 @@ internal static class TextTable
             throw new InputException($"{name} is damaged, or is not a table: it ends with zero bytes; restore it from a backup, or {Fix}");
         if (source.Text.IndexOf('\0') is >= 0 and var at)
             throw new InputException($"{name}, line {source.LineAt(at)}: there is a zero byte, so this is not a table in {Encodings.NameOf(source.Encoding)}; {Fix}, or pass --encoding with the file's encoding, such as utf-16");
+        // Throws if decoding met invalid bytes. With hasOption, the message also suggests --encoding.
         _ = source.RequireIntact(name, Fix, hasOption: true);
     }
 
@@ -82,13 +88,15 @@ internal static class TextTable
         if (lines is [['"', .., '"'] head, ..] && head.Contains("\",\"", StringComparison.Ordinal) && !head.AsSpan().ContainsAny("\t;|"))
             return ',';
         var (best, score) = Separators.Keys.Select(separator => (separator, Score: Score(lines, separator))).MaxBy(guess => guess.Score);
-        // A character that splits fewer than about a third of the lines is just text in a one-column table. Fall back to the comma then.
+        // A line earns at most 3 points, so a real separator must split at least a third of the lines. A rarer character is just text in
+        // a one-column table, for which the comma is the default.
         return score >= Math.Max(lines.Length, 1) ? best : ',';
     }
 
-    // The right separator splits most lines, and into the same number of cells. So a line earns 2 points if it is split at all, and 1 more
-    // if it has the most common number of cells. It loses 1 if a space follows every separator, as in "Doe, Jane", because that looks like
-    // punctuation. Tabs are never punctuation.
+    // The right separator splits most lines, and into the same number of cells. So each line that is split earns these points:
+    //   +2 for being split at all;
+    //   +1 if it has the most common number of cells;
+    //   -1 if a space follows every separator, as in "Doe, Jane", because that looks like punctuation. Tabs are never punctuation.
     private static int Score(string[] lines, char separator)
     {
         var splitLines = lines.Select(line => SplitLine(line, separator)).Where(cells => cells.Count > 1).ToList();

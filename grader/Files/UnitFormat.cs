@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Labs.Grader.Files;
 
 /// <summary>The words that an Excel number format displays around a number, such as the unit in <c>0 "hours"</c>.</summary>
-/// <remarks>Such a cell stores only the number 12, while the user sees "12 hours". If the unit were lost, an extension of 12 hours would be
-/// read as 12 days. So this class parses just enough of Excel's format syntax to recover the words.</remarks>
+/// <remarks>Such a cell stores only the number 12, while the user sees "12 hours". If the unit were lost, a deadline extension of 12 hours
+/// would be read as 12 days. So this class parses just enough of Excel's format syntax to recover the words.</remarks>
 /// <param name="Before">The words before the number; empty if there are none.</param>
 /// <param name="Digits">The format of the number itself, such as <c>0.0</c>; null if the cell shows only words.</param>
 /// <param name="After">The words after the number; empty if there are none.</param>
@@ -61,9 +61,12 @@ internal sealed partial record UnitFormat(string Before, string? Digits, string 
         return text.Any(letter => char.IsLetter(letter) || letter == '%') ? text : "";
     }
 
-    // Matches one token of a format. The alternatives are, in order: "quoted text", an escaped character such as \h, a condition such as
-    // [>=2], other brackets such as [Red] or a locale, padding such as _) or *-, the placeholder for the value, such as #,##0.0 or General,
-    // and any other character, which counts as literal text.
+    // Matches one token of a format. The alternatives are, in order:
+    //   - "quoted text", or an escaped character such as \h (group "text");
+    //   - a condition, such as [>=2] (groups "relation" and "limit");
+    //   - other brackets, such as [Red] or a locale, and padding, such as _) or *- (no group, so they are ignored);
+    //   - the placeholder for the value, such as #,##0.0 or General (group "digits");
+    //   - any other character, including the semicolon between sections (group "text").
     [GeneratedRegex(
         """
         "(?<text>[^"]*)" | \\(?<text>.) | \[(?<relation>[<>=]+)(?<limit>-?[0-9]+(\.[0-9]+)?)\] | \[[^\]]*\] | [_*].

@@ -19,6 +19,7 @@ internal static class Workbook
     public static bool IsWorkbook(byte[] content) => IsZip(content) || content is [0xD0, 0xCF, 0x11, 0xE0, ..];
 
     /// <summary>Reads the given sheet or, if <paramref name="sheet"/> is null, the first sheet that is visible and not empty.</summary>
+    /// <param name="name">The file's name, for error messages.</param>
     /// <exception cref="InputException">The workbook is damaged or too large, or has no such sheet.</exception>
     public static Table Read(string name, byte[] content, string? sheet)
     {
@@ -47,7 +48,7 @@ internal static class Workbook
     {
         using var zip = new ZipArchive(new MemoryStream(content), ZipArchiveMode.Read);
         if (zip.GetEntry("content.xml") is not null) throw new InputException($"{name} is an OpenDocument file; {Fix}");
-        // The stated lengths can be trusted, because ZipArchive never unpacks more. Checking each first keeps the sum from overflowing.
+        // The stated lengths can be trusted, because ZipArchive never unpacks more. The check of each entry keeps the sum from overflowing.
         if (zip.Entries.Any(entry => entry.Length is < 0 or > UnpackedBytesMax)
             || zip.Entries.Sum(entry => entry.Length) > UnpackedBytesMax)
         {
@@ -55,7 +56,8 @@ internal static class Workbook
                 $"{name} unpacks to more than the limit of {UnpackedBytesMax / (1024 * 1024)} MB; save only the sheet that is needed, as CSV UTF-8");
         }
 
-        // Verify the checksums. The library would accept a corrupted entry as long as it is still valid XML.
+        // The library would accept a corrupted entry that is still valid XML. So read each entry to its end, where CheckedStream throws if
+        // the checksum is wrong.
         foreach (var entry in zip.Entries)
         {
             using var part = new CheckedStream(entry.Open(), entry.FullName, entry.Length, entry.Crc32);
@@ -63,7 +65,8 @@ internal static class Workbook
         }
     }
 
-    // The reader visits the sheets in order. Go through all of them, so that the user can be told which sheets were not read.
+    // The reader is a cursor: NextResult moves to the next sheet, Read moves to that sheet's next row, and FieldCount is its number of
+    // columns. Visit all sheets, so that the user can be told which were not read.
     private static Table Read(string name, IExcelDataReader reader, string? sheet)
     {
         (string Name, List<TableRow> Rows)? chosen = null;
@@ -88,7 +91,7 @@ internal static class Workbook
     }
 
     // A sheet can have formatted but empty rows far below its last value. These trailing rows are dropped, and don't count toward the
-    // table's limits. Scanning them still takes time, so the loop gives up at ten times the limit on cells.
+    // table's limits. Scanning them still takes time, so the loop gives up at ten times the table's limit on cells.
     private static List<TableRow> Rows(string name, IExcelDataReader reader)
     {
         var rows = new List<TableRow>();
@@ -96,15 +99,17 @@ internal static class Workbook
         for (int line = 1; (long)line * width <= 10L * Table.CellsMax; line++)
         {
             if (!reader.Read()) return rows;
+            // Skip a blank row for now. A formula that has failed is null too, but its cell is not blank.
             if (Enumerable.Range(0, width).All(column => reader.IsDBNull(column) && reader.GetCellError(column) is null)) continue;
-            Table.CheckSize(name, line, (long)line * width);
+            // Throws if the table up to this row exceeds a limit.
+            Table.CheckSize(name, rows: line, cells: (long)line * width);
             // This row has a value, so the blank rows that were skipped before it belong to the table after all.
             while (rows.Count < line - 1) rows.Add(new TableRow(rows.Count + 1, []));
             rows.Add(new TableRow(line, [.. Enumerable.Range(0, width).Select(column => WorkbookCell.Text(reader, column))]));
         }
 
-        // The loop gave up, so report the sheet as too large.
-        Table.CheckSize(name, reader.RowCount, (long)reader.RowCount * width);
+        // The loop gave up. This check includes the blank rows, so it throws and reports the sheet as too large.
+        Table.CheckSize(name, rows: reader.RowCount, cells: (long)reader.RowCount * width);
         return rows;
     }
 }

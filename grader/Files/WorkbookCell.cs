@@ -25,7 +25,7 @@ internal static partial class WorkbookCell
             // The library doesn't recognize Excel's built-in formats for Chinese, Japanese and Korean dates, which have these indexes. It
             // returns the raw number of days instead. The range check keeps FromOADate from throwing.
             double days when reader.GetNumberFormatIndex(column) is (>= 27 and <= 36) or (>= 50 and <= 58) && days is > 0 and < 1e6 =>
-                Time(DateTime.FromOADate(days), ""),
+                Time(DateTime.FromOADate(days), format: ""),
             double number => WithUnit(number, format),
             int number => WithUnit(number, format),
             var other => Convert.ToString(other, CultureInfo.InvariantCulture) ?? "",
@@ -45,6 +45,8 @@ internal static partial class WorkbookCell
         _ => "#VALUE!",
     };
 
+    // UnitFormat splits a format such as '0.0 "hours"' into the words before the number, the number's own format, and the words after
+    // it. It returns null if there are no words. If the format shows only words, "digits" is null.
     private static string WithUnit(double number, string format) => UnitFormat.For(number, format) is var (before, digits, after)
         ? before + (digits is null ? "" : Number(number, digits)) + after
         : Number(number, format);
@@ -69,8 +71,8 @@ internal static partial class WorkbookCell
             : number.ToString("0.###############", CultureInfo.InvariantCulture);
     }
 
-    // The number formats that are applied: leading zeros (00000), a fixed number of decimals (0.00), and percentages (0% or 0.0%). A prefix
-    // for thousands separators, as in #,##0.00, is left out of the group. Any other format is ignored.
+    // Matches the Excel formats that are kept, and that .NET understands too: leading zeros (00000), a fixed number of decimals (0.00), and
+    // percentages (0% or 0.0%). The prefix for thousands separators, as in #,##0.00, is dropped. Any other format is ignored.
     [GeneratedRegex(@"^[#,]*(?<digits>00+|0+\.0+%?|0%)$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PreservedFormat();
 }

@@ -1,9 +1,9 @@
 namespace Labs.Grader.Processes;
 
 /// <summary>Decides whether the submission or the machine is to blame when a child process of the grader dies before it answers.</summary>
-/// <remarks>A student must not lose points for a broken or overloaded machine. So the machine is blamed unless the exit status or the
-/// output points to the submission. For example, an abort that prints "Stack overflow" is the submission's fault, but an abort that prints
-/// "Internal CLR error" is not.</remarks>
+/// <remarks>The grader compiles and runs submissions in child processes. A student must not lose points for a broken or overloaded machine,
+/// so the machine is blamed unless the exit status or the output points to the submission. For example, an abort that prints
+/// "Stack overflow" is the submission's fault, but an abort that prints "Internal CLR error" is not.</remarks>
 /// <param name="Status">The exit status. <see cref="ChildExit"/> names those with a known meaning.</param>
 /// <param name="Output">The console output, in which the .NET runtime says why it aborted the process.</param>
 internal sealed record ChildDeath(int Status, string Output)
@@ -47,18 +47,19 @@ internal sealed record ChildDeath(int Status, string Output)
 /// <summary>Exit statuses of a child process.</summary>
 internal static class ChildExit
 {
-    /// <summary>A normal exit. If the grader was still waiting for an answer, the submission is assumed to have ended the
-    /// process.</summary>
+    /// <summary>A normal exit.</summary>
+    /// <remarks>If the grader was still waiting for an answer, the submission is assumed to have ended the process.</remarks>
     public const int Done = 0;
 
-    /// <summary>The heap reached its limit.</summary>
+    /// <summary>The child ended itself because its heap reached the limit that the grader had set.</summary>
     public const int Memory = 86;
 
-    /// <summary>The grader's own code failed, for example because it couldn't start a thread or load one of its assemblies.</summary>
+    /// <summary>The child ended itself because the grader's own code failed, for example to start a thread or load an assembly.</summary>
     public const int Failed = 87;
 
     /// <summary>The system killed the process (SIGKILL), usually because the machine ran out of memory.</summary>
-    /// <remarks>Death by a signal is reported as 128 plus the signal's number. A submission can't cause this within its limits.</remarks>
+    /// <remarks>Death by a signal is reported as 128 plus the signal's number. A submission that uses too much memory reaches the heap's
+    /// limit instead, which gives <see cref="Memory"/>.</remarks>
     public const int Killed = 128 + 9;
 
     /// <summary>Another program ended the process (SIGTERM), as some do when memory runs low.</summary>

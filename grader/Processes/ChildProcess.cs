@@ -14,8 +14,8 @@ namespace Labs.Grader.Processes;
 /// <para>The child is the grader's own executable, started with a hidden subcommand (<see cref="ChildKind"/>). The grader sends it
 /// <i>orders</i> through one pipe, and a background thread queues the <i>reports</i> that come back through another.
 /// <see cref="ChildSide"/> holds the child's ends of the pipes.</para>
-/// <para>At startup, the child enters as much of the sandbox as the system offers (<see cref="ProcessSandbox"/>), reads a random key from
-/// the grader, and confirms with a single byte. After that, both pipes carry only JSON messages (<see cref="FrameStream"/>).</para>
+/// <para>At startup, the child enters its sandbox, reads a random key from the grader, and confirms with a single byte. After that, both
+/// pipes carry only JSON messages, which <see cref="FrameStream"/> prefixes with the key and checks on arrival.</para>
 /// <para>Nothing that a submission prints, or simply writes to a pipe, may ever be mistaken for a report. That is why console output is
 /// collected separately, every message must carry the key, and no further report is read after an invalid one.</para>
 /// </remarks>
@@ -25,9 +25,9 @@ internal sealed class ChildProcess<TReport> : IDisposable
     // Very generous, since a start normally takes less than a second.
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(5);
 
-    private readonly AnonymousPipeServerStream _orders;
-    private readonly AnonymousPipeServerStream _reports;
-    private readonly BlockingCollection<TReport> _received = [];
+    private readonly AnonymousPipeServerStream _orderPipe;
+    private readonly AnonymousPipeServerStream _reportPipe;
+    private readonly BlockingCollection<TReport> _reportQueue = [];
 
     // Completes with true when the child confirms its start, and with false if the confirmation fails to arrive.
     private readonly TaskCompletionSource<bool> _startReported = new();
@@ -36,24 +36,25 @@ internal sealed class ChildProcess<TReport> : IDisposable
     private readonly Process _process;
     private readonly ProcessOutput _output;
 
-    /// <summary>Starts a child process.</summary>
+    /// <summary>Launches a child process, without waiting for it to confirm its start.</summary>
     /// <param name="memory">The heap's size limit, in bytes.</param>
     /// <exception cref="GraderException">The system refuses to start it.</exception>
     public ChildProcess(ChildKind kind, long memory)
     {
-        (_process, _orders, _reports) = ChildStart.Start(kind, memory);
+        (_process, _orderPipe, _reportPipe) = ChildStart.Start(kind, memory);
+        // Reads both streams in the background, and keeps only the beginning of the output.
         _output = new ProcessOutput(_process.StandardOutput, _process.StandardError);
         byte[] key = RandomNumberGenerator.GetBytes(FrameStream.KeyLength);
-        _outgoing = new FrameStream(_orders, key, kind.Json);
-        new Thread(() => Receive(new FrameStream(_reports, key, kind.Json))) { IsBackground = true, Name = "worker reports" }.Start();
-        IgnoreBrokenPipe(() => _orders.Write(key));
+        _outgoing = new FrameStream(_orderPipe, key, kind.Json);
+        new Thread(() => Receive(new FrameStream(_reportPipe, key, kind.Json))) { IsBackground = true, Name = "worker reports" }.Start();
+        IgnoreBrokenPipe(() => _orderPipe.Write(key));
     }
 
     /// <summary>Whether the process has confirmed that it is in its sandbox and ready for orders.</summary>
     public bool HasStarted => _startReported.Task is { IsCompleted: true, Result: true };
 
     /// <summary>Whether all reports have been taken and no more will come, because the pipe closed or carried an invalid report.</summary>
-    public bool HasClosed => _received.IsCompleted;
+    public bool HasClosed => _reportQueue.IsCompleted;
 
     public int Id => _process.Id;
 
@@ -107,30 +108,33 @@ internal sealed class ChildProcess<TReport> : IDisposable
             throw new GraderException($"a process of the grader has not started after {StartTimeMax.TotalMinutes} minutes; the machine may be overloaded\n{Output}".Trim());
     }
 
-    /// <summary>Sends an order. If the process has died, the order is dropped, and the next wait for a report notices the death.</summary>
+    /// <summary>Sends an order.</summary>
+    /// <remarks>There is no lock, so only one thread may send at a time. If the process has died, the order is dropped, and
+    /// <see cref="HasClosed"/> later shows the death.</remarks>
     public void Send<T>(T message) => IgnoreBrokenPipe(() => _outgoing.Write(message));
 
     /// <summary>Waits for the next report. Returns false if the wall-clock limit expires first, or if <see cref="HasClosed"/>.</summary>
     public bool TryTake([NotNullWhen(true)] out TReport? report, TimeSpan limit, CancellationToken cancel) =>
-        _received.TryTake(out report, (int)limit.TotalMilliseconds, cancel);
+        _reportQueue.TryTake(out report, (int)limit.TotalMilliseconds, cancel);
 
-    /// <summary>Applies a method of <see cref="ProcessSignal"/> to the process.</summary>
+    /// <summary>Pauses, resumes or kills the process, by applying the given method of <see cref="ProcessSignal"/>.</summary>
     public void Signal(Action<Process> signal) => signal(_process);
 
     /// <summary>Kills the process, along with its process group if it leads one, and waits for it to exit.</summary>
     /// <returns>The process's exit status.</returns>
     public int Kill()
     {
-        // A closed pipe usually means that the process is already exiting. Let it finish, because its own exit status says more than the
-        // status of a kill.
-        if (_received.IsCompleted && _process.WaitForExit(TimeSpan.FromSeconds(10))) return _process.ExitCode;
+        // The end of the reports usually means that the process is already exiting. Give it time to finish, because its own exit status
+        // shows why it died, and a kill would hide that.
+        if (_reportQueue.IsCompleted && _process.WaitForExit(TimeSpan.FromSeconds(10))) return _process.ExitCode;
         if (!_process.HasExited) ProcessSignal.Kill(_process);
         _process.WaitForExit();
         return _process.ExitCode;
     }
 
-    /// <summary>Collects the exit status and the output once <see cref="HasClosed"/> is true. Kills the process if it is still
-    /// alive.</summary>
+    /// <summary>Collects the exit status and the output, from which <see cref="ChildDeath"/> decides whether to blame the
+    /// submission.</summary>
+    /// <remarks>Call it once <see cref="HasClosed"/> is true. It kills the process if that is still alive.</remarks>
     public ChildDeath Reap()
     {
         int status = Kill();
@@ -141,9 +145,10 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _orders.Dispose();
+        // A child exits when its order pipe closes. Kill doesn't rely on that, and returns only once the child is gone.
+        _orderPipe.Dispose();
         Kill();
-        _reports.Dispose();
+        _reportPipe.Dispose();
         _process.Dispose();
     }
 
@@ -166,9 +171,10 @@ internal sealed class ChildProcess<TReport> : IDisposable
     {
         try
         {
-            _startReported.SetResult(_reports.ReadByte() == ChildSide.Started);
+            // ReadByte returns -1 if the child dies during startup. The loop below then ends at once, too.
+            _startReported.SetResult(_reportPipe.ReadByte() == ChildSide.Started);
             while (incoming.Read<TReport>() is { } report)
-                _received.Add(report);
+                _reportQueue.Add(report);
         }
         catch (Exception error) when (error is InvalidDataException or IOException or ObjectDisposedException)
         {
@@ -176,7 +182,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
         }
         finally
         {
-            _received.CompleteAdding();
+            _reportQueue.CompleteAdding();
             _startReported.TrySetResult(false);
         }
     }

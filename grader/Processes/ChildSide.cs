@@ -9,11 +9,13 @@ namespace Labs.Grader.Processes;
 
 /// <summary>The startup code that runs inside every sandboxed child process of the grader, and the child's ends of its two pipes.</summary>
 /// <remarks>
-/// <para>The grader's end is <see cref="ChildProcess{TReport}"/>. It sends a random key and then <i>orders</i>. The child sends the byte
-/// <see cref="Started"/> and then <i>reports</i>.</para>
+/// <para>The grader's end is <see cref="ChildProcess{TReport}"/>. The grader sends a random key, and the child confirms with the byte
+/// <see cref="Started"/>. After that, the grader sends <i>orders</i> and the child sends <i>reports</i>. Both are JSON messages that
+/// <see cref="FrameStream"/> prefixes with the key, so that a submission can't fake a report by simply writing to the pipe.</para>
 /// <para>If the child dies, the grader uses the exit status to decide whether to blame the submission (<see cref="ChildDeath"/>). So this
-/// class watches all exceptions as they are thrown, before a submission can catch them, and exits with a distinct status if the heap is
-/// full or the machine is at fault.</para>
+/// class watches all exceptions as they are thrown, before a submission can catch them. A full heap ends the process with
+/// <see cref="ChildExit.Memory"/>, which counts against the submission. A fault of the machine or the grader ends it with
+/// <see cref="ChildExit.Failed"/>, which does not.</para>
 /// </remarks>
 internal sealed class ChildSide : IDisposable
 {
@@ -29,37 +31,40 @@ internal sealed class ChildSide : IDisposable
     [ThreadStatic]
     private static bool _isRetryingLoad;
 
-    private readonly AnonymousPipeClientStream _input;
-    private readonly AnonymousPipeClientStream _output;
+    private readonly AnonymousPipeClientStream _orderPipe;
+    private readonly AnonymousPipeClientStream _reportPipe;
     private readonly PosixSignalRegistration _interrupt;
 
     private ChildSide(string orders, string reports, JsonSerializerContext json)
     {
-        // This must come first. On Linux, it restarts the program, and anything already read from the pipes would be lost.
+        // This must come first. On Linux, Enter restarts the program with execv, and returns only when the second run reaches this line.
+        // Anything already read from the pipes would be lost.
         Sandbox = ProcessSandbox.Enter();
         // Ctrl-C reaches all processes of the terminal, but the grader decides when its children end.
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         AppDomain.CurrentDomain.FirstChanceException += (_, raised) => ExitIfOutOfMemory(raised.Exception);
         AppDomain.CurrentDomain.FirstChanceException += (_, raised) => ExitIfAssemblyIsBroken(raised.Exception);
-        _input = new AnonymousPipeClientStream(PipeDirection.In, orders);
-        _output = new AnonymousPipeClientStream(PipeDirection.Out, reports);
+        _orderPipe = new AnonymousPipeClientStream(PipeDirection.In, orders);
+        _reportPipe = new AnonymousPipeClientStream(PipeDirection.Out, reports);
         byte[] key = new byte[FrameStream.KeyLength];
-        _input.ReadExactly(key);
-        Incoming = new FrameStream(_input, key, json);
-        Outgoing = new FrameStream(_output, key, json);
-        _output.WriteByte(Started);
+        _orderPipe.ReadExactly(key);
+        Incoming = new FrameStream(_orderPipe, key, json);
+        Outgoing = new FrameStream(_reportPipe, key, json);
+        _reportPipe.WriteByte(Started);
     }
 
+    /// <summary>The orders from the grader.</summary>
     public FrameStream Incoming { get; }
 
+    /// <summary>The reports to the grader.</summary>
     public FrameStream Outgoing { get; }
 
-    /// <summary>The active parts of this process's sandbox.</summary>
+    /// <summary>The restrictions that are actually in force, which depend on what the operating system offers.</summary>
     public SandboxFeatures Sandbox { get; }
 
     /// <summary>Enters the sandbox, opens both pipes, reports the start, and does the work of a child process.</summary>
-    /// <param name="orders">The handle of the pipe for orders.</param>
-    /// <param name="reports">The handle of the pipe for reports.</param>
+    /// <param name="orders">The inherited handle of the pipe for orders, from the command line.</param>
+    /// <param name="reports">The inherited handle of the pipe for reports, from the command line.</param>
     /// <param name="work">The child's main function, which returns the exit status.</param>
     public static int Run(string orders, string reports, JsonSerializerContext json, Func<ChildSide, int> work)
     {
@@ -70,8 +75,8 @@ internal sealed class ChildSide : IDisposable
         }
         catch (Exception error)
         {
-            // The grader would blame an unhandled exception on the submission. Exit right here, because disposing the pipes would block on
-            // the thread that reads orders. The throw is never reached.
+            // The grader would blame an unhandled exception on the submission. Exit right here instead of returning a status: "work" may
+            // have left a thread that is waiting for orders, and disposing its pipe would then block. The throw is never reached.
             Fail(error.ToString());
             throw;
         }
@@ -80,8 +85,8 @@ internal sealed class ChildSide : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _input.Dispose();
-        _output.Dispose();
+        _orderPipe.Dispose();
+        _reportPipe.Dispose();
         _interrupt.Dispose();
     }
 
@@ -90,8 +95,8 @@ internal sealed class ChildSide : IDisposable
     {
         if (error is not OutOfMemoryException) return;
         _reserve = null;
-        // The runtime throws the same exception if the system refuses to create a thread. Only the grader's own code may start threads, so
-        // that is not the submission's fault.
+        // The runtime throws the same exception if the system refuses to create a thread. Submissions may not start threads, so that
+        // case is not their fault.
         if (error.TargetSite?.DeclaringType == typeof(Thread)) Fail("The system refuses to start a thread.");
         Environment.Exit(ChildExit.Memory);
     }

@@ -10,18 +10,19 @@ namespace Labs.Grader.Processes;
 /// <summary>Launches the grader's own executable as a child process for untrusted code, with two pipes and a limited heap.</summary>
 /// <remarks>One pipe carries the grader's <i>orders</i> to the child, and the other carries the child's <i>reports</i> back. The child
 /// inherits both, and finds their handles in its arguments. It gets only an allowlist of the user's environment variables, so that a
-/// submission can't read secrets from them. The child enters the rest of the sandbox by itself (<see cref="ProcessSandbox"/>).</remarks>
+/// submission can't read secrets from them. The child restricts its own access to files and the network once it runs
+/// (<see cref="ProcessSandbox"/>).</remarks>
 internal static class ChildStart
 {
-    // A new process inherits every inheritable handle that is open at that moment. If it inherited the pipes of another child, those pipes
-    // would stay open after that child's death, which would go unnoticed. So only one child is started at a time.
+    // Only one child is started at a time, because a new process inherits every inheritable handle that is open at that moment. If child B
+    // inherited child A's pipes, they would stay open after A's death, and the grader would not notice that death.
     private static readonly Lock Starting = new();
 
     // With less memory, the runtime can't even start and report an error.
     private const long MemoryMin = 48L * 1024 * 1024;
 
-    // A paused child doesn't read its pipe, so with the default buffer of Windows, 4 KB, a few orders would block the grader. Zero selects
-    // the system's default.
+    // The grader can pause a child, which then doesn't read its pipe. With Windows' default buffer of 4 KB, a few orders would block the
+    // grader. Zero selects the system's default.
     private static readonly int PipeBytes = OperatingSystem.IsWindows() ? 64 * 1024 : 0;
 
     // The environment variables that .NET needs in order to run. A submission may see them, so add nothing that could be secret.
@@ -29,13 +30,15 @@ internal static class ChildStart
     [
         "PATH", "HOME", "TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH",
         "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64", "DOTNET_ROLL_FORWARD", "DOTNET_ROLL_FORWARD_TO_PRERELEASE",
-        // The project's own tests turn this off to make their short-lived processes start faster.
+        // The project's own tests set the next variable to 0, to make their short-lived processes start faster.
         "DOTNET_EnableWriteXorExecute",
     ];
 
+    // Turned off in every child: the server and background modes of the garbage collector, and the runtime's debugging endpoints.
     private static readonly string[] DisabledRuntimeFeatures = ["DOTNET_gcServer", "DOTNET_gcConcurrent", "DOTNET_EnableDiagnostics"];
 
     /// <summary>Starts a child process.</summary>
+    /// <param name="kind">The child's role: the hidden subcommand that selects it, its runtime settings, and what it may access.</param>
     /// <param name="memory">The heap's size limit, in bytes.</param>
     /// <exception cref="ArgumentOutOfRangeException">The limit is too small to start the runtime.</exception>
     /// <exception cref="GraderException">The system refuses to start the process.</exception>
@@ -51,7 +54,7 @@ internal static class ChildStart
             try
             {
                 var process = Process.Start(BuildStartInfo(kind, CommandLine(arguments), memory))!;
-                // On Windows, this has the child killed when the grader exits.
+                // Makes Windows kill the child when the grader exits. It does nothing on other systems.
                 WindowsJob.Add(process);
                 process.StandardInput.Close();
                 return (process, orders, reports);
@@ -105,6 +108,7 @@ internal static class ChildStart
         // The runtime parses these settings as hexadecimal numbers.
         foreach (var (name, value) in kind.Settings.Append(("DOTNET_GCHeapHardLimit", memory)))
             command.Environment[name] = value.ToString("x", CultureInfo.InvariantCulture);
+        // Tell the child, through more variables, which files and ports its sandbox must still allow.
         kind.Access.WriteTo(command.Environment);
         return command;
     }

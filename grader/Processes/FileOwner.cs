@@ -22,7 +22,7 @@ internal static class FileOwner
         try
         {
             return OperatingSystem.IsLinux()
-                && Statx(WorkingDirectory, Encoding.UTF8.GetBytes(path + '\0'), 0, RequestOwner, status) == 0
+                && Statx(WorkingDirectory, Encoding.UTF8.GetBytes(path + '\0'), flags: 0, RequestOwner, status) == 0
                 && status[OwnerWordIndex] == 0;
         }
         catch (EntryPointNotFoundException)
