@@ -10,10 +10,11 @@ internal static class RealPath
     /// <summary>Returns the absolute path without symbolic links and <c>..</c>. Components that don't exist yet stay unchanged.</summary>
     public static string Of(string path) => Follow(Path.GetFullPath(path), LinksMax);
 
-    /// <summary>Resolves the links in <paramref name="path"/> only if the working directory <paramref name="here"/> has no links either, so
-    /// that the relative path between the two takes no detour.</summary>
-    /// <remarks>Linux and macOS report the working directory with its links resolved, even if the user entered it through a link. Windows
-    /// keeps the links.</remarks>
+    /// <summary>Resolves the links in <paramref name="path"/> if the working directory <paramref name="here"/> contains no links, and
+    /// otherwise returns the path unchanged.</summary>
+    /// <remarks>This keeps the relative path between the two short. If <c>/course</c> links to <c>/data/course</c>, and the user enters
+    /// <c>/course</c>, Linux and macOS report <c>/data/course</c> as the working directory. The path <c>/course/raft</c> must then be
+    /// resolved too, or it would be shown as <c>../../course/raft</c>. Windows keeps the links in the working directory.</remarks>
     public static string ResolveLike(string here, string path) => Of(here) == Path.TrimEndingDirectorySeparator(here) ? Of(path) : path;
 
     /// <summary>Whether two paths lead to the same place. On Windows, neither case nor the kind of slash matters.</summary>

@@ -15,7 +15,8 @@ internal sealed record SourceFile(string Path, byte[] Content)
     /// <summary>Whether the file is an executable script.</summary>
     public bool IsProgram() => Content.AsSpan().StartsWith("#!"u8);
 
-    /// <summary>Decodes the content. Invalid bytes become the replacement character U+FFFD, and cause no error.</summary>
+    /// <summary>Decodes the content as UTF-8, unless a byte order mark names another encoding.</summary>
+    /// <remarks>Invalid bytes become the replacement character U+FFFD, and cause no error.</remarks>
     public string Text() => TextDecoder.Decode(Content).Text;
 
     /// <summary>Returns a copy whose content is an edited version of <see cref="Text"/>, normalized as by <see cref="OfText"/>.</summary>

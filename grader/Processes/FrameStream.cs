@@ -13,6 +13,7 @@ namespace Labs.Grader.Processes;
 /// <para>A frame consists of the key, the length of the content as a little-endian 32-bit integer, and the content as UTF-8 JSON. This
 /// class does no locking, so only one thread may write at a time, and only one may read.</para>
 /// </remarks>
+/// <param name="json">The source-generated serializer, which must list every type of message that is sent or received.</param>
 internal sealed class FrameStream(Stream stream, byte[] key, JsonSerializerContext json)
 {
     /// <summary>The length of a key, in bytes.</summary>
@@ -24,8 +25,8 @@ internal sealed class FrameStream(Stream stream, byte[] key, JsonSerializerConte
     /// <summary>Writes and flushes a message.</summary>
     public void Write<T>(T message)
     {
-        // A message with the events of a long run can fill much of a worker's heap. Avoid copying it: serialize behind a gap, and fill in
-        // the header afterwards.
+        // A message with the events of a long run can fill much of a worker's heap. To avoid copying it, leave room for the header at the
+        // start of the buffer, and fill in the header afterwards.
         using var buffer = new MemoryStream { Position = HeaderLength };
         JsonSerializer.Serialize(buffer, message, json.Options);
         var frame = buffer.GetBuffer().AsSpan(0, (int)buffer.Length);

@@ -11,8 +11,8 @@ internal static class KeptProcesses
     public static bool IsOn { get; set; }
 
     /// <summary>Removes the most recently released process of a kind from the pool and returns it; null if there is none.</summary>
-    /// <param name="kind">Any value that identifies interchangeable processes, compared with <c>Equals</c>. Processes with different types
-    /// of report must have different kinds.</param>
+    /// <param name="kind">Any value that identifies interchangeable processes, compared with <c>Equals</c>. Processes that send different
+    /// types of message (<typeparamref name="TReport"/>) must have different kinds.</param>
     /// <param name="except">Processes that the caller doesn't want to get.</param>
     public static ChildProcess<TReport>? Take<TReport>(object kind, params IEnumerable<ChildProcess<TReport>> except)
         where TReport : class
@@ -27,10 +27,11 @@ internal static class KeptProcesses
         }
     }
 
-    /// <summary>Keeps a process for reuse, or ends it if the pool is off or the process can no longer report.</summary>
+    /// <summary>Keeps a process for reuse, or ends it if the pool is off or the process is no longer usable.</summary>
     public static void Release<TReport>(ChildProcess<TReport> process, object kind)
         where TReport : class
     {
+        // HasClosed means that the child's pipe has closed or has carried an invalid message.
         if (IsOn && !process.HasClosed)
             lock (Kept) Kept.Add((kind, process));
         else

@@ -9,7 +9,8 @@ namespace Labs.Grader.Processes;
 /// (the <i>handled</i> rights), adds <i>rules</i> that allow them again for certain paths and ports, and applies the ruleset to itself.
 /// Threads that already exist are not affected; <see cref="ProcessSandbox"/> deals with those.</para>
 /// <para>Landlock's ABI has grown from version to version, and a kernel rejects a ruleset with rights that it doesn't know. So this class
-/// requests only what the running kernel supports, and returns which protections are active instead of failing.</para>
+/// requests only what the running kernel supports. Instead of failing, it returns the active protections as <see cref="SandboxFeatures"/>
+/// flags. The grader trusts these flags, so never return one whose rights are not all denied.</para>
 /// </remarks>
 internal static class Landlock
 {
@@ -52,6 +53,8 @@ internal static class Landlock
 
     /// <summary>Restricts the current thread, and the threads and programs that it starts later, as far as this kernel can.</summary>
     /// <remarks>Reading stays unrestricted if the process would otherwise lose files that it needs.</remarks>
+    /// <param name="access">What stays allowed: reading the paths in <c>Readable</c> (everything, if that is null), reading and changing
+    /// files in <c>Folder</c>, and using the TCP <c>Ports</c>.</param>
     /// <returns>The active features.</returns>
     public static SandboxFeatures RestrictThread(SandboxAccess access) =>
         Restrict(CanLimitReads(access) ? access : access with { Readable = null });
@@ -59,7 +62,7 @@ internal static class Landlock
     /// <summary>Keeps the allowed paths open for the rest of this process's life, even across <c>execv</c>, by deliberately leaking their
     /// descriptors.</summary>
     /// <remarks>A rule is attached to an inode, not to a path. In <c>/proc</c>, and on Windows drives under WSL, a path keeps its inode
-    /// only while it is open, so its rule could otherwise stop working.</remarks>
+    /// only while it is open, so its rule could otherwise stop working. Call this before <see cref="RestrictThread"/>.</remarks>
     public static void HoldPaths(SandboxAccess access)
     {
         foreach (string path in access.Readable ?? []) _ = Open(path, OpenPath);
@@ -67,11 +70,11 @@ internal static class Landlock
     }
 
     // On some file systems, rules have no effect, so limiting reads would keep the process from loading its own assemblies. A restriction
-    // can't be undone, so try it on a throwaway thread, and check that the paths which were readable before still are. The assemblies are
-    // checked one by one, because a folder may open although its files don't.
+    // can't be undone, so try it on a throwaway thread, and check that the paths which were readable before still are.
     private static bool CanLimitReads(SandboxAccess access)
     {
         if (access.Readable is null) return false;
+        // A folder may open although its files don't, so also check each assembly of the grader and of .NET.
         string[] paths =
             [.. access.Readable.Concat(ProgramPaths.Assemblies()).Append(access.Folder).OfType<string>().Where(CanRead)];
         bool canStillRead = false;
@@ -86,66 +89,67 @@ internal static class Landlock
     private static SandboxFeatures Restrict(SandboxAccess access)
     {
         // With this flag, the call creates nothing and returns the ABI version, or -1 if Landlock is unavailable.
-        long version = Syscall(SysCreateRuleset, 0, 0, CreateRulesetVersion);
+        long version = QueryVersion(SysCreateRuleset, attributes: 0, size: 0, CreateRulesetVersion);
         if (version < 1) return SandboxFeatures.None;
-        var (rules, active) = RulesFor(version, limitsReads: access.Readable is not null);
+        var (denied, active) = RightsToDeny(version, limitsReads: access.Readable is not null);
         // Older kernels know only the first fields of the struct: version 4 added HandledAccessNet, and version 6 added Scoped.
         nint size = sizeof(ulong) * version switch { >= 6 => 3, >= 4 => 2, _ => 1 };
-        long ruleset = Syscall(SysCreateRuleset, ref rules, size, 0);
+        long ruleset = CreateRuleset(SysCreateRuleset, ref denied, size, flags: 0);
         if (ruleset < 0) return SandboxFeatures.None;
-        AllowAccess((nint)ruleset, rules, access);
-        bool isApplied = Syscall(SysRestrictSelf, (nint)ruleset, 0) == 0;
+        AllowAccess((nint)ruleset, denied, access);
+        bool isApplied = RestrictSelf(SysRestrictSelf, (nint)ruleset, flags: 0) == 0;
         _ = Libc.Close((int)ruleset);
         return isApplied ? active : SandboxFeatures.None;
     }
 
     // Chooses the rights to deny under this version of the ABI, and returns the features that they amount to.
-    private static (RulesetAttr Rules, SandboxFeatures Active) RulesFor(long version, bool limitsReads)
+    private static (RulesetAttr Denied, SandboxFeatures Active) RightsToDeny(long version, bool limitsReads)
     {
-        var rules = new RulesetAttr { HandledAccessFs = FsChangeRights };
+        var denied = new RulesetAttr { HandledAccessFs = FsChangeRights };
         var active = SandboxFeatures.None;
         if (limitsReads)
         {
-            rules.HandledAccessFs |= FsReadFile | FsReadDir;
+            denied.HandledAccessFs |= FsReadFile | FsReadDir;
             active |= SandboxFeatures.Reads;
         }
 
-        // "Refer" is the right to move or link a file into another folder. Files count as protected only from version 3 on, because earlier
-        // versions can't forbid truncating them.
-        if (version >= 2) rules.HandledAccessFs |= FsRefer;
+        // "Refer" is the right to move or link a file into another folder. Unlike other rights, it is denied even if it is not handled.
+        // Handling it lets a rule allow it in the writable folder.
+        if (version >= 2) denied.HandledAccessFs |= FsRefer;
         if (version >= 3)
         {
-            rules.HandledAccessFs |= FsTruncate;
+            // Files count as protected only from this version on, because earlier versions can't forbid truncating them.
+            denied.HandledAccessFs |= FsTruncate;
             active |= SandboxFeatures.Files;
         }
 
         if (version >= 4)
         {
-            rules.HandledAccessNet = NetBindTcp | NetConnectTcp;
+            denied.HandledAccessNet = NetBindTcp | NetConnectTcp;
             active |= SandboxFeatures.Tcp;
         }
 
         if (version >= 6)
         {
             // This forbids reaching processes outside the sandbox through abstract Unix sockets or signals.
-            rules.Scoped = ScopeAbstractUnixSocket | ScopeSignal;
+            denied.Scoped = ScopeAbstractUnixSocket | ScopeSignal;
             active |= SandboxFeatures.Signals;
         }
 
-        return (rules, active);
+        return (denied, active);
     }
 
     // Adds the rules. Errors are ignored: the path or port then stays blocked, and the code that needs it reports the problem.
-    private static void AllowAccess(nint ruleset, RulesetAttr rules, SandboxAccess access)
+    private static void AllowAccess(nint ruleset, RulesetAttr denied, SandboxAccess access)
     {
-        if (access.Folder is { } folder) AllowPath(ruleset, folder, rules.HandledAccessFs);
+        if (access.Folder is { } folder) AllowPath(ruleset, folder, denied.HandledAccessFs);
         // The kernel rejects a rule that grants FsReadDir on anything but a directory.
         foreach (string path in access.Readable ?? [])
             AllowPath(ruleset, path, Directory.Exists(path) ? FsReadFile | FsReadDir : FsReadFile);
-        foreach (int port in rules.HandledAccessNet == 0 ? [] : access.Ports)
+        foreach (int port in denied.HandledAccessNet == 0 ? [] : access.Ports)
         {
-            var portRule = new NetPortAttr { AllowedAccess = rules.HandledAccessNet, Port = (ulong)port };
-            _ = Syscall(SysAddRule, ruleset, RuleNetPort, ref portRule, 0);
+            var portRule = new NetPortAttr { AllowedAccess = denied.HandledAccessNet, Port = (ulong)port };
+            _ = AddPortRule(SysAddRule, ruleset, RuleNetPort, ref portRule, flags: 0);
         }
     }
 
@@ -153,29 +157,30 @@ internal static class Landlock
     {
         var pathRule = new PathBeneathAttr { AllowedAccess = rights, ParentFd = Open(path, OpenPath | OpenCloseOnExec) };
         if (pathRule.ParentFd < 0) return;
-        _ = Syscall(SysAddRule, ruleset, RulePathBeneath, ref pathRule, 0);
+        _ = AddPathRule(SysAddRule, ruleset, RulePathBeneath, ref pathRule, flags: 0);
         _ = Libc.Close(pathRule.ParentFd);
     }
 
+    // The variadic syscall(2) is imported once for each list of arguments. Only the number selects the system call.
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Syscall(nint number, nint rules, nint size, nuint flags);
+    private static extern long QueryVersion(nint number, nint attributes, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Syscall(nint number, ref RulesetAttr rules, nint size, nuint flags);
+    private static extern long CreateRuleset(nint number, ref RulesetAttr attributes, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Syscall(nint number, nint ruleset, nuint flags);
+    private static extern long RestrictSelf(nint number, nint ruleset, nuint flags);
 
     [DllImport("libc", EntryPoint = "open", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
     private static extern int Open([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Syscall(nint number, nint ruleset, nint kind, ref PathBeneathAttr rule, nint flags);
+    private static extern long AddPathRule(nint number, nint ruleset, nint kind, ref PathBeneathAttr rule, nint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Syscall(nint number, nint ruleset, nint kind, ref NetPortAttr rule, nint flags);
+    private static extern long AddPortRule(nint number, nint ruleset, nint kind, ref NetPortAttr rule, nint flags);
 
-    // struct landlock_path_beneath_attr
+    // struct landlock_path_beneath_attr, which the kernel declares as packed. ParentFd is the file or folder that the rule covers.
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private struct PathBeneathAttr
     {

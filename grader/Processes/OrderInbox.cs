@@ -24,6 +24,7 @@ internal sealed class OrderInbox<TOrder>
     {
         try
         {
+            // Read blocks, and returns null once the pipe has closed. It throws on an invalid message, which also ends the process.
             while (incoming.Read<TOrder>() is { } order)
                 _waiting.Add(order);
         }

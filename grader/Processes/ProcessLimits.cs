@@ -9,6 +9,7 @@ namespace Labs.Grader.Processes;
 /// <param name="Memory">The heap's size limit, in bytes.</param>
 internal sealed record ProcessLimits(TimeSpan Processor, TimeSpan Wall, long Memory)
 {
-    /// <summary>The default limits. For comparison, compiling a lab's solution takes 3 s and 200 MB.</summary>
-    public static readonly ProcessLimits Default = new(TimeLimits.Compiler, TimeLimits.CompilerByTheClock, 768L * 1024 * 1024);
+    /// <summary>The default limits, which leave ample room: compiling a lab's solution takes 3 s and 200 MB.</summary>
+    public static readonly ProcessLimits Default =
+        new(Processor: TimeLimits.Compiler, Wall: TimeLimits.CompilerByTheClock, Memory: 768L * 1024 * 1024);
 }

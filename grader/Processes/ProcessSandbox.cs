@@ -7,15 +7,21 @@ namespace Labs.Grader.Processes;
 /// <summary>Lets a child process of the grader lock itself down, with all its threads, before it handles a submission.</summary>
 /// <remarks>
 /// <para>This is the second line of defence: the compile-time checks already refuse dangerous code, and the sandbox stops what they miss.
-/// It exists only on Linux. It combines a new session, <see cref="Landlock"/> (files, TCP ports and signals), a seccomp
-/// <see cref="SystemCallFilter"/> (programs, sockets and file metadata), and an empty network namespace. Only the last needs
-/// privileges.</para>
-/// <para>Each part is best effort. Instead of failing, the methods return the <see cref="SandboxFeatures"/> that are active, and the caller
-/// decides whether those are enough. So a feature must never be reported unless it is really in force.</para>
+/// It exists only on Linux. Its parts are applied in this order, and each provides the <see cref="SandboxFeatures"/> flags shown:</para>
+/// <list type="number">
+/// <item>A new session detaches the process from the user's terminal (<c>Session</c>).</item>
+/// <item>An empty network namespace cuts off all networking (<c>Network</c>). Only this part needs privileges.</item>
+/// <item><see cref="Landlock"/> forbids changing files (<c>Files</c>), reading unneeded files (<c>Reads</c>), using TCP ports that were not
+/// granted (<c>Tcp</c>), and signalling outside processes (<c>Signals</c>).</item>
+/// <item>A seccomp <see cref="SystemCallFilter"/> forbids starting programs (<c>Programs</c>), opening non-TCP sockets (<c>Sockets</c>),
+/// and changing file metadata. If no port was granted, it forbids TCP sockets too (<c>Tcp</c>).</item>
+/// </list>
+/// <para>Each part is best effort. Instead of failing, the methods return the features that are active, and the caller decides whether
+/// those are enough. So a feature must never be reported unless it is really in force.</para>
 /// </remarks>
 internal static class ProcessSandbox
 {
-    /// <summary>The features that an official grade requires.</summary>
+    /// <summary>The features without which <c>--require-isolation</c> refuses to run a submission.</summary>
     /// <remarks>A network namespace is not one of them, because an ordinary user may not be allowed to create it.</remarks>
     public const SandboxFeatures Needed =
         AlwaysActive | SandboxFeatures.Session | SandboxFeatures.Files | SandboxFeatures.Programs | SandboxFeatures.Tcp
@@ -26,7 +32,7 @@ internal static class ProcessSandbox
     /// must not stop the grading of a course, so limiting reads is expected but not required.</remarks>
     public const SandboxFeatures Expected = Needed | SandboxFeatures.Reads;
 
-    // The grader sets up these two when it launches a child process, on every operating system.
+    // A limited heap and a filtered environment. The grader sets these up when it launches a child process, on every operating system.
     private const SandboxFeatures AlwaysActive = SandboxFeatures.Memory | SandboxFeatures.Environment;
 
     // Marks the second run of the program (see Enter), and tells it which features the first run activated. A user can't set it from
@@ -40,16 +46,18 @@ internal static class ProcessSandbox
     /// <remarks>Landlock and the network namespace apply only to the calling thread and the threads that it starts later, but the runtime
     /// has started other threads before <c>Main</c>. So the calling thread restricts itself, and then restarts the program with
     /// <c>execv</c>, which ends all other threads. The second run calls this method again, adds the seccomp filter, and returns. The
-    /// restart discards all memory, so call this method before reading from the pipes.</remarks>
+    /// restart discards all memory, so call this method before reading any message from the grader.</remarks>
     /// <returns>The features that are active in all threads.</returns>
     public static SandboxFeatures Enter()
     {
         if (!OperatingSystem.IsLinux()) return AlwaysActive;
+        // The grader passes the granted paths and ports in environment variables, which survive the restart.
         var access = SandboxAccess.OfThisProcess();
         if (Environment.GetEnvironmentVariable(InheritedFeaturesVariable) is { } inherited)
             return InstallFilter((SandboxFeatures)int.Parse(inherited, CultureInfo.InvariantCulture), access, isForAllThreads: true);
 
         var session = Libc.SetSid() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
+        // Keep the granted paths open across the restart. On some file systems, Landlock's rule for a path lasts only while it is open.
         Landlock.HoldPaths(access);
         Restart(session | RestrictThread(access));
         // Only reached if the restart failed. Other threads are then unrestricted, so the features of RestrictThread don't count.
@@ -62,6 +70,7 @@ internal static class ProcessSandbox
     public static SandboxFeatures Probe()
     {
         if (!OperatingSystem.IsLinux()) return AlwaysActive;
+        // Probe with the least access that a child gets: reading the files of the grader, .NET and the system, and no ports.
         var (active, access) = (AlwaysActive, SandboxAccess.Reading());
         var thread = new Thread(
             () => active = InstallFilter(SandboxFeatures.Session | RestrictThread(access), access, isForAllThreads: false));
@@ -79,7 +88,7 @@ internal static class ProcessSandbox
 
     private static SandboxFeatures RestrictThread(SandboxAccess access)
     {
-        // Without this, only root may use Landlock and seccomp.
+        // Turn on no_new_privs. Without it, only root may use Landlock and seccomp.
         _ = Libc.Prctl(SetNoNewPrivs, 1, 0, 0, 0);
         // A process that needs TCP ports must stay in the machine's network namespace.
         bool hasLeftNetwork = access.Ports.Count == 0 && Unshare(CloneNewNet) == 0;
@@ -101,9 +110,10 @@ internal static class ProcessSandbox
     // Replaces the running program with a fresh copy of itself. Returns only on failure.
     private static void Restart(SandboxFeatures active)
     {
+        // CommandLine prepends the executable, or "dotnet" and the assembly, depending on how this process was started.
         string[] command = ChildStart.CommandLine(Environment.GetCommandLineArgs()[1..]);
         // Environment.SetEnvironmentVariable would change only the runtime's copy of the environment, which execv doesn't pass on.
-        if (SetEnv(InheritedFeaturesVariable, ((int)active).ToString(CultureInfo.InvariantCulture), 1) == 0)
+        if (SetEnv(InheritedFeaturesVariable, ((int)active).ToString(CultureInfo.InvariantCulture), overwrite: 1) == 0)
             _ = Execv(command[0], [.. command, null]);
     }
 

@@ -41,12 +41,13 @@ internal static class ProcessSignal
     public static void Resume(Process process) =>
         _ = OperatingSystem.IsWindows() ? NtResumeProcess(process.SafeHandle) : Kill(process.Id, SigCont);
 
-    // Waits until a child has stopped, and consumes the kernel's notification of that. On macOS, waitid reports a stopped child even though
-    // .NET asks only for children that have exited. Until someone consumes the notification, .NET spins on it, while holding the lock that
-    // it needs to start a process or to wait for one. So this method must not use the Process class.
+    // Waits until a child has stopped, and consumes the kernel's notification of the stop. This prevents a hang on macOS:
+    // 1. .NET calls waitid to find children that have exited, but macOS also reports the stopped child.
+    // 2. .NET doesn't consume that notification, so it gets it again in an endless loop.
+    // 3. Meanwhile, .NET holds the lock that it needs to start a process or to wait for one. So this method must not use the Process class.
     private static void ConsumeStopNotification(int processId)
     {
-        // Room for a siginfo_t. Its first field, si_signo, stays 0 until there is a notification.
+        // Room for a siginfo_t (128 bytes on Linux). Its first field, si_signo, stays 0 until there is a notification.
         int[] info = new int[32];
         var waited = Stopwatch.StartNew();
         while (WaitId(WaitByProcessId, processId, info, WaitForStopped | WaitNoHang) == 0 && info[0] == 0 && waited.Elapsed < StopTimeMax)

@@ -15,13 +15,14 @@ internal static class ProgramPaths
         "/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/local/lib", "/nix/store", "/gnu/store", "/etc/ld.so.cache", "/etc/dotnet",
         // The settings of OpenSSL, but not the private keys beside them.
         "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/pki/tls/openssl.d", "/etc/crypto-policies", "/usr/share/crypto-policies",
+        // Time zones, and harmless devices.
         "/etc/localtime", "/usr/share/zoneinfo", "/dev/null", "/dev/random", "/dev/urandom",
         // Information about the process itself, and about the processors and memory available to it.
         "/proc/self", "/proc/cpuinfo", "/proc/meminfo", "/proc/stat", "/proc/sys/crypto", "/proc/sys/vm",
         "/sys/devices/system", "/sys/fs/cgroup", "/sys/kernel/mm",
     ];
 
-    /// <summary>All of these paths; empty on systems other than Linux.</summary>
+    /// <summary>The paths that every sandboxed process may read; empty on systems other than Linux.</summary>
     public static IReadOnlyList<string> All => field ??= OperatingSystem.IsLinux()
         ? [.. SystemPaths, AppContext.BaseDirectory, Environment.ProcessPath!, .. DotnetFolders(), .. LoadedLibraries()]
         : [];
@@ -31,6 +32,7 @@ internal static class ProgramPaths
         .SelectMany(folder => Directory.EnumerateFiles(folder, "*.dll"));
 
     /// <summary>Returns the entry of <see cref="All"/> that exposes a file to every sandboxed process; null if there is none.</summary>
+    /// <remarks>Symbolic links are resolved before the paths are compared.</remarks>
     public static string? Covering(string file) => All.FirstOrDefault(path => RealPath.IsIn(file, path));
 
     // Allow only the needed subfolders of .NET's installation, because .NET may have been unpacked into a folder that holds other files.

@@ -28,6 +28,7 @@ internal sealed class ReportWaiter<TReport>(ChildProcess<TReport> process, Proce
             }
 
             if (waited.Elapsed > limits.Wall) return (WaitEnd.WallLimit, null);
+            // TryTake blocks for up to one poll period. HasClosed becomes true only after the last report has been taken, so none is lost.
             if (process.TryTake(out var report, PollPeriod, cancel)) return (WaitEnd.Report, report);
             if (process.HasClosed) return (WaitEnd.Death, null);
         }
@@ -38,7 +39,10 @@ internal sealed class ReportWaiter<TReport>(ChildProcess<TReport> process, Proce
 internal enum WaitEnd
 {
     Report,
+
+    /// <summary>The child's pipe has closed, or has carried an invalid message.</summary>
     Death,
+
     ProcessorLimit,
     WallLimit,
 }

@@ -4,7 +4,7 @@ namespace Labs.Grader.Processes;
 /// <remarks>The child enters the sandbox before it reads any message from the grader, so this record travels in environment
 /// variables.</remarks>
 /// <param name="Readable">The files and folders that the process may read; null leaves reading unrestricted. Beware that an empty list
-/// reaches the child as null.</param>
+/// reaches the child as null, and so allows all reading.</param>
 internal sealed record SandboxAccess(IReadOnlyList<string>? Readable)
 {
     // Each readable path has a variable of its own, numbered from 0.

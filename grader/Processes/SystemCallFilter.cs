@@ -8,7 +8,9 @@ namespace Labs.Grader.Processes;
 /// <para>A seccomp filter is a small program in classic BPF, which the kernel runs on every system call. The program loads the call's
 /// number or an argument into its accumulator, compares the value, and skips forward until it returns a verdict. This filter is a denylist:
 /// a refused call fails with EPERM, and other calls are allowed.</para>
-/// <para>Most system calls have different numbers on x64 and Arm64, so a new entry usually belongs in both tables.</para>
+/// <para>Most system calls have different numbers on x64 and Arm64 (see <c>asm/unistd.h</c>), so a new entry usually belongs in both
+/// tables. Arm64's table is shorter because it lacks old calls such as <c>chmod</c>. The filter also applies to the .NET runtime, so it
+/// must not refuse a call that the runtime needs.</para>
 /// </remarks>
 internal static class SystemCallFilter
 {
@@ -46,8 +48,8 @@ internal static class SystemCallFilter
     private const uint IocSetFlags = 0x40086602; // FS_IOC_SETFLAGS
     private const uint IocFsSetXattr = 0x401C5820; // FS_IOC_FSSETXATTR
 
-    private static readonly Instruction Allow = new(Return, 0, 0, RetAllow);
-    private static readonly Instruction Refuse = new(Return, 0, 0, RetErrnoEperm);
+    private static readonly Instruction Allow = new(Return, SkipIfTrue: 0, SkipIfFalse: 0, RetAllow);
+    private static readonly Instruction Refuse = new(Return, SkipIfTrue: 0, SkipIfFalse: 0, RetErrnoEperm);
 
     // These calls have the same numbers on all architectures. io_uring is refused because its operations would bypass the filter.
     private static readonly uint[] RefusedOnAllArchitectures =
@@ -100,11 +102,12 @@ internal static class SystemCallFilter
     {
         // Refuse calls made through another ABI, such as 32-bit x86 or x32, because the tables don't apply to their numbers.
         List<Instruction> filter = [Read(ArchOffset), .. RefuseUnless(table.Id)];
-        filter.AddRange([Read(NrOffset), new(JumpIfAtLeast, 0, 1, X32SyscallBit), Refuse]);
+        filter.AddRange([Read(NrOffset), new(JumpIfAtLeast, SkipIfTrue: 0, SkipIfFalse: 1, X32SyscallBit), Refuse]);
         // From here on, the accumulator holds the call's number. A block that loads an argument overwrites the number, so every path
         // through such a block must end in Allow or Refuse.
         foreach (uint call in table.Refused) filter.AddRange(IfEqual(call, Refuse));
         foreach (uint call in RefusedOnAllArchitectures) filter.AddRange(IfEqual(call, Refuse));
+        // In ioctl(fd, request, ...), argument 1 is the request.
         filter.AddRange(
             IfEqual(table.Ioctl, [LoadArgument(1), .. IfEqual(IocSetFlags, Refuse), .. IfEqual(IocFsSetXattr, Refuse), Allow]));
         filter.AddRange(IfEqual(table.Socket, allowsTcp ? AllowOnlyTcp() : [Refuse]));
@@ -117,23 +120,23 @@ internal static class SystemCallFilter
     private static Instruction[] AllowOnlyTcp() =>
     [
         LoadArgument(0), .. RefuseUnless(AfInet, AfInet6),
-        LoadArgument(1), new(And, 0, 0, SockTypeMask), .. RefuseUnless(SockStream),
+        LoadArgument(1), new(And, SkipIfTrue: 0, SkipIfFalse: 0, SockTypeMask), .. RefuseUnless(SockStream),
         LoadArgument(2), .. RefuseUnless(0, IpProtoTcp),
         Allow,
     ];
 
     // Loads the 32-bit word at an offset in struct seccomp_data into the accumulator.
-    private static Instruction Read(uint offset) => new(Load, 0, 0, offset);
+    private static Instruction Read(uint offset) => new(Load, SkipIfTrue: 0, SkipIfFalse: 0, offset);
 
     private static Instruction LoadArgument(uint index) => Read(ArgsOffset + (8 * index));
 
     // Runs 'then' if the accumulator equals the value, and skips it otherwise. A jump spans at most 255 instructions.
     private static Instruction[] IfEqual(uint value, params Instruction[] then) =>
-        [new(JumpIfEqual, 0, (byte)then.Length, value), .. then];
+        [new(JumpIfEqual, SkipIfTrue: 0, SkipIfFalse: (byte)then.Length, value), .. then];
 
     // Continues if the accumulator equals one of the values: a match jumps over the remaining comparisons and the final Refuse.
     private static Instruction[] RefuseUnless(params uint[] values) =>
-        [.. values.Select((value, index) => new Instruction(JumpIfEqual, (byte)(values.Length - index), 0, value)), Refuse];
+        [.. values.Select((value, index) => new Instruction(JumpIfEqual, (byte)(values.Length - index), SkipIfFalse: 0, value)), Refuse];
 
     [DllImport("libc", EntryPoint = "syscall")]
     private static extern long Syscall(nint number, nint operation, nint flags, ref Filter filter);
@@ -141,7 +144,7 @@ internal static class SystemCallFilter
     // One architecture: its id in <linux/audit.h>, its numbers for seccomp, socket and ioctl, and the numbers of the calls to refuse.
     private sealed record SyscallTable(uint Id, nint Seccomp, uint Socket, uint Ioctl, uint[] Refused);
 
-    // struct sock_filter: code, jt, jf, k
+    // struct sock_filter: code, jt, jf, k. The two skips count instructions, and matter only for a jump.
     [StructLayout(LayoutKind.Sequential)]
     private readonly record struct Instruction(ushort Operation, byte SkipIfTrue, byte SkipIfFalse, uint Value);
 

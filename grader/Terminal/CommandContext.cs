@@ -27,7 +27,7 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
 
     public bool IsErrorOnTerminal { get; init; }
 
-    /// <summary>The value of <c>--encoding</c>, which <see cref="PathOf"/> attaches to each path; null if the command offers no such
+    /// <summary>The encoding to assume for input files that are not Unicode, from <c>--encoding</c>; null if the command offers no such
     /// option.</summary>
     public Encoding? Encoding { get; init; }
 
@@ -51,6 +51,7 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
     };
 
     /// <summary>Resolves a path that the user has typed against this command's working directory.</summary>
+    /// <returns>The path both as typed and in absolute form, with the <see cref="Encoding"/> for reading the file.</returns>
     [return: NotNullIfNotNull(nameof(given))]
     public UserPath? PathOf(string? given) =>
         given is null ? null : new(given, Path.IsPathRooted(given) ? given : Path.Combine(Folder, given)) { Encoding = Encoding };

@@ -16,8 +16,8 @@ internal static partial class InlineCommands
     // The path of the launcher script "lab", which may be quoted, such as ./lab or '/my course/lab'.
     private const string Script = WordStart + @"(?:\S*[/\\]lab|'[^']*/lab'|""[^""]*\\lab"")";
 
-    // These names also occur in prose, as in "all labs pass". So they begin a command only at the start of a line, after two spaces or a
-    // colon, or after a word that introduces a command, as in "next: dotnet test" and "run git pull".
+    // These programs' names also occur in prose, as in "all labs pass". So they begin a command only at the start of a line,
+    // after two spaces or a colon, or after a word that introduces a command, as in "next: dotnet test" and "run git pull".
     private const string Tool = @"(?<=\A *|  |: |\b(?:[Rr]un|see|use|with|write|under) )(?:labs|dotnet|git|cd)";
 
     // The arguments reach to the end of the line, or to the first ", " or "; " outside quotation marks.
@@ -28,6 +28,7 @@ internal static partial class InlineCommands
 
     public static string Unglue(string text) => text.Replace(GluedSpace, ' ');
 
+    // The timeout is measured in wall-clock time. It is long so that a machine that stalls doesn't make a match fail.
     [GeneratedRegex($"{QuotedCommand}|(?:{Script}|{Tool}) {Arguments}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Command();
 }

@@ -4,7 +4,7 @@ namespace Labs.Grader.Terminal;
 
 /// <summary>Reports failures as annotations when the grader runs in GitHub Actions, so that GitHub shows them beside the student's
 /// code.</summary>
-/// <remarks>An annotation is a specially formatted line in the job's standard output, so it must not be word-wrapped.</remarks>
+/// <remarks>An annotation is a line such as <c>::error file=...,line=...::message</c> in the job's standard output.</remarks>
 internal static class JobLog
 {
     /// <summary>Whether the command runs in a GitHub Actions job.</summary>
@@ -15,6 +15,8 @@ internal static class JobLog
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
         if (!IsOn(context)) return;
+        // Word wrapping would break an annotation, so InnerWriterOf bypasses it. If the last argument, the sources' folder in the
+        // repository, is null, the annotations name no file.
         Annotations.Write(WindowWriter.InnerWriterOf(context.Output), report, root is null ? null : RelativeToRepository(context, root));
     }
 

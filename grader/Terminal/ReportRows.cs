@@ -24,19 +24,21 @@ internal static class ReportRows
     private static List<string> Wrap(IAnsiConsole console, ReportLine line)
     {
         int width = console.Profile.Width;
+        // Break ordinary text between its words. StaysWhole marks a command or a link, which a line break would spoil for pasting.
         if (!line.StaysWhole || width <= 0) return line.Wrap(width);
 
-        // A command or a link must stay one line, so the terminal wraps it, possibly in the middle of a word. Fit avoids that by padding
-        // with spaces. But the report is sized to fit on one screen, so use the padded form only if it takes no extra row.
+        // The terminal itself wraps such a line, possibly in the middle of a word. For a command, console.Wrap avoids that by padding with
+        // spaces. But the report is sized to fit on one screen, so use the padded form only if it takes no extra row.
         string plain = line.ToString();
-        string fitted = console.Wrap(plain);
-        bool needsAnotherRow = (fitted.Length - 1) / width > (plain.Length - 1) / width;
-        return [needsAnotherRow ? plain : fitted];
+        string padded = console.Wrap(plain);
+        bool needsAnotherRow = (padded.Length - 1) / width > (plain.Length - 1) / width;
+        return [needsAnotherRow ? plain : padded];
     }
 
     // The ANSI escape codes are 1 for bold, 31 for red, 36 for cyan, and 0 to reset.
     private static string Styled(string row, LineStyle style) => style switch
     {
+        // A Lead is the line of a timeline that shows the likely cause of the failure.
         LineStyle.Title or LineStyle.Lead => $"\e[1m{row}\e[0m",
         LineStyle.Reason => $"\e[31m{row}\e[0m",
         LineStyle.Code => $"\e[36m{row}\e[0m",
