@@ -35,10 +35,12 @@ internal static partial class WindowLine
         bool hasColors = line.Contains('\e');
         if (line.Length <= width || hasColors || CodeExcerpt().IsMatch(line)) return [line];
 
-        // Make each shell command look like a single word, so that it is not broken.
+        // Glue replaces the spaces in each shell command with a placeholder, so that the command wraps as one word. Unglue undoes this.
         string glued = InlineCommands.Glue(line);
         // Look for the prefix only in the first two thirds of the window, so that at least a third remains for the text.
         int indent = Prefix().Match(glued[..(width * 2 / 3)]).Length;
+        // ReportLine.Wrap breaks the text between words, and indents continuation rows by the length of the prefix. It indents by at least
+        // one space, which is trimmed again if there is no prefix.
         return new ReportLine(glued[..indent], glued[indent..]).Wrap(width)
             .Select(row => indent == 0 ? row.TrimStart(' ') : row)
             .Select(InlineCommands.Unglue)
@@ -50,6 +52,7 @@ internal static partial class WindowLine
     private static string PadAtEdges(string row, int indent, int width)
     {
         var padded = new StringBuilder();
+        // WordsOf splits as a shell does, so no padding lands inside a quoted argument. Each word includes the spaces before it.
         foreach (string spacesAndWord in ShellWord.WordsOf(row))
         {
             string word = spacesAndWord.TrimStart();
@@ -70,8 +73,8 @@ internal static partial class WindowLine
         return padded.ToString();
     }
 
-    // Matches a line of quoted code, such as "    12 | int x;", and the line of markers below it. These are left for the terminal to wrap,
-    // so that both break at the same column.
+    // Matches the source excerpt under a compile error, such as "    12 | int x;", and the line of ^^^ markers below it. The line number
+    // takes six columns. These lines are left for the terminal to wrap, so that both break at the same column.
     [GeneratedRegex(@"\A[ \d]{6} \| ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CodeExcerpt();
 

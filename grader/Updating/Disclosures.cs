@@ -3,8 +3,9 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Detects the material in a handout that a course may prefer to withhold from students: hints and hidden scenarios.</summary>
-/// <remarks>Reports name this material, so that an instructor who forgot to leave it out notices the mistake.</remarks>
+/// <summary>Detects material that a course may prefer to withhold, in the files that it gives to students.</summary>
+/// <remarks>There are two kinds: the hints in a lab's pages, and the hidden scenarios in <c>labs/LAB/tests/Hidden</c>, which are kept back
+/// for the final grade. Reports name this material, so that an instructor who forgot to leave it out notices the mistake.</remarks>
 internal static class Disclosures
 {
     /// <summary>Describes what the given files disclose, in distinct phrases such as "the hints of raft".</summary>

@@ -45,6 +45,7 @@ internal static partial class HandoutPath
         if (path is ['/' or '\\', ..] or [_, ':', ..] || parts.Contains("..")) return "leads outside the repository";
         if (path.Length > LengthMax) return $"has more than {LengthMax} characters";
         if (parts.Any(part => Comparer.Equals(part, ".git"))) return "belongs to Git";
+        // The manifest, handout.json, lists the other files of a handout. The update writes it separately.
         if (Comparer.Equals(parts[0], LocalFolder) || Comparer.Equals(parts[0], CourseRelease.ManifestName)) return "is reserved";
         return path.Split('/').Any(part => NotPortable().IsMatch(part)) ? "can't be used on all systems" : null;
     }

@@ -8,17 +8,21 @@ namespace Labs.Grader.Updating;
 /// <summary>Reads the SOURCE argument of <c>labs update</c>: a folder, an archive or a Git repository with a new release of the course (a
 /// <i>handout</i>).</summary>
 /// <remarks>Each kind of source is reduced to a function that looks up a file by its path. <see cref="NewHandout"/> uses that function to
-/// load and verify the files that the handout's manifest lists. The source is not trusted, so symbolic links inside it are refused, and
-/// only known forms of URL are passed to Git.</remarks>
+/// load and verify the files that are listed in the <i>manifest</i>, the <c>handout.json</c> in the handout's root. The source is not
+/// trusted, so symbolic links inside it are refused, and only known forms of URL are passed to Git.</remarks>
 internal static partial class HandoutSource
 {
-    private static readonly ArchiveLimits Limits = new(100_000, 2L * NewHandout.BytesMax, "check that it is the course's handout")
+    // UnpackedBytesMax also counts files that the manifest doesn't list, so keep it above NewHandout's limit for the listed files.
+    // Without AllowsAllFiles, only C# files and nested archives would be sure to be readable.
+    private static readonly ArchiveLimits Limits = new(
+        EntriesMax: 100_000, UnpackedBytesMax: 2L * NewHandout.BytesMax, Fix: "check that it is the course's handout")
     {
         AllowsAllFiles = true,
     };
 
     /// <summary>Reads a whole handout into memory.</summary>
-    /// <param name="source">The path or URL, as given by the user.</param>
+    /// <param name="source">The path or URL. Its <c>Shown</c> is the text as typed, and its implicit conversion to a string gives an
+    /// absolute path, which is meaningless for a URL.</param>
     /// <param name="branch">The branch or tag to clone. If it is null, a URL or a bare repository is cloned at its default branch, and any
     /// other folder is read as it is on disk.</param>
     /// <exception cref="InputException">The source can't be read, or is not a complete handout.</exception>
@@ -60,7 +64,7 @@ internal static partial class HandoutSource
             // If the file or a folder above it is a symbolic link, return the link, which NewHandout refuses.
             string? link = HandoutPath.Folders(path).Append(path)
                 .FirstOrDefault(part => new FileInfo(Path.Combine(folder, part)).LinkTarget is not null);
-            if (link is not null) return new SourceEntry(link, 0, IsLink: true, () => Stream.Null);
+            if (link is not null) return new SourceEntry(link, Length: 0, IsLink: true, () => Stream.Null);
             string full = Path.Combine(folder, path);
             return File.Exists(full) ? SourceEntry.OnDisk(full) with { Path = path } : null;
         }
@@ -74,7 +78,7 @@ internal static partial class HandoutSource
         var files = archive.Files.ToLookup(file => file.Path, StringComparer.Ordinal);
         // The handout may be in a subfolder, as in GitHub's downloads, so its root is the folder of the least deeply nested manifest. If
         // there is no manifest, assume the archive's root, and let NewHandout report the missing file.
-        var outermostManifests = files.Select(same => same.Key)
+        var outermostManifests = files.Select(samePath => samePath.Key)
             .Where(found => Path.GetFileName(found) == CourseRelease.ManifestName)
             .GroupBy(found => found.Count('/')).MinBy(depth => depth.Key)?.ToList() ?? [CourseRelease.ManifestName];
         if (outermostManifests.Count > 1)

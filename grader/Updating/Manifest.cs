@@ -10,17 +10,19 @@ namespace Labs.Grader.Updating;
 /// <summary>Describes a handout, which is one release of the repository that students get: which release it is, and the hash and owner of
 /// each file.</summary>
 /// <remarks>The manifest is stored in the handout as <c>handout.json</c>. From the hashes, <c>labs update</c> can later tell which files
-/// the student has edited, and from the owners, which files it may replace.</remarks>
-/// <param name="Number">The release number that the instructor chose.</param>
+/// the student has edited, and from the owners, which files it may replace. The course owns every file, except a few editor
+/// settings and each lab's starter code and <c>my-tests</c> folder.</remarks>
+/// <param name="Number">The release number, which is the highest that the instructor has written in <c>labs/RELEASES.md</c>, or 1.</param>
 /// <param name="Id">A short hash of the files' paths and contents. It tells apart two handouts that have the same number.</param>
 /// <param name="Framework">The version of Labs that wrote the handout.</param>
-/// <param name="Notes">The course's name, the URL from which it is updated, and the instructor's release notes.</param>
+/// <param name="Notes">The course's name, the URL from which it is updated, and the release notes, all from <c>RELEASES.md</c>.</param>
 /// <param name="Files">All files of the handout except the manifest itself.</param>
 internal sealed record Manifest(int Number, string Id, string Framework, ReleaseNotes Notes, IReadOnlyList<ManifestEntry> Files)
 {
     /// <summary>The path of a file that contains only the release's <see cref="Name"/>.</summary>
-    /// <remarks>The course platform Classroom 50 copies <c>.github</c> from the course's template repository whenever a student submits.
-    /// This file thus announces the latest release to the student's CI workflow, which warns if the student hasn't updated.</remarks>
+    /// <remarks>This file announces the course's latest release to a student's CI workflow, which warns if the student hasn't updated. That
+    /// works because Classroom 50, a course platform, copies <c>.github</c> from the course's template repository whenever a student
+    /// submits.</remarks>
     public const string AnnouncementPath = ".github/release";
 
     private const string StudentTestsPattern = "my-tests/**";
@@ -55,13 +57,14 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     {
         if (HandoutPath.FindError(files.Select(file => file.Path).Append(AnnouncementPath)) is { } fault)
             throw new InputException($"the handout can't be written: {fault}; rename the file");
+        // RequireIntact throws if the file has bytes that can't be decoded.
         var notes = files.FirstOrDefault(file => file.Path == ReleaseNotes.FilePath) is { } found
             ? ReleaseNotes.Parse(TextDecoder.Decode(found.Content).RequireIntact(found.Path))
             : ReleaseNotes.None;
         var matchersByLab = files.Where(file => LabDefinedBy(file.Path) is not null)
             .ToDictionary(file => LabDefinedBy(file.Path)!, StudentFileMatcher);
         ManifestEntry[] entries =
-            [.. files.OrderBy(file => file.Path, StringComparer.Ordinal).Select(file => Describe(file, matchersByLab))];
+            [.. files.OrderBy(file => file.Path, StringComparer.Ordinal).Select(file => CreateEntry(file, matchersByLab))];
         byte[] listing = Encoding.UTF8.GetBytes(string.Concat(entries.Select(entry => $"{entry.Hash} {entry.Path}\n")));
         return new Manifest(notes.Latest, Convert.ToHexStringLower(SHA256.HashData(listing))[..IdLength], Release.Current, notes, entries);
     }
@@ -82,15 +85,16 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
         && matchersByLab.TryGetValue(lab, out var matcher)
         && matcher.Match(pathInLab).HasMatches;
 
-    private static ManifestEntry Describe(SourceFile file, Dictionary<string, Matcher> matchersByLab) =>
+    private static ManifestEntry CreateEntry(SourceFile file, Dictionary<string, Matcher> matchersByLab) =>
         EditorSettings.Contains(file.Path) || IsStudentLabFile(file.Path, matchersByLab)
-            ? new ManifestEntry(file.Path, Owner.Student, FileContent.Hash(file.Content), FileContent.Text(file.Content))
+            ? new ManifestEntry(file.Path, Owner.Student, FileContent.Hash(file.Content), Skeleton: FileContent.Text(file.Content))
             : new ManifestEntry(file.Path, Owner.Course, FileContent.Hash(file.Content))
             {
                 Text = NamesDueParts(file.Path) ? FileContent.Text(file.Content) : null,
             };
 
-    // Whether the file says which parts of a lab are due: the course's settings file, or course/suites/LAB/due-parts.txt.
+    // A lab has parts, such as A and B, that a course can make due one after another. Two kinds of file say which parts are due:
+    // labs/course.json, and course/suites/LAB/due-parts.txt.
     private static bool NamesDueParts(string path) =>
         path == CourseSettings.FilePath || (path.Split('/') is [_, _, var lab, _] && path == CourseLayout.DuePartsOf(lab));
 }

@@ -11,21 +11,25 @@ namespace Labs.Grader.Updating;
 /// <remarks>
 /// <para>The file stays in students' repositories and is read by other versions of Labs, so the format must remain compatible. Unknown
 /// members are ignored. A different number in <see cref="Format"/> makes older versions refuse the file.</para>
+/// <para>The layout is part of the format. Shell scripts in the handout (<c>.github/begun</c> and <c>.github/behind</c>) search the file
+/// with grep and sed, so they depend on the spacing, the line breaks and the order of a file's members.</para>
 /// <para>A manifest may come from a download, and <c>labs update</c> writes to the paths in it, so reading validates them.</para>
 /// </remarks>
 internal static class ManifestFile
 {
     public const string Format = FormatPrefix + "1";
 
+    /// <summary>The size limit for a manifest. It must leave room for the text of all starter code, stored under "skeleton".</summary>
     public const int BytesMax = 16 * ArchiveLimits.Megabyte;
 
     private const string FormatPrefix = "labs-handout/";
-    private const int HashLength = 64;
+    private const int HashLength = 64; // SHA-256 in hexadecimal
 
     /// <summary>Serializes a manifest. The JSON is laid out by hand with one line per file, to keep the Git diff of an update
     /// small.</summary>
     public static byte[] Write(Manifest manifest)
     {
+        // manifest.Notes holds the course's name, its Git URL (Source), and the instructor's notes by release number (Notes).
         var notes = manifest.Notes.Notes.OrderBy(note => note.Key)
             .Select(note => $"{{ \"release\": {note.Key}, \"text\": {Quote(note.Value)} }}");
         return Encoding.UTF8.GetBytes($$"""
@@ -37,7 +41,7 @@ internal static class ManifestFile
               "framework": {{Quote(manifest.Framework)}},
               "source": {{Quote(manifest.Notes.Source)}},
               "notes": {{List(notes)}},
-              "files": {{List(manifest.Files.Select(Line))}}
+              "files": {{List(manifest.Files.Select(FormatEntry))}}
             }
 
             """.ReplaceLineEndings("\n"));
@@ -80,6 +84,7 @@ internal static class ManifestFile
             notes[Number(note, "release")] = Text(note, "text");
         ManifestEntry[] files = [.. Member(root, "files", JsonValueKind.Array).EnumerateArray().Select(ReadEntry)];
         if (files.Length == 0) throw new FormatException("it lists no files");
+        // This rejects paths that lead outside the repository, that don't work on all systems, or that collide with each other.
         if (HandoutPath.FindError(files.Select(file => file.Path)) is { } fault) throw new FormatException(fault);
         string id = Text(root, "id");
         // The id becomes part of file names, so it must not contain anything but hex digits.
@@ -119,8 +124,9 @@ internal static class ManifestFile
             ? number
             : throw new FormatException($"a member '{name}' is not a whole number");
 
-    // Formats one element of the "files" array.
-    private static string Line(ManifestEntry file) =>
+    // Formats one element of the "files" array. Only the student's files have a "skeleton", their starter code. Only the files that say
+    // which parts of the labs are due have a "text", their content.
+    private static string FormatEntry(ManifestEntry file) =>
         $"{{ \"path\": {Quote(file.Path)}, \"owner\": \"{(file.Owner == Owner.Course ? "course" : "student")}\", \"hash\": \"{file.Hash}\""
         + (file.Text is null ? "" : $", \"text\": {Quote(file.Text)}")
         + (file.Skeleton is null ? " }" : $", \"skeleton\": {Quote(file.Skeleton)} }}");

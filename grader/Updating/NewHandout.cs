@@ -4,8 +4,8 @@ using Labs.Reporting;
 namespace Labs.Grader.Updating;
 
 /// <summary>The release of the course (a <i>handout</i>) that <c>labs update</c> is about to install, held completely in memory.</summary>
-/// <remarks>Every file is read and checked against its hash in the manifest before the update starts, so a damaged or incomplete download
-/// can't leave a repository half updated. Files that the manifest doesn't list are ignored.</remarks>
+/// <remarks>A handout's <i>manifest</i>, <c>handout.json</c>, lists its files and their hashes. Every listed file is read and verified
+/// before the update starts, so a damaged or incomplete download can't leave a repository half updated. Other files are ignored.</remarks>
 /// <param name="ManifestContent">The manifest's original bytes. The update installs these bytes, and doesn't serialize the manifest again,
 /// because a newer version of Labs may have written members that this version doesn't know.</param>
 /// <param name="Contents">The bytes of each file that the manifest lists, by path.</param>
@@ -63,6 +63,7 @@ internal sealed record NewHandout(Manifest Manifest, byte[] ManifestContent, IRe
         if (file.IsLink) throw new InputException($"{name} is a link, which could lead outside the repository; get a handout without links");
         try
         {
+            // Read returns null if the file has more than bytesMax bytes.
             return file.Read(bytesMax) ?? throw new InputException(
                 $"{name} is too large: the limits are {ManifestFile.BytesMax / ArchiveLimits.Megabyte} MB for the manifest, and {BytesMax / ArchiveLimits.Megabyte} MB for all files");
         }

@@ -4,36 +4,41 @@ namespace Labs.Grader.Updating;
 
 /// <summary>Refuses a planned <c>labs update</c> that is probably a mistake, or that can't be completed, before any file is
 /// changed.</summary>
-/// <remarks>A likely mistake is naming the wrong <i>handout</i> (release of the course), such as an old download. With <c>--force</c>, such
-/// a handout is accepted, but a plan with an <see cref="Outcome.Blocked"/> file is still refused.</remarks>
+/// <remarks>
+/// <para>The plan leads from the student's repository (<c>plan.From</c>) to a new <i>handout</i>, a release of the course (<c>plan.To</c>).
+/// Each is described by a <i>manifest</i>, and <c>From.Current</c> is the manifest of the installed release.</para>
+/// <para>A likely mistake is naming the wrong handout, such as an old download. <c>--force</c> accepts such a handout. It doesn't excuse an
+/// <see cref="Outcome.Blocked"/> file: a file of the course that can't be written, because something of the student's is in its way.</para>
+/// </remarks>
 internal static class UpdateChecks
 {
-    private const string Anyway = "name the course's latest handout, or add --force to use this one";
+    private const string ForceAdvice = "name the course's latest handout, or add --force to use this one";
     private const int ObstaclesShownMax = 20;
 
     /// <summary>Throws if the plan must not be carried out.</summary>
     /// <param name="force">Whether to accept a handout of another course, an older release, or one that lacks a lab that the student has
-    /// begun.</param>
+    /// begun, by editing or adding a file.</param>
     /// <exception cref="InputException">The update must not begin.</exception>
     public static void Check(UpdatePlan plan, bool force)
     {
+        // An autograder is also written by 'labs handout', and so has a manifest. Only the autograder has this entry script.
         if (plan.To.Contents.ContainsKey("run_autograder"))
             throw new InputException("this is an autograder for Gradescope; name the students' handout");
         if (!force && (OtherCourse(plan) ?? OlderRelease(plan.From, plan.To.Manifest) ?? MissingLab(plan)) is { } doubt)
-            throw new InputException($"{doubt}; {Anyway}");
-        // One obstacle, such as a linked folder, can block many files. Report it only once.
+            throw new InputException($"{doubt}; {ForceAdvice}");
+        // Local is the obstacle on disk. One obstacle, such as a linked folder, can block many files, so report it only once.
         string[] obstacles = [.. plan.ChangesWith(Outcome.Blocked).DistinctBy(change => change.Local!.Path).Select(DescribeObstacle)];
         if (obstacles.Length > 0)
             throw new InputException(string.Join("\n  ", obstacles.Take(ObstaclesShownMax).Prepend("the update can't begin:")));
     }
 
-    // This check and the next two return the reason for refusing the handout, or null if they find none. A course's name is optional and
-    // may first appear in any release, so if the repository's course has no name, the labs are compared instead.
+    // This check and the next two return the reason for refusing the handout, or null if they find none.
     private static string? OtherCourse(UpdatePlan plan)
     {
         var (ours, theirs) = (plan.From.Current.Notes.Course, plan.To.Manifest.Notes.Course);
         if (ours is not null && ours != theirs)
             return $"this handout is of {(theirs is null ? "a course without a name" : $"the course '{PlainText.Line(theirs)}'")}, but yours is '{PlainText.Line(ours)}'";
+        // A course's name is optional, and may first appear in any release. If the repository has no name yet, compare the labs instead.
         return ours is null && plan.From.Current.Labs.Any() && !plan.From.Current.Labs.Intersect(plan.To.Manifest.Labs).Any()
             ? "this handout has none of your labs, so it seems to belong to another course"
             : null;
@@ -43,8 +48,9 @@ internal static class UpdateChecks
     {
         var current = from.Current;
         if (to.Number > current.Number || to.Name == current.Name) return null;
-        // The instructor may have changed files without raising the release number. With equal numbers, the handout is known to be older
-        // only if this clone has had it before, or if an older version of Labs wrote it.
+        // A release's Name is its number and a hash of its files, because an instructor may change files without raising the number. With
+        // equal numbers, the handout is known to be older only in two cases: this clone has had it before (Earlier), or an older version of
+        // Labs wrote it (Framework).
         bool isOlder = to.Number < current.Number
             || from.Earlier.Contains(to.Name)
             || (Version.TryParse(to.Framework, out var theirs) && Version.TryParse(current.Framework, out var ours) && theirs < ours);

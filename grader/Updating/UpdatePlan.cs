@@ -1,8 +1,9 @@
 namespace Labs.Grader.Updating;
 
 /// <summary>The changes that bring a student's repository up to a new release of the course (a <i>handout</i>).</summary>
-/// <remarks>The plan is pure data, so it can be checked and shown as a dry run before <see cref="UpdateWriter"/> applies it. Each file
-/// belongs to the course or to the student, whose files begin as starter code (<i>skeletons</i>).</remarks>
+/// <remarks>The plan is pure data, so it can be checked and shown as a dry run before <see cref="UpdateWriter"/> applies it. A handout's
+/// <i>manifest</i> lists each file's hash and owner: the course or the student. The student's files begin as starter code
+/// (<i>skeletons</i>).</remarks>
 /// <param name="From">The repository before the update.</param>
 /// <param name="To">The new handout.</param>
 /// <param name="Changes">The changes, sorted by path. Files that need neither a change nor a mention in the report are left out.</param>
@@ -29,8 +30,8 @@ internal sealed record UpdatePlan(
     /// <see cref="FileChange.OffersSkeleton"/>.</summary>
     public string SkeletonsFolder => Folder + "/skeleton";
 
-    /// <summary>Whether there is nothing to write: the repository already has this release, and differs from it only by edits that
-    /// stay.</summary>
+    /// <summary>Whether there is nothing to write: the repository already has this release, no interrupted update is pending, and the only
+    /// differences are edits that stay.</summary>
     public bool IsUpToDate => From.Current.Name == To.Manifest.Name
         && From.Pending.Count == 0
         && Changes.All(change => change.Outcome == Outcome.KeptEdited);
@@ -40,7 +41,8 @@ internal sealed record UpdatePlan(
 
 /// <summary>A file that an update changes, or has to tell the student about.</summary>
 /// <param name="Path">The path of the file after the update or, for a removed file, before it.</param>
-/// <param name="Owner">The student if any of the handouts involved says so, and otherwise the course.</param>
+/// <param name="Owner">The student, if the file is the student's in the installed handout, the new one, or that of an interrupted update.
+/// Otherwise the course.</param>
 /// <param name="Old">The file's entry in the repository's current manifest; null if it has none. For <see cref="Outcome.KeptOldName"/>,
 /// this is the entry of the former name.</param>
 /// <param name="New">The file's entry in the new manifest; null if the new handout lacks the file.</param>

@@ -8,19 +8,25 @@ namespace Labs.Grader.Updating;
 /// course or the student. The starter code in a student's file is its <i>skeleton</i>. An update can't be a Git merge, because a repository
 /// that was made from a template shares no history with the course. Instead, it compares three hashes of each file: as it was handed out,
 /// as it is on the disk, and as it is in the new handout.</para>
-/// <para>Planning changes nothing. <see cref="UpdateWriter"/> carries the plan out, and saves the new manifest first, as a <i>pending</i>
-/// one. So if an update is killed and run again, it recognizes the files of both handouts.</para>
-/// <para>A change must preserve this: an update never destroys a student's work. An edited file either stays, or a copy of it is
-/// kept.</para>
+/// <para>Planning changes nothing; <see cref="UpdateWriter"/> carries the plan out. An update that is killed leaves files of two releases,
+/// and also leaves its manifest behind as a <i>pending</i> one. A file that matches a pending manifest counts as unedited.</para>
+/// <para>An update must never destroy a student's work. An edited file either stays (the <c>Kept...</c> outcomes), or is backed up before
+/// it is replaced or removed (<c>KeepsCopy</c>).</para>
 /// </remarks>
 internal sealed class UpdatePlanner
 {
     private readonly RepositoryState _from;
     private readonly Manifest _to;
     private readonly bool _force;
+
+    // The files on disk. Find ignores case, as all path lookups here do. It returns a file or an obstacle, or null if the path is free.
     private readonly WorkTree _tree;
+
+    // The entries of the current manifest and of the new one, by path.
     private readonly Dictionary<string, ManifestEntry> _oldFiles;
     private readonly Dictionary<string, ManifestEntry> _newFiles;
+
+    // The labs in which the student has added a file or edited a skeleton.
     private readonly string[] _begunLabs;
 
     // Every version of each path that the course may have written: the entries of the current manifest and of all pending ones.
@@ -66,17 +72,18 @@ internal sealed class UpdatePlanner
         var removedPaths = goneFileChanges.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
             .ToHashSet(StringComparer.Ordinal);
         List<FileChange> changes = [.. _to.Files.Select(file => PlanHandoutFile(file, removedPaths)).OfType<FileChange>()];
-        // A KeptOldName already reports the old name, so that file needs no separate change.
+        // A renamed skeleton looks like one gone file and one new file. A KeptOldName change covers both, so drop the gone file's change.
         var renamed = changes.Where(change => change.Outcome == Outcome.KeptOldName).Select(change => change.Old).ToHashSet();
         changes.AddRange(goneFileChanges.Where(change => !renamed.Contains(change.Old)));
         return new UpdatePlan(
             _from,
             handout,
-            [.. changes.OrderBy(change => change.Path, StringComparer.Ordinal)],
-            [.. _to.Labs.Where(lab => !IsPresent(lab))],
-            [.. KnownLabs.Where(IsPresent).Except(_to.Labs, HandoutPath.Comparer)],
-            _begunLabs,
-            [.. Disclosures.FindIn(handout.Contents.Keys, path => handout.Contents[path])
+            Changes: [.. changes.OrderBy(change => change.Path, StringComparer.Ordinal)],
+            AddedLabs: [.. _to.Labs.Where(lab => !IsPresent(lab))],
+            RemovedLabs: [.. KnownLabs.Where(IsPresent).Except(_to.Labs, HandoutPath.Comparer)],
+            BegunLabs: _begunLabs,
+            // FindIn names the hints and hidden scenarios among some files. Keep those that the current handout didn't have.
+            Disclosed: [.. Disclosures.FindIn(handout.Contents.Keys, path => handout.Contents[path])
                 .Except(Disclosures.FindIn(_oldFiles.Keys, OldContent))]);
 
         // Recovers a page as it was handed out, to see whether it already had hints. The manifest has only the page's hash, so take the
@@ -99,7 +106,8 @@ internal sealed class UpdatePlanner
         if (removal.Owner == Owner.Course) return removal with { KeepsCopy = isEdited };
         // If the course drops a lab that the student has begun, keep all of the student's files in it, even the unedited ones.
         if (IsInBegunLab(path) && !_to.Labs.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer)) return null;
-        // An unedited skeleton is removed. In a begun lab it is backed up, because the student's other files may depend on it.
+        // An edited skeleton stays, and an unedited one is removed. In a begun lab it is backed up, because the student's other files may
+        // depend on it.
         return isEdited ? removal with { Outcome = Outcome.KeptEdited } : removal with { KeepsCopy = IsInBegunLab(path) };
     }
 
@@ -117,6 +125,7 @@ internal sealed class UpdatePlanner
             _ when OwnerOf(file.Path) == Owner.Student => PlanStudentsWork(file, local!),
             // A link is tolerated as long as the update has nothing to write through it.
             LocalState.Obstacle when local!.IsLink && IsSameInBothReleases(file) => null,
+            // Blocked makes the whole update fail before anything is written.
             LocalState.Obstacle => Change(Outcome.Blocked, file, local),
             _ => PlanEditedCourseFile(file, local!),
         };
@@ -129,7 +138,7 @@ internal sealed class UpdatePlanner
         return local.Hash == file.Hash || IsAsHandedOut(local) ? LocalState.Unedited : LocalState.Edited;
     }
 
-    // Adds a skeleton that is missing on disk, unless the student has deleted it, or has edited or deleted it under its former name.
+    // Plans a skeleton that is missing on disk. Usually it is added, but the student's deletion of it is respected.
     private FileChange? PlanMissingSkeleton(ManifestEntry file)
     {
         if (_oldFiles.GetValueOrDefault(file.Path) is { } old)
@@ -138,6 +147,8 @@ internal sealed class UpdatePlanner
             return IsSameInBothReleases(file) ? null : Change(Outcome.KeptDeleted, file, local: null);
         }
 
+        // The path is new, but the course may just have renamed a skeleton. If the student has edited or deleted that one, don't add it
+        // again under the new name: a second copy of the code would not compile.
         var former = _oldFiles.Values.FirstOrDefault(other => IsFormerName(other, file) && IsEditedOrDeleted(other));
         if (former is null) return Change(Outcome.Added, file, local: null);
         return Change(Outcome.KeptOldName, file, local: null) with { Old = former };
@@ -164,7 +175,8 @@ internal sealed class UpdatePlanner
 
     private FileChange PlanEditedCourseFile(ManifestEntry file, LocalFile local)
     {
-        // Without the repository's own manifest, a file that looks edited may just be from an older release, so it is not protected.
+        // HasOwnManifest is false in a forced update of a repository whose manifest is missing or damaged. A file that looks edited may
+        // then just be from an older release, so it is not protected.
         bool protectsEdits = _from.HasOwnManifest && !_force;
         if (protectsEdits && IsSameInBothReleases(file)) return Change(Outcome.KeptEdited, file, local);
         // The file was never handed out, so the student created it, and the course wants the same path.
@@ -188,8 +200,9 @@ internal sealed class UpdatePlanner
         && old.Path.Split('/').Take(3).SequenceEqual(file.Path.Split('/').Take(3))
         && (old.Hash == file.Hash || HandoutPath.Comparer.Equals(Path.GetFileName(old.Path), Path.GetFileName(file.Path)));
 
-    // Given a file that is missing on disk, rules out the other explanations: the repository doesn't have the lab at all, or an interrupted
-    // update to another handout, which lacks the file, has removed it.
+    // Call this only for a file that is missing on disk. The student has deleted it, unless there is another explanation:
+    // - the whole lab is not installed;
+    // - an interrupted update has removed the file, because that update's handout lacks it.
     private bool IsDeletedByStudent(ManifestEntry file) =>
         file.Owner == Owner.Student
         && HandoutPath.LabOf(file.Path) is { } lab && IsPresent(lab)
@@ -204,7 +217,8 @@ internal sealed class UpdatePlanner
     {
         if (local.IsFile || local.IsLink) return false;
         if (removedPaths.Contains(local.Path)) return true;
-        return Directory.Exists(Path.Combine(_from.Root, local.Path)) && _tree.FilesIn(local.Path, _ => false).All(removedPaths.Contains);
+        return Directory.Exists(Path.Combine(_from.Root, local.Path))
+            && _tree.FilesIn(local.Path, isSkipped: _ => false).All(removedPaths.Contains);
     }
 
     private bool IsAsHandedOut(LocalFile local) => _handedOut[local.Path].Any(file => file.Hash == local.Hash);
@@ -219,8 +233,8 @@ internal sealed class UpdatePlanner
 
     private bool IsInBegunLab(string path) => _begunLabs.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer);
 
-    // A lab is begun if the student has added a file to it, or has edited its skeleton.
-    private bool IsBegun(string lab) => _tree.FilesIn($"labs/{lab}", name => name.StartsWith('.') || Folders.BuildOutput.Contains(name))
+    private bool IsBegun(string lab) => _tree
+        .FilesIn($"labs/{lab}", isSkipped: name => name.StartsWith('.') || Folders.BuildOutput.Contains(name))
         .Any(path => !_handedOut.Contains(path)
             || (OwnerOf(path) == Owner.Student && _tree.Find(path) is { } local && !IsAsHandedOut(local)));
 }

@@ -8,6 +8,9 @@ namespace Labs.Grader.Updating;
 /// <summary>Turns an <see cref="UpdatePlan"/> into the text that tells a student what <c>labs update</c> does, and what to do by
 /// hand.</summary>
 /// <remarks>
+/// <para>The plan leads from the installed release of the course (<c>From.Current</c>) to a new release (<c>To</c>). Each of its changes
+/// describes one file in up to three versions: <c>Old</c> in the installed release, <c>New</c> in the new one, and <c>Local</c> on disk. A
+/// version is null if the file is absent there.</para>
 /// <para>Each file belongs to the course or to the student. An update never merges changes into a student's file, so if the starter code of
 /// that file (its <i>skeleton</i>) has changed, the report shows a diff for the student to apply.</para>
 /// <para>The sections that need attention come last, where they stay visible in a terminal. Paths and notes come from outside, so all text
@@ -17,6 +20,8 @@ internal sealed class UpdateReport
 {
     private const int LinesPerVerbMax = 20;
     private const int FolderDepthMax = 3;
+
+    // PlainText shortens text beyond a limit. This one is generous, so that diffs and release notes normally stay whole.
     private const int TextLengthMax = 100_000;
 
     private readonly UpdatePlan _plan;
@@ -43,11 +48,13 @@ internal sealed class UpdateReport
     {
         var (from, to) = (_plan.From.Current, _plan.To.Manifest);
         string course = to.Notes.Course is { } name ? $" of {name}" : "";
+        // With --force, a repository that has lost its manifest (its list of files) can be updated. Its release is then unknown.
         if (_plan.IsUpToDate) Line($"You already have release {to.Name}{course}.");
         else Line($"Update {(_plan.From.HasOwnManifest ? $"from release {from.Name} " : "")}to release {to.Name}{course}.");
         if (_plan.From.Pending.Count > 0) Line("An earlier update was interrupted; this one does the rest.");
         if (_plan.AddedLabs.Count > 0) Line($"New labs: {string.Join(", ", _plan.AddedLabs)}");
         if (_plan.RemovedLabs.Count > 0) Line($"Labs that the course no longer has: {string.Join(", ", _plan.RemovedLabs)}");
+        // A lab is begun if the student has edited or added a file in it.
         if (_plan.RemovedLabs.Intersect(_plan.BegunLabs).Any()) Line("Your work on them stays where it is.");
     }
 
@@ -71,6 +78,7 @@ internal sealed class UpdateReport
         return lines.Length <= LinesPerVerbMax || depth == 1 ? lines : Summarize(paths, depth - 1);
     }
 
+    // Returns null for the outcomes that leave the file as it is.
     private static string? Verb(FileChange change) => change.Outcome switch
     {
         Outcome.Added => change.Old is null ? "add" : "restore",
@@ -82,6 +90,7 @@ internal sealed class UpdateReport
     private void AddCourseEdits()
     {
         var courseChanges = _plan.Changes.Where(change => change.Owner == Owner.Course).ToList();
+        // KeepsCopy means that the file is backed up before it is replaced or removed.
         AddList(
             $"These files belong to the course, and yours differ from what was handed out. The update replaces or removes them,\nand keeps your versions in {_plan.CopiesFolder}/:",
             courseChanges.Where(change => change.KeepsCopy));
@@ -102,20 +111,21 @@ internal sealed class UpdateReport
             if (ExplainSkeletonChange(change) is not { } sentence) continue;
             Paragraph([sentence]);
             string? text = change.New is null ? null : FileContent.Text(_plan.To.Contents[change.New.Path]);
-            // Show a diff only if the new skeleton is text and has changed, and the old skeleton's text is known. A file that is new in the
-            // handout is compared with an empty text.
+            // Skip the diff if the new skeleton is absent or binary, if it is unchanged, or if the old skeleton's text was not recorded. A
+            // file that is new in this release is compared with an empty text.
             if (text is null || text == change.Old?.Skeleton || (change.Old is { Skeleton: null })) continue;
             string diff = UnidiffRenderer.GenerateUnidiff(
                 change.Old?.Skeleton?.TrimEnd('\n') ?? "", text.TrimEnd('\n'), "old skeleton", "new skeleton", ignoreWhitespace: false);
             _text.Append(PlainText.Lines(diff, TextLengthMax).TrimEnd('\n')).Append('\n');
         }
 
+        // OffersSkeleton means that the student's version stays, and the new skeleton is saved elsewhere.
         if (_plan.Changes.Any(change => change.OffersSkeleton))
             Paragraph([$"Make these changes in your own code. The update puts the complete skeletons into {_plan.SkeletonsFolder}/."]);
     }
 
-    // Returns null if a change to a student's file needs no explanation, as when a skeleton is replaced in a lab that the student hasn't
-    // begun.
+    // Returns null if a change to a student's file needs no explanation. That includes a skeleton that is replaced or removed in a lab that
+    // the student hasn't begun; only in a begun lab does such a change have KeepsCopy.
     private string? ExplainSkeletonChange(FileChange change) => change switch
     {
         { Outcome: Outcome.KeptEdited or Outcome.KeptOwn, Local.IsLink: true } =>
@@ -159,7 +169,8 @@ internal sealed class UpdateReport
         }
     }
 
-    // Names newly revealed hints and hidden scenarios. This is meant for an instructor who updates the course's template repository.
+    // Names the hints and hidden scenarios that this release is the first to reveal. An instructor who updates the repository that students
+    // copy can then notice an accidental leak.
     private void AddDisclosures()
     {
         if (_plan.Disclosed.Count > 0)

@@ -9,16 +9,22 @@ namespace Labs.Grader.Updating;
 /// <summary>Applies an <see cref="UpdatePlan"/> to a student's repository, in such a way that the process may be killed at any
 /// point.</summary>
 /// <remarks>
-/// <para>There is no rollback. The student recovers by running <c>labs update</c> again, so each file is written atomically, and the order
-/// of the steps matters.</para>
-/// <para>The first step saves the new release's manifest (its list of files and hashes) as <i>pending</i>, so that the next update doesn't
-/// mistake the files already written for the student's edits. Backups come before any change to the files. Files are added before others
-/// refer to them, and removed only afterwards, so that the <c>./lab</c> launcher keeps working. The repository's own manifest is replaced
-/// after all other files.</para>
+/// <para>There is no rollback. The student recovers by running <c>labs update</c> again, so each file is written atomically, and the steps
+/// must keep this order:</para>
+/// <list type="number">
+/// <item>Save the new release's manifest (its list of files and hashes) as <i>pending</i>, so that the next update doesn't mistake the
+/// files already written for the student's edits.</item>
+/// <item>Save the report and the backups.</item>
+/// <item>Change the files, in the order of <see cref="Phase"/>. Files are added before others refer to them, and removed only afterwards,
+/// so that the <c>./lab</c> launcher keeps working.</item>
+/// <item>Replace the repository's own manifest, and then delete the pending ones.</item>
+/// </list>
+/// <para><c>UpdateKillTests</c> stops an update after each step, and checks that the next update recovers.</para>
 /// </remarks>
 /// <param name="report">The text that tells the student about the update. It is saved beside the backups.</param>
 internal sealed class UpdateWriter(UpdatePlan plan, string report)
 {
+    // Every write goes through this one temporary file, so the caller must hold the Lock, and steps can't run in parallel.
     private const string TempPath = RepositoryState.StateFolder + "/part";
     private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
@@ -49,6 +55,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             if (new FileInfo(path).LinkTarget is not null) File.Delete(path);
+            // Take doesn't wait. It throws an IOException if another process holds the lock.
             return FileLock.Take(path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -79,13 +86,14 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     }
 
     /// <summary>Lists the steps in order, without running them. Each comes with the path to name in an error message.</summary>
-    /// <remarks>Tests simulate a kill by running only the first few steps.</remarks>
     public IEnumerable<(string Path, Action Run)> Steps()
     {
         yield return OverwriteStep($"{RepositoryState.PendingFolder}/{plan.To.Manifest.Id}.json", plan.To.ManifestContent);
         yield return AppendStep($"{plan.Folder}/report.txt", report);
+        // A change's Local is the file as the planner found it on disk, with its spelling and hash at that time.
         foreach (var change in plan.Changes.Where(change => change.KeepsCopy))
             yield return (change.Path, () => BackUp(change.Local!));
+        // Where the student's version of a file stays, save its new starter code (skeleton) separately, for the student to merge by hand.
         foreach (var change in plan.Changes.Where(change => change.OffersSkeleton))
             yield return (change.Path, () => AddUnderFreeName($"{plan.SkeletonsFolder}/{change.Path}", ContentOf(change)));
         foreach (var step in plan.Changes.OrderBy(PhaseOf).SelectMany(StepsOf)) yield return step;
@@ -96,7 +104,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         yield return (RepositoryState.PendingFolder, () => Folders.Delete(FullPath(RepositoryState.PendingFolder)));
     }
 
-    // A change that keeps its file has no steps, so its phase doesn't matter.
+    // The last case is for Replaced. The remaining outcomes leave the file alone and have no steps, so their phase doesn't matter.
     private Phase PhaseOf(FileChange change) => change.Outcome switch
     {
         Outcome.Removed => IsInTheWayOfAdded(change.Path) ? Phase.RemoveWhatIsInTheWay : Phase.RemoveOtherFiles,
@@ -168,6 +176,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     {
         WriteTemp(path, content);
         MakeWritable(path);
+        // BusyFile.Move replaces the target, and retries briefly if Windows refuses because another program has the file open.
         BusyFile.Move(FullPath(TempPath), FullPath(path));
     }
 
@@ -215,7 +224,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     {
         RequireUnchanged(file);
         MakeWritable(file.Path);
-        // The build output of a project is removed along with the project.
+        // Remove a project's build output (bin, obj, ...) along with the project.
         if (Path.GetExtension(file.Path) == ".csproj")
         {
             var outputs = Folders.BuildOutput.Select(name => Path.Combine(Path.GetDirectoryName(FullPath(file.Path))!, name));
