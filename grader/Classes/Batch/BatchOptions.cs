@@ -11,8 +11,9 @@ namespace Labs.Grader.Classes;
 /// <see cref="Settings"/>, by which a later run notices that the option has changed.</remarks>
 internal record BatchOptions : GradeSettings
 {
-    /// <summary>The course's repository, and the choice of which earlier labs are replaced by reference solutions or models, so that the
-    /// student's own code for them isn't used.</summary>
+    /// <summary>The course's repository, and the choice of which earlier labs run without the student's own code.</summary>
+    /// <remarks>A lab can build on earlier labs. Each of those can be replaced by the instructor's reference solution, or by a
+    /// <i>model</i>, a fake that comes with the tests.</remarks>
     public required SubmissionChoice Course { get; init; }
 
     /// <summary>The course's files that the submissions are compiled with.</summary>
@@ -31,7 +32,7 @@ internal record BatchOptions : GradeSettings
     /// <summary>The number of submissions that are graded at the same time.</summary>
     public required int Jobs { get; init; }
 
-    /// <summary>The slice of the class to grade if several runs divide the work (<c>--shard</c>); null for the whole class.</summary>
+    /// <summary>The share of the class to grade if several runs divide the work (<c>--shard</c>); null for the whole class.</summary>
     public Shard? Shard { get; init; }
 
     /// <summary>The submissions named with <c>--only</c>, which are graded even if they already have results; null to grade all that need
@@ -49,23 +50,25 @@ internal record BatchOptions : GradeSettings
     public int MissingPoints => Suite.Suite.HiddenPointsBeside(Scenarios);
 
     /// <summary>Returns the settings that are stored with the results, for comparison with those of later runs.</summary>
+    /// <remarks>The values are compared as text, so a change of their format can make existing results folders incompatible.</remarks>
     public BatchSettings Settings()
     {
         var lab = Suite.Suite.Lab;
-        // The last of the settings is a hash of the suite without its points, so that the instructor can change points without regrading.
-        // That hash covers the suite's code, and these other parts of lab.json.
+        // The setting "Code" hashes the suite without its points, so that the instructor can change points without regrading. CodeHash
+        // omits all of lab.json, so add the entries that affect a verdict. Demands lists the optional rules that this course enforces.
         var gradingRules = Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}")
             .Concat(lab.BuildsOn).Concat(lab.Demands);
         if (MissingPoints > 0) gradingRules = gradingRules.Append($"without {MissingPoints} hidden points");
         return new BatchSettings(
             lab.Name,
-            Suite.SourceHash,
+            Suite: Suite.SourceHash,
             Release.Current,
-            $"{(Secret is null ? "seed" : "secret seed set")} {Seeds.Format(BaseSeed)}",
-            Trials is { } trials ? $"{trials}" : "own",
-            $"{Scenarios.Count} {Shard.HashOf(Scenarios, Trials)}",
-            string.Join(',', Course.ModelsOf(lab).Select(BatchSettings.ModelOf).Concat(Course.WithReference).Append(ReferenceHash)),
-            $"{Limits.Time.TotalSeconds}",
-            SourceHash.Of([new SourceFile(Suite.CodeHash, Encoding.UTF8.GetBytes(string.Join('\n', gradingRules)))])[..16]);
+            Seeds: $"{(Secret is null ? "seed" : "secret seed set")} {Seeds.Format(BaseSeed)}",
+            Trials: Trials is { } trials ? $"{trials}" : "own",
+            Scenarios: $"{Scenarios.Count} {Shard.HashOf(Scenarios, Trials)}",
+            References:
+                string.Join(',', Course.ModelsOf(lab).Select(BatchSettings.ModelOf).Concat(Course.WithReference).Append(ReferenceHash)),
+            Limit: $"{Limits.Time.TotalSeconds}",
+            Code: SourceHash.Of([new SourceFile(Suite.CodeHash, Encoding.UTF8.GetBytes(string.Join('\n', gradingRules)))])[..16]);
     }
 }

@@ -6,15 +6,17 @@ namespace Labs.Grader.Classes;
 /// <summary>Writes what the instructor gets from grading a class: the gradebook, the overview page, the students' reports, and the file to
 /// import into the learning platform. It also words the warnings and notes that go with them.</summary>
 /// <remarks>
-/// <para>Apart from the preview, these files are written only after all grading, so they come out the same if the batch is interrupted and
+/// <para>The gradebook is Labs's own table of results, <c>gradebook.csv</c>. The <i>grade file</i> is the platform's table, which gets only
+/// the final scores. Each of the <c>rows</c> is one submission, with its result and a grade for each of its authors.</para>
+/// <para>Apart from the preview, the files are written only after all grading, so they come out the same if the batch is interrupted and
 /// resumed. The gradebook and <c>inputs.csv</c> must be written last.</para>
 /// <para>A grade is <i>incomplete</i> if it was made with a copy of the course that lacks the hidden scenarios. Such a grade must not reach
-/// the platform.</para>
+/// the platform. <c>request.MissingPoints</c> is positive if this run uses such a copy.</para>
 /// </remarks>
 internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder results)
 {
-    // Null unless there is something to say about graded parts of the lab that are not due.
-    private readonly UndueParts? _undue = UndueParts.Of(request);
+    // A warning or a note that this run grades parts of the lab that are not due; null if it doesn't.
+    private readonly UndueParts? _undueParts = UndueParts.Of(request);
 
     /// <summary>The table of grades that the instructor has exported from the learning platform, to be filled in; null if there is
     /// none.</summary>
@@ -35,7 +37,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
-        DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
+        DroppedOptions.Concat(_undueParts is { IsWarning: true } ? [_undueParts.Text] : []).Concat(GradeFile?.Warnings ?? []);
 
     /// <summary>Refuses an input file that the batch would overwrite, such as an export saved as <c>canvas.csv</c> in the results
     /// folder.</summary>
@@ -49,8 +51,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             if (FeedbackPath is not null) Protect(input, FeedbackPath, name => name == FeedbackFolder.CanvasArchiveName);
         }
 
-        // The batch writes some files with fixed names into the folder, and a subfolder for each submission. So the first segment of the
-        // input's relative path decides. It is ".." for an input outside the folder.
+        // The batch writes some files with fixed names into the folder, and a subfolder for each submission. So only the first segment of
+        // the input's relative path matters, which is ".." for an input outside the folder. RealPath resolves symbolic links.
         void Protect(UserPath input, UserPath folder, Predicate<string> isFixedName)
         {
             string entry = Path.GetRelativePath(RealPath.Of(folder), RealPath.Of(input)).Split(Path.DirectorySeparatorChar)[0];
@@ -81,7 +83,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         foreach (var row in rows.Where(row => row.Result is not null && !results.FolderOf(row.Submission).HasResult))
         {
             var report = request.BuildReport(row);
-            Write(row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, new Dictionary<string, string>());
+            Write(row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
         }
 
         results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filled: null));
@@ -92,6 +94,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     {
         results.DeleteTemporaryFiles();
         var withoutSubmission = GradesWithoutSubmission(rows);
+        // Fill makes a copy in memory. Its Problems name the scores that could not be entered.
         var filled = GradeFile?.Fill(ScoresForGradeFile(rows, withoutSubmission), Teams(rows));
         var notes = new Checklist(rows, withoutSubmission) { Notes = [.. ChecklistNotes(filled), .. filled?.Problems ?? []] }
             .Lines().ToList();
@@ -101,6 +104,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         var seenInEarlierRun = rows.Where(WasSeenInEarlierRun).Select(row => row.Submission.Name).ToHashSet();
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: seenInEarlierRun));
         var rescored = ClassChanges.Rescored(results.LastGradebook(), gradebook);
+        // An upgrade can change which commit of a Git clone counts by default. Say so if that is why scores have changed.
         string[] aboutClones = [.. new ReleaseNotices(request, results).AboutDefaultForClones(rows, rescored)];
         notes.AddRange(aboutClones);
 
@@ -111,7 +115,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         {
             notes.AddRange(new FeedbackFolder(FeedbackPath, results).Write(graded, request.Rules.Authorship.Roster));
         }
-        string[] outdated = Outdated([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
+        string[] outdated = WarningsAboutOutdatedFiles([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
         notes.AddRange(outdated);
         results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filled));
 
@@ -131,17 +135,18 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
     ];
 
-    // Whether an earlier run already saw the version that counts. If so, a change of sources in the gradebook is not a resubmission.
+    // A submission may have several versions (uploads or commits), of which one counts. If an earlier run already saw that version, then
+    // other sources in the gradebook are not a resubmission. Both PastRecord and Rules.Seen come from the records of earlier runs.
     private bool WasSeenInEarlierRun(GradedSubmission row) =>
         row.CountedVersion.PastRecord is not null || request.Rules.Seen.WasSeen(row.Submission.Name, row.CountedVersion);
 
-    // Groups the students into teams, so that the grade file can warn if Canvas would give one member's score to the others. Teammates may
-    // each have their own copy of the submission, which Canvas's download reveals even if the roster has no teams. All copies of a
-    // submission get the same key, the first of their names.
+    // Groups the students into teams, so that the grade file can warn if Canvas would give one member's score to the others.
     private IEnumerable<Person[]> Teams(IReadOnlyList<GradedSubmission> rows)
     {
         var authorship = request.Rules.Authorship;
         var canvas = new CanvasComments(rows, authorship.Roster);
+        // Teammates may each have their own copy of a submission. Authorship finds the copies within the roster's teams, and CanvasComments
+        // finds those of a Canvas group. All copies get the same key, the first of their names.
         return from row in rows
                let copies = authorship.CopiesOf(row.Submission).Concat(canvas.CopiesOf(row))
                from grade in row.Grades
@@ -151,13 +156,14 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     // Warns about the files that earlier runs made from the grades and that this run hasn't rewritten, since these may be out of date.
     // "reported" names the submissions that got a report in this run.
-    private string[] Outdated(string[] reported, string gradebook, FilledGradeFile? filled)
+    private string[] WarningsAboutOutdatedFiles(string[] reported, string gradebook, FilledGradeFile? filled)
     {
         var oldResults = results.NamesWithResult().Except(reported);
         var oldReports = FeedbackPath is null ? [] : new FeedbackFolder(FeedbackPath, results).Reported().Except(reported);
         return
         [
             .. results.OutdatedGradeFiles(filled),
+            // OutputLog remembers what was made from these results, such as course totals and other feedback folders.
             .. new OutputLog(results).StaleWarnings(gradebook, FeedbackPath),
             .. NameList.SentenceIfAny($"These folders in {results.Folder} have old results, which no longer count", oldResults),
             .. NameList.SentenceIfAny($"These folders in {FeedbackPath} have old reports, so delete them before you return the feedback",
@@ -193,7 +199,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     {
         int points = request.Scenarios.Sum(scenario => scenario.Points) + request.MissingPoints;
         if (request.Suite.CoverageOf(request.Scenarios) is { } coverage) yield return $"These grades cover {coverage.Describe(points)}.";
-        if (_undue is { IsWarning: false }) yield return _undue.Text;
+        if (_undueParts is { IsWarning: false }) yield return _undueParts.Text;
     }
 
     // Says what the students' reports reveal of secret seeds and hidden scenarios.
@@ -210,8 +216,9 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             yield return "Students' reports show the names and failures of the hidden scenarios, because of \"releaseHidden\" in lab.json.";
     }
 
+    // The grades of the students for whom no submission counts. They have no row, and get points only by the instructor's adjustments.
     private IReadOnlyList<StudentGrade> GradesWithoutSubmission(IReadOnlyList<GradedSubmission> rows) =>
-        request.Rules.GradesWithoutSubmission(rows.Max(row => row.Result?.MaxScore));
+        request.Rules.GradesWithoutSubmission(maxScore: rows.Max(row => row.Result?.MaxScore));
 
     private string Overview(
         IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> withoutSubmission, string[] notices, FilledGradeFile? filled) =>
@@ -222,7 +229,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             Problems = filled?.Problems ?? [],
         }.Render();
 
-    // Writes the student's report, and the instructor's page about the failures. "pictures" has the failures' pictures by scenario.
+    // Writes the student's report, and the instructor's page about the failures. "pictures" maps the name of a failed scenario to the path
+    // of a diagram of its failure.
     private void Write(GradedSubmission row, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
         results.FolderOf(row.Submission).Write(report);

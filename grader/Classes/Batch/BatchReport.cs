@@ -9,7 +9,13 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Prints the console output of <c>labs batch</c>, which grades a whole class: the work ahead, the progress, and a
 /// summary.</summary>
-/// <remarks>Progress is shown as a bar on a terminal, and otherwise as one line per submission.</remarks>
+/// <remarks>
+/// <para>A run calls <see cref="PrintWorkAhead"/>, optionally <see cref="WatchPreview"/>, then <see cref="Watch"/>, and last
+/// <see cref="PrintSummary"/>. Progress is shown as a bar on a terminal, and otherwise as one line per submission.</para>
+/// <para><c>request.Submissions</c> is the whole class. <c>request.AssignedSubmissions</c> is this run's share of it, which is smaller with
+/// <c>--only</c> or <c>--shard</c>. A <i>question</i> is a case that the instructor must decide, such as an unknown author, and a score
+/// doesn't count while its question is open.</para>
+/// </remarks>
 /// <param name="folder">The results folder, as it is shown in messages.</param>
 internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, string folder, bool isQuiet)
 {
@@ -20,6 +26,8 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     private readonly Lock _lock = new();
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
+
+    // The names of the submissions that need trials. Only these enter the estimate of the time left.
     private IReadOnlySet<string> _pending = new HashSet<string>();
     private TimeLeft? _timeLeft;
 
@@ -36,6 +44,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         foreach (string line in import.Facts.Append("").Concat(import.Table.Lines()).Concat(import.Warnings())) PrintUnlessQuiet(line);
         foreach (string line in checklist.Lines()) PrintUnlessQuiet(line);
         foreach (string line in import.QuestionLines(hasFolder ? folder : null)) PrintAlways(line);
+        // This yields a line only if "--attempts best", which counts each student's best upload, would settle some questions.
         foreach (string line in OpenQuestion.SuggestAttemptsBest(import.Questions)) PrintAlways(line);
         string table = hasFolder ? $" {Path.Combine(folder, MatchingTable.FileName)} has the whole table." : "";
         PrintAlways($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
@@ -76,15 +85,15 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     }
 
     /// <summary>Runs the full grading while showing its progress, which <see cref="ReportFinished"/> advances.</summary>
-    public void Watch(Action run) => console.RunWithProgress(isQuiet, "Starting", request.AssignedSubmissions.Count, bar =>
+    public void Watch(Action run) => console.RunWithProgress(isQuiet, first: "Starting", request.AssignedSubmissions.Count, bar =>
     {
         _progressBar = bar;
         run();
     });
 
     /// <summary>Reports that a submission is finished, by advancing the bar or by printing its score. Any thread may call this.</summary>
-    /// <param name="existed">Whether the result of an earlier run was kept.</param>
-    public void ReportFinished(GradedSubmission graded, bool existed)
+    /// <param name="wasReused">Whether the result of an earlier run was reused.</param>
+    public void ReportFinished(GradedSubmission graded, bool wasReused)
     {
         var (submission, result) = graded;
         lock (_lock)
@@ -92,11 +101,11 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
             if (_progressBar is null)
             {
                 PrintUnlessQuiet($"{++_finishedCount}/{request.AssignedSubmissions.Count} {submission.Name}: {Outcome(graded)}");
-                // A kept result takes no time, and nor does a refusal (a submission that can't be run, as after a compile error). So these
-                // say nothing about how long the other submissions will take.
-                bool isQuick = existed || result is { Refusal: not null };
-                string? left = _pending.Contains(submission.Name) ? _timeLeft?.RecordFinished(isQuick) : null;
-                if (left is not null) PrintUnlessQuiet(left);
+                // Keep reused results and refusals out of the average time, because they run no trials. A refusal is the result of a
+                // submission that can't be run, as after a compile error.
+                bool ranNoTrials = wasReused || result is { Refusal: not null };
+                string? estimate = _pending.Contains(submission.Name) ? _timeLeft?.RecordFinished(isQuick: ranNoTrials) : null;
+                if (estimate is not null) PrintUnlessQuiet(estimate);
                 return;
             }
 
@@ -108,6 +117,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <summary>Prints the totals of the run, what the instructor must still do, and where the results are.</summary>
     public void PrintSummary(IReadOnlyList<GradedSubmission> rows)
     {
+        // FinalScore includes the late penalty and the instructor's adjustments. If it is null, apply just the penalty to the result.
         int withFullPoints = rows.Count(row =>
             row.Result is { } result && row.Question is null
                 && (row.FinalScore ?? row.Lateness.ScoreAfterPenalty(result.Score)) >= result.MaxScore);
@@ -144,11 +154,11 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <summary>Prints a line, even with <c>--quiet</c>.</summary>
     public void PrintAlways(string line) => console.Print(line);
 
-    // Describes a submission's score, followed by anything unusual about it.
+    // Describes a submission's score, such as "24 of 30 points", followed by anything unusual, such as "hangs in every scenario".
     private string Outcome(GradedSubmission graded)
     {
-        string standing = StatusNotes.Describe(graded);
-        if (graded.Result is not { } result) return standing;
-        return new ScoreExplanation(request.Rules, graded, result).Heading + (standing.Length == 0 ? "" : $"; {standing}");
+        string statusNotes = StatusNotes.Describe(graded);
+        if (graded.Result is not { } result) return statusNotes;
+        return new ScoreExplanation(request.Rules, graded, result).Heading + (statusNotes.Length == 0 ? "" : $"; {statusNotes}");
     }
 }

@@ -18,15 +18,18 @@ internal sealed record BatchRequest : BatchOptions
     /// <summary>Decides which results of earlier runs are still valid, and so need no new trials.</summary>
     public ResultReusePolicy ReusePolicy { get; }
 
-    /// <summary>Returns a builder of the command lines that replay a submission's failures; null if there is no result, or if only the
-    /// result has survived and the sources are lost.</summary>
+    /// <summary>Returns a builder of the command lines that replay a submission's failures; null if there is no result, or no sources to
+    /// replay.</summary>
     /// <remarks>The commands stored in a result can't be used, because the folder that they name may since have been overwritten by a newer
-    /// upload.</remarks>
+    /// upload. For an upload, <c>Rules.PathOf</c> names the copy in the results folder instead.</remarks>
     public SuggestedCommands? ReplayCommandsFor(GradedSubmission graded)
     {
+        // A version has a StandInResult only if its sources are lost.
         if (graded is not { Result: { } result, CountedVersion.StandInResult: null }) return null;
         var commands =
             new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.CountedVersion).Shown, Course.WithReference);
+        // Repeat the conditions of the grading: the same models (fakes of earlier labs), and the same release of Labs (Framework). Plans
+        // are the tests with a saved list of steps, which a command names by file instead of by seed.
         return commands.WithModels(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
     }
 
@@ -34,13 +37,13 @@ internal sealed record BatchRequest : BatchOptions
     /// result.</summary>
     public StudentReport BuildReport(GradedSubmission graded)
     {
-        var terms = new ScoreExplanation(Rules, graded, graded.Result!);
+        var explanation = new ScoreExplanation(Rules, graded, graded.Result!);
         return StudentReports.Create(graded.Result!, this, Course.WithReference) with
         {
             ShowsSeeds = ShowsSeeds,
             HasSecretSeeds = Secret is not null,
-            FinalPoints = terms.Heading,
-            PolicyNotes = [.. terms.Sentences()],
+            FinalPoints = explanation.Heading,
+            PolicyNotes = [.. explanation.Sentences()],
         };
     }
 }

@@ -8,16 +8,17 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Grades the submissions of a class of students for <c>labs batch</c>, several at a time.</summary>
 /// <remarks>
+/// <para>A run calls <see cref="Preview"/> (optional), <see cref="Run"/>, and then <see cref="ReadGradedRows"/>. It grades
+/// <c>request.AssignedSubmissions</c>, which is the whole class unless <c>--shard</c> or <c>--only</c> selects a share. The submissions
+/// that <c>--only</c> names (<c>NamedSubmissions</c>) are graded afresh. Without that option, valid stored results are reused.</para>
 /// <para>One thread grades a submission from start to end (<see cref="SubmissionGrading"/>). If the grader itself fails on a submission,
 /// that submission gets no result, and the others are not affected.</para>
 /// <para>A change must preserve this: a batch keeps all its state in files, so it can be killed and resumed. A submission's
 /// <c>result.json</c> is written last, by renaming a temporary file. Until then, a journal keeps the finished trials, so a kill loses only
 /// those that were running. <c>grader/tests/kills</c> checks this.</para>
-/// <para>The code for grading a class is in the subfolders of <c>Classes</c>, each of which uses only those before it in this list.
-/// <c>Values</c> has names, times and points (<see cref="Moment"/>). <c>Rosters</c> reads the students and the learning platforms' files
-/// (<see cref="Roster"/>). <c>Import</c> finds who submitted which work (<see cref="ClassImport"/>). <c>Policy</c> turns results into
-/// scores (<see cref="CourseRules"/>). <c>Results</c> writes them (<see cref="ResultsFolder"/>). <c>Course</c>, <c>Copies</c> and
-/// <c>Batch</c> do the work of the commands with those names.</para>
+/// <para>Each subfolder of <c>Classes</c> uses only those before it in this list: <c>Values</c> (names, times and points), <c>Rosters</c>
+/// (students), <c>Import</c> (who submitted what), <c>Policy</c> (scores), <c>Results</c> (files), and then the commands' own folders,
+/// <c>Course</c>, <c>Copies</c> and <c>Batch</c>.</para>
 /// </remarks>
 internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 {
@@ -27,7 +28,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     /// <summary>A replacement for <see cref="VersionGrader"/> in tests; null to run real trials.</summary>
     public IVersionGrader? Grader { get; init; }
 
-    /// <summary>Lists the names of the submissions that need trials, because no stored result is kept for them.</summary>
+    /// <summary>Lists the names of the submissions that need trials, because no stored result can be reused for them.</summary>
     public IReadOnlySet<string> PendingNames() =>
         request.AssignedSubmissions.Where(NeedsTrials).Select(submission => submission.Name).ToHashSet();
 
@@ -48,21 +49,28 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             cancel);
         // The full grading tries these submissions again.
         Failed.Clear();
+
+        // ComputeGrades runs no trials. It applies the course's rules, such as the late penalty, to the given result, and returns the
+        // submission's row for the gradebook. "absence" is the state that the row shows if the result is null.
         return [.. request.AssignedSubmissions.Select(one =>
             request.Rules.ComputeGrades(one, previews[one.Name], absence: GradeState.Failed))];
     }
 
-    /// <summary>Grades this run's submissions, keeping the stored results that are still valid.</summary>
-    /// <param name="finished">Called for each submission, from any thread, with its points and whether its result already existed.</param>
+    /// <summary>Grades this run's submissions, reusing the stored results that are still valid.</summary>
+    /// <param name="finished">Called for each submission, from any thread, with its row and whether its result was reused.</param>
     /// <param name="cancel">Cancels the run; finished results are kept.</param>
     public void Run(Action<GradedSubmission, bool> finished, CancellationToken cancel) => ForEachSubmission(
         (grading, submission, stop) =>
         {
-            bool existed = false;
-            var result = TryGrade(submission, () => grading.Run(submission, out existed, stop));
+            bool wasReused = false;
+            var result = TryGrade(submission, () => grading.Run(submission, out wasReused, stop));
+            // A submission may have several versions (uploads or commits), of which one counts. ComputeGrades repeats that choice, for
+            // which it looks up the results of the other versions.
             finished(
-                request.Rules.ComputeGrades(submission, result, result is null ? null : results.FolderOf(submission).ReadResult,
-                    GradeState.Failed), existed);
+                request.Rules.ComputeGrades(
+                    submission, result, storedResultOf: result is null ? null : results.FolderOf(submission).ReadResult,
+                    absence: GradeState.Failed),
+                wasReused);
         },
         cancel);
 
@@ -78,6 +86,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         var changed = request.AssignedSubmissions.Where(submission =>
         {
             cancel.ThrowIfCancellationRequested();
+            // CheckIfChanged reads the student's folder or archive again.
             return !Failed.ContainsKey(submission.Name) && submission.DefaultVersion.CheckIfChanged();
         });
         return NameList.SentenceIfAny("These submissions were changed or removed while the batch ran",
@@ -93,16 +102,17 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         if (request.NamedSubmissions is not null || !folder.HasResult) return true;
         try
         {
+            // ReadResult() reads result.json, the result that counted in the last run. ReadResult(version) reads one version's own file.
             var stored = folder.ReadResult();
-            var row = request.Rules.ComputeGrades(submission, stored, folder.ReadResult);
+            var row = request.Rules.ComputeGrades(submission, stored, storedResultOf: folder.ReadResult);
 
-            // A submission may have several versions (uploads or commits), of which one counts. Its result may be in result.json, in a file
-            // for that version, or among the recorded work of its students. A version whose sources are lost can't be graded, and has a
-            // stand-in result. AwaitsResult means that some version that could change the score has no result yet.
+            // PastRecord is what earlier runs have recorded about the version.
             LabResult?[] candidates = [stored, folder.ReadResult(row.CountedVersion), row.CountedVersion.PastRecord?.LatestResult];
-            bool isKept = row.CountedVersion.StandInResult is not null
+            // A version whose sources are lost can't be graded, so it keeps its old result, the StandInResult.
+            bool hasUsableResult = row.CountedVersion.StandInResult is not null
                 || candidates.OfType<LabResult>().Any(result => request.ReusePolicy.CanReuse(result, row.CountedVersion));
-            return row.AwaitsResult || !isKept;
+            // AwaitsResult means that some version that could change the score has no result yet.
+            return row.AwaitsResult || !hasUsableResult;
         }
         catch (InputException)
         {
@@ -111,16 +121,23 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         }
     }
 
-    // A row normally has the submission's stored result. That result is withheld if the grader has just failed on the submission, or if
-    // --only has skipped a submission with new work, because the result may then be for the wrong sources.
+    // A row normally has the submission's stored result. In the two cases below it gets none, because the stored result may be for the
+    // wrong sources.
     private GradedSubmission RowOf(ClassSubmission submission)
     {
-        if (Failed.ContainsKey(submission.Name)) return request.Rules.ComputeGrades(submission, null, absence: GradeState.Failed);
+        // 1. The grader has just failed on the submission.
+        if (Failed.ContainsKey(submission.Name))
+            return request.Rules.ComputeGrades(submission, countedResult: null, absence: GradeState.Failed);
+
+        // 2. The submission has new work, but --only has skipped it.
         var folder = results.FolderOf(submission);
-        var row = request.Rules.ComputeGrades(submission, folder.ReadResult(), folder.ReadResult, GradeState.NotGraded);
-        bool needsTrials = row.Result is { } old && (row.AwaitsResult || !row.CountedVersion.IsSourceOf(old));
-        bool wasSkipped = request.NamedSubmissions?.Contains(submission) == false && needsTrials;
-        return wasSkipped ? request.Rules.ComputeGrades(submission, null, folder.ReadResult, GradeState.NotGraded) : row;
+        var row = request.Rules.ComputeGrades(
+            submission, countedResult: folder.ReadResult(), storedResultOf: folder.ReadResult, absence: GradeState.NotGraded);
+        bool hasNewWork = row.Result is { } old && (row.AwaitsResult || !row.CountedVersion.IsSourceOf(old));
+        bool wasSkipped = request.NamedSubmissions?.Contains(submission) == false && hasNewWork;
+        return wasSkipped
+            ? request.Rules.ComputeGrades(submission, countedResult: null, storedResultOf: folder.ReadResult, absence: GradeState.NotGraded)
+            : row;
     }
 
     private void ForEachSubmission(Action<SubmissionGrading, ClassSubmission, CancellationToken> grade, CancellationToken cancel)

@@ -5,9 +5,15 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Starts or resumes a batch (the grading of one lab for a whole class) in a results folder, and refuses a run whose results would
 /// not be comparable with those already there.</summary>
-/// <remarks>The folder records the <see cref="BatchSettings"/> of earlier runs in <see cref="ResultsFolder.SettingsHistory"/>, with one
-/// entry for each release of Labs and each version of the suite. Other options for the trials, such as other seeds, need a new folder.
-/// Changed tests need <c>--regrade</c>. A new release or changed points are accepted, and add an entry.</remarks>
+/// <remarks>
+/// <para>The folder records the <see cref="BatchSettings"/> of earlier runs in <see cref="ResultsFolder.SettingsHistory"/>, with one entry
+/// for each release of Labs and each version of the suite. What happens on a resume depends on what has changed:</para>
+/// <list type="bullet">
+/// <item>An option for the trials, such as the seeds: the run is refused, and needs a new folder.</item>
+/// <item>The suite's code, within one release: the run is refused unless it has <c>--regrade</c>.</item>
+/// <item>The release, or only the points: the run is accepted, and adds an entry.</item>
+/// </list>
+/// </remarks>
 internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
 {
     private readonly BatchSettings _settings = request.Settings();
@@ -21,13 +27,14 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     /// <exception cref="InputException">The folder has such results.</exception>
     public void ProtectCompleteResults()
     {
-        // MissingPoints usually reveals a handout. But a handout made before the hidden scenarios were written doesn't know that it lacks
-        // them, so the stored results must be searched for scenarios that it doesn't have.
+        // A handout usually knows the points of the hidden scenarios that it lacks (MissingPoints). One that was made before they were
+        // written doesn't, so also suspect any copy that has neither reference solutions nor hidden scenarios.
         bool mayLackHidden = !request.Course.Catalog.HasSolutions && !Suite.Scenarios.Any(scenario => scenario.IsHidden);
         if (request.MissingPoints == 0 && !mayLackHidden)
             return;
 
         var stored = results.NamesWithResult().Select(name => new SubmissionFolder(results, name).ReadResult()).OfType<LabResult>();
+        // A result's HiddenPoints are the MissingPoints of the run that graded it, so 0 means complete.
         var complete = stored.Where(result => result.Lab == _settings.Lab && result.HiddenPoints == 0);
         if (!complete.Any(HasScenariosThatSuiteLacks))
             return;
@@ -43,6 +50,7 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     /// false.</exception>
     public void Open(bool resume)
     {
+        // For a new batch, this creates the folder and writes the first entry. Otherwise, it throws unless "resume" is set.
         results.Open(_settings.ToString(), resume);
         foreach (var earlier in results.SettingsHistory)
         {
@@ -52,7 +60,8 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
         if (results.SettingsHistory.Contains(_settings))
             return;
 
-        // If the release or the suite's code is new, DifferenceFrom could not compare the scenarios, so other checks are needed.
+        // DifferenceFrom compares the scenarios only within one release and one version of the suite's code. If either is new, check the
+        // scenarios in other ways.
         if (!results.SettingsHistory.Any(_settings.HasSameReleaseAndCode))
         {
             RefuseChangedSuite();
@@ -72,14 +81,15 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
         if (request.Regrade || !results.SettingsHistory.Any(settings => settings.Release == Release.Current))
             return;
 
+        // AllCounted reads the stored result of each submission.
         string cause = request.MissingPoints == 0 && request.ReusePolicy.AllCounted().Any(result => result.HiddenPoints > 0)
             ? $"{results.Folder} was graded without the hidden scenarios"
             : $"the suite of {_settings.Lab} has changed since {results.Folder} was graded";
         throw new InputException($"{cause}; add --regrade to grade all submissions again");
     }
 
-    // Refuses a change of --part. The settings have only a hash of the scenarios, which differs between two suites anyway. So this looks at
-    // a stored result to see which parts were graded.
+    // Refuses a change of --part, which selects the parts (stages A, B, ...) of the lab to grade. The settings have only a hash of the
+    // scenarios, which differs between two suites anyway. So a stored result must show which parts were graded.
     private void RefuseOtherParts()
     {
         if (request.ReusePolicy.AllCounted().FirstOrDefault() is not { } stored)
@@ -94,7 +104,7 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
         // instructor has selected more.
         bool hasOnlyGainedParts = partsThen.IsSubsetOf(partsNow) && stored.MaxScore + stored.HiddenPoints == pointsNow;
         if (!partsThen.SetEquals(partsNow) && !hasOnlyGainedParts)
-            throw AnotherBatch($"other scenarios (--part {string.Join(',', partsThen.Order(StringComparer.Ordinal))})", "");
+            throw AnotherBatch($"other scenarios (--part {string.Join(',', partsThen.Order(StringComparer.Ordinal))})", details: "");
     }
 
     private InputException AnotherBatch(string difference, string details) =>

@@ -12,9 +12,10 @@ namespace Labs.Grader.Classes;
 /// <para>There is one exception. Suppose that release 1.10.0 graded a class, and the instructor then raised a scenario from 2 to 5 points,
 /// and resumed. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5. So such
 /// results get today's points, provided that they contain every scenario that has points today.</para>
-/// <para>Such an edit is recognized from <see cref="ResultsFolder.SettingsHistory"/>, which has an entry for each release and each version
-/// of the suite that has graded the class. An entry has one hash of the whole suite, and another that leaves out the points. If only the
-/// first hash differs between two entries, only the points have changed. A result names its release in <c>Framework</c>.</para>
+/// <para><see cref="ResultsFolder.SettingsHistory"/> reveals such an edit. It has an entry for each release and each version of the suite
+/// that has graded the class. An entry's <c>Suite</c> is a hash that includes the points, whereas <c>HasSameReleaseAndCode</c> ignores
+/// them. So if two entries pass that test but differ in <c>Suite</c>, only the points have changed. A result names the entry that graded it
+/// by <c>Framework</c> (the release) and <c>SuiteHash</c>.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios that this release grades.</param>
 internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenario> scenarios)
@@ -23,14 +24,13 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
     public bool GetsTodaysPoints(LabResult result) =>
         result.Framework == Release.Current || (MayHaveOutdatedPoints(result) && HasTodaysScenarios(result));
 
-    /// <summary>Whether an earlier release graded a result, and later went on with a suite that differs enough to tell the
-    /// instructor.</summary>
+    /// <summary>Whether a result of an earlier release predates a change of the suite within that release.</summary>
+    /// <remarks>A mere change of points doesn't count if today's points can be applied to the result.</remarks>
     public bool IsFromEarlierSuite(LabResult result)
     {
         if (LastSettingsOf(result) is not { } last || last.Suite == result.SuiteHash)
             return false;
 
-        // If only the points have changed, and today's points can be applied, then the result is as good as a later one.
         bool hasSameCode =
             results.SettingsHistory.Any(settings => settings.Suite == result.SuiteHash && settings.HasSameReleaseAndCode(last));
         return !hasSameCode || !HasTodaysScenarios(result);

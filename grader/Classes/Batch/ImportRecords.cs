@@ -15,7 +15,8 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed class ImportRecords(ClassImport import, CourseRules rules, ResultsFolder results)
 {
-    /// <summary>Writes the records and the <see cref="MatchingTable"/>, and prepares the two files that the instructor edits.</summary>
+    /// <summary>Writes the records and the <see cref="MatchingTable"/>, and prepares the two files that the instructor edits,
+    /// <c>adjustments.csv</c> and <c>decisions.csv</c>.</summary>
     /// <exception cref="InputException">The folder has no batch yet, but contains unrelated files.</exception>
     public void Write(ImportReport report)
     {
@@ -23,7 +24,9 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         RefuseOtherFiles();
 
         // Read decisions.csv again, because the instructor may have edited it during the grading, and those edits must not be lost.
+        // ReadToCompare is the variant that needs no deadline to parse the file's dates.
         var decisions = Decisions.ReadToCompare(results.Folder);
+        // Each ToCsv merges this run's records with those of earlier runs, and returns the file's whole text. Null means: don't write.
         results.Write(ResultsLayout.Versions, rules.Seen.ToCsv(import.Listing.Submissions, decisions));
         results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
         if (new TimeBindingsWriter(rules.TimeBindings).ToCsv(report.Rows) is { } times) results.Write(ResultsLayout.Times, times);
@@ -33,7 +36,8 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         if (!File.Exists(ResultsLayout.PathOf(results.Folder, ResultsLayout.Adjustments)))
             results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
 
-        // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab.
+        // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab. ToCsv keeps the rows
+        // that the instructor has filled in, and replaces all others.
         var aboutLateDays = report.Rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
         if (decisions.ToCsv(report.Questions.Concat(aboutLateDays)) is { } changed) results.Write(Decisions.FileName, changed);
     }
@@ -44,6 +48,7 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
     {
         var files = new DirectoryInfo(results.Folder).EnumerateFileSystemInfos();
         bool hasOthers = files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name));
+        // HasUnlistedCopies finds a folder that has the name reserved for copies of uploads, but that no run of Labs has created.
         if (!results.HasBatch && (hasOthers || results.Layout.HasUnlistedCopies))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");
     }

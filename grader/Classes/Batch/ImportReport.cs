@@ -4,9 +4,12 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Words the messages that let the instructor check how a class was read: which submission belongs to which student, what looks
 /// suspicious, and which questions need an answer. It neither prints nor writes files.</summary>
+/// <remarks>A <i>question</i> is a case that the grader won't guess, such as an unknown author. The instructor answers it in the results
+/// folder, in <c>decisions.csv</c> or by setting the score in <c>adjustments.csv</c>.</remarks>
 /// <param name="import">The download from the learning platform, matched with the roster.</param>
 internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadOnlyList<GradedSubmission> rows)
 {
+    // The most questions that QuestionLines spells out. The rest are only counted.
     private const int QuestionsMax = 20;
 
     private const string GradescopeWarning =
@@ -36,13 +39,15 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         List<string> warnings = [.. import.Warnings()];
         if (rules.AttemptsOption == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(GradescopeWarning);
 
-        // A Git clone may come with a note, for example that its time is unknown. Clones with the same note share one warning.
+        // Git is null unless the version that counts is from a Git clone. A clone may come with a note, for example that its time is
+        // unknown. Clones with the same note share one warning.
         var byNoteOfClone = rows.Where(row => row.CountedVersion.Git?.Value.Note is not null)
             .GroupBy(row => row.CountedVersion.Git!.Value.Note, row => row.Submission.Name);
         warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.JoinShortened(names)}: {names.Key}"));
 
-        // In Canvas's gradebook, N/A means that the lab is not assigned to a student. That excuses only students without work, which may
-        // surprise the instructor. Skip students who are excused, or whose score was set by hand (IsSetOrExcused).
+        // In Canvas's gradebook, N/A (IsUnassigned) means that the lab is not assigned to a student. Labs grades that student's work
+        // anyway, which may surprise the instructor. There is no need to warn if the student is excused, or has a score that was set by
+        // hand. Member.Rows() are the student's rows in the roster and in the platform's gradebook.
         var unassigned = rows.SelectMany(row => row.Grades).Select(grade => grade.Recipient)
             .Where(student => !student.IsSetOrExcused && student.Member?.Rows().Any(row => row.IsUnassigned) == true);
         warnings.AddRange(NameList.SentenceIfAny(

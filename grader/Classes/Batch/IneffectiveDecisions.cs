@@ -6,16 +6,19 @@ namespace Labs.Grader.Classes;
 /// <summary>Finds the rows of <c>decisions.csv</c> that have no effect, so that the instructor doesn't rely on a decision that was never
 /// applied.</summary>
 /// <remarks>
-/// <para>The instructor answers the grader's questions in that file. In a row, <c>submission</c> names some work: a submission
-/// (<c>ana</c>), an upload (<c>lab.zip</c>), an upload with particular sources (<c>lab.zip~3f2a91c</c>), or a commit (<c>ana~3f2a91c</c>).
-/// <c>student</c> has the authors, or 'counts', or 'ignore'. <c>submitted</c> overrides the submission time.</para>
+/// <para>The instructor answers the grader's questions in that file, and each row becomes a <see cref="Decision"/>. The column
+/// <c>submission</c> names some work: a submission (<c>ana</c>), an upload (<c>lab.zip</c>), an upload with particular sources
+/// (<c>lab.zip~3f2a91c</c>), or a commit (<c>ana~3f2a91c</c>). Uploads and commits are the submission's <i>versions</i>. <c>student</c> has
+/// the authors, or 'counts' to choose that version, or 'ignore'. <c>submitted</c> (<c>At</c>) overrides the submission time.</para>
+/// <para>This class applies no decision. It infers their effect from what the import of the <i>download</i>, the class's work as exported
+/// from the learning platform, has made of them.</para>
 /// <para>A name that no download has ever had normally stops the batch (<see cref="UnknownNames"/>). It is probably a typo or a login, and
 /// the student would keep a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, such as a newer
 /// upload, and gets only a warning.</para>
 /// </remarks>
 /// <param name="stored">The work that earlier runs have recorded; null only in tests.</param>
-/// <param name="rows">The submissions that this run grades.</param>
-/// <param name="questions">The questions that are still open. The <c>Rows</c> of a question are the names that need an answer.</param>
+/// <param name="rows">The submissions that this run grades (not the rows of the file).</param>
+/// <param name="questions">The questions that are still open. Their <c>DecisionRowNames</c> are the names that need an answer.</param>
 internal sealed class IneffectiveDecisions(
     ClassImport import, WorkArchive? stored, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<OpenQuestion> questions)
 {
@@ -52,7 +55,8 @@ internal sealed class IneffectiveDecisions(
         return ofStudent?.Name ?? Spelling.FindNearest(name, [.. NamesInDownload()]);
     }
 
-    // All names in the current download, including those of work that is left out or ignored.
+    // All names in the current download, including those of work that is left out or ignored. Listing has all that was found, and
+    // import.Submissions only what is to be graded. Labels name single versions, as in lab.zip/old.
     private IEnumerable<string> NamesInDownload() => import.Listing.Submissions.Concat(import.Submissions)
         .SelectMany(submission => submission.Names.Concat(submission.Labels))
         .Concat(import.Listing.LeftOut.Select(leftOut => leftOut.Name))
@@ -61,8 +65,8 @@ internal sealed class IneffectiveDecisions(
     // Says why a row has no effect, or returns null if the row is fine. A name may fit several of these cases, and the first one decides.
     private string? ProblemOf(Decision decision)
     {
-        // If a question about this name is still open, the row has failed to answer it. The exception is a question that is being asked
-        // again, for example because of newer work, and so needs a new row.
+        // If a question about this name is still open, the row has failed to answer it. But don't blame the row if the question is being
+        // asked again (IsRepeated), for example because of newer work, and so needs a new row.
         if (questions.FirstOrDefault(question => NamesAnyOf(decision, question.DecisionRowNames)) is { } open)
             return open.IsRepeated ? null : $"doesn't answer the question about {PlainText.Line(decision.Submission)}; {open.Fix}";
 
@@ -75,13 +79,13 @@ internal sealed class IneffectiveDecisions(
         if (NamesCommit(decision))
             return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
 
-        return rows.FirstOrDefault(row => NamesAnyOf(decision, row.Submission.Names)) is { } graded
+        return rows.FirstOrDefault(one => NamesAnyOf(decision, one.Submission.Names)) is { } graded
             ? ProblemWithGraded(decision, graded.Submission)
             : ProblemWithUngraded(decision);
     }
 
     // Whether the row names an upload that an earlier run saw, but that is no longer in the download.
-    private bool NamesReplacedUpload(Decision decision) => NamesAnyOf(decision, rows.SelectMany(row => row.Replaced));
+    private bool NamesReplacedUpload(Decision decision) => NamesAnyOf(decision, rows.SelectMany(one => one.Replaced));
 
     // Whether the row has a name such as lab.zip~3f2a91c for an upload (an attempt) that is still in the download.
     private bool NamesDownloadedAttemptByHash(Decision decision) =>
@@ -99,9 +103,12 @@ internal sealed class IneffectiveDecisions(
         if (decision.Ignores)
             return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {submission.Name}";
 
-        var overrides = submission.Candidates
+        // Collect the entered times that the import has assigned to the versions that may count. OfReplaced is a time that is meant for an
+        // upload that the download no longer has.
+        var assignedTimes = submission.Candidates
             .SelectMany(version => new[] { TimeOverride.OfUpload(version), version.OverrideRows.OfReplaced });
-        bool isTimeUnused = decision.At is not null && !overrides.Contains(decision.At);
+        bool isTimeUnused = decision.At is not null && !assignedTimes.Contains(decision.At);
+        // Several rows may name the submission's authors. AboutStudentsOf returns the row that was applied.
         bool areStudentsUnused = decision.NamesStudents
             && import.Settings.Decisions.AboutStudentsOf(submission)?.StudentCell != decision.StudentCell;
         return isTimeUnused || areStudentsUnused ? "has no effect: another line or another version counts" : null;

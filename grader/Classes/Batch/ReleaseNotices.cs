@@ -14,16 +14,20 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     // Since this release, the best commit of a Git clone counts by default. Before it, the latest commit did.
     private const string BestCommitSince = "1.19.0";
 
-    private readonly ResultReusePolicy _kept = request.ReusePolicy;
-    private readonly EarlierPoints _points = new(results, request.Scenarios);
+    private readonly ResultReusePolicy _reusePolicy = request.ReusePolicy;
+
+    // Knows whether an earlier release's result keeps its stored points, or gets those of today's lab.json.
+    private readonly EarlierPoints _earlierPoints = new(results, request.Scenarios);
 
     /// <summary>Says whether this run will keep or replace the results that are not current; null if there are none.</summary>
     public string? BeforeGrading()
     {
+        // SettingsHistory has an entry for each release and each version of the suite that has graded into the folder.
         if (results.SettingsHistory.All(request.Settings().HasSameReleaseAndCode))
             return null;
 
-        LabResult[] older = [.. _kept.AllCounted().Where(result => !_kept.IsCurrent(result))];
+        // AllCounted reads the stored result of each submission.
+        LabResult[] older = [.. _reusePolicy.AllCounted().Where(result => !_reusePolicy.IsCurrent(result))];
         if (older.Length == 0)
             return null;
 
@@ -38,12 +42,12 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     public IEnumerable<string> AfterGrading(IReadOnlyList<GradedSubmission> rows)
     {
         // A stand-in result is all that is left of work whose sources are lost. These are listed apart, because --regrade can't help.
-        var withoutSources = rows.Where(row => row.CountedVersion.StandInResult is { } only && !_kept.IsCurrent(only)).ToList();
+        var withoutSources = rows.Where(row => row.CountedVersion.StandInResult is { } only && !_reusePolicy.IsCurrent(only)).ToList();
         var aboutLostSources = NameList.SentenceIfAny(
             "These results are from an earlier release or suite, and can't be regraded, because the folder lacks their sources",
             withoutSources.Select(row => row.Submission.Name));
         var aboutOrigins = DescribeOrigins([.. rows.Except(withoutSources).Where(row => row.Result is not null)]);
-        var aboutPoints = _points.Explain(rows.Select(row => row.Result).OfType<LabResult>());
+        var aboutPoints = _earlierPoints.Explain(rows.Select(row => row.Result).OfType<LabResult>());
         return aboutOrigins.Concat(aboutLostSources).Concat(aboutPoints);
     }
 
@@ -54,8 +58,9 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     {
         if (results.SettingsHistory.All(settings => ReleaseOrder.OldestFirst.Compare(settings.Release, BestCommitSince) >= 0)) return [];
 
-        // A submission's rule differs from the value of --attempts only if the default for clones applies. That default has made a
-        // difference if there is an open question, or if the sources that count are not the latest ones handed in.
+        // The first filter selects the clones to which the default applies: only for them does the policy differ from --attempts. The
+        // second keeps those for which the default has raised a question, or chosen other sources than the latest ones (HandedIn[0]).
+        // ResultKey is normally the hash of the sources.
         var affected = rows.Where(row => request.Rules.AttemptPolicyFor(row.Submission) != request.Rules.AttemptsOption)
             .Where(row => row.Question is not null || row.CountedVersion.ResultKey != row.HandedIn[0].LoadSources().ResultKey);
         return NameList.SentenceIfAny(
@@ -66,7 +71,7 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
 
     private IEnumerable<string> DescribeOrigins(GradedSubmission[] graded)
     {
-        if (graded.All(row => _kept.IsCurrent(row.Result!)))
+        if (graded.All(row => _reusePolicy.IsCurrent(row.Result!)))
             return [];
 
         var byOrigin = graded.GroupBy(row => OriginOf(row.Result!))
@@ -87,10 +92,12 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     // Names what graded a result, as a phrase for a message, such as "release 1.10.0".
     private string OriginOf(LabResult result)
     {
-        if (result.Framework == Release.Current && !_kept.IsCurrent(result))
+        if (result.Framework == Release.Current && !_reusePolicy.IsCurrent(result))
             return "an earlier version of the suite";
 
         string release = $"release {result.Framework}";
-        return _points.IsFromEarlierSuite(result) ? $"{release} with the earlier suite {string.Concat(result.SuiteHash.Take(8))}" : release;
+        return _earlierPoints.IsFromEarlierSuite(result)
+            ? $"{release} with the earlier suite {string.Concat(result.SuiteHash.Take(8))}"
+            : release;
     }
 }

@@ -13,9 +13,9 @@ namespace Labs.Grader.Classes;
 internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, IVersionGrader grader)
 {
     /// <summary>Grades the versions of a submission that may count, except those that already have a valid result.</summary>
-    /// <param name="existed">Whether the result of the last run still counts, so that it was not written again.</param>
+    /// <param name="wasReused">Whether the result of the last run still counts, so that it was not written again.</param>
     /// <returns>The result that counts.</returns>
-    public LabResult Run(ClassSubmission submission, out bool existed, CancellationToken cancel)
+    public LabResult Run(ClassSubmission submission, out bool wasReused, CancellationToken cancel)
     {
         var folder = results.FolderOf(submission);
         string journal = folder.PrepareJournalPath();
@@ -23,14 +23,15 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
 
         var counted = GradeAndChoose(submission, cache);
 
-        // The chosen version's sources may be lost, so that an old result stands in for it. If the first pass has just saved newer results
-        // of other versions, that old result has become outdated, so choose again.
+        // A version whose sources are lost can't be graded, and competes with its old result (StandInResult). That result becomes outdated
+        // if the first pass has saved results of a newer release or suite for other versions, so choose again.
         if (counted.StandInResult is not null) counted = GradeAndChoose(submission, cache);
 
+        // This runs trials only if the choice above didn't already need this version's result.
         var (graded, origin) = cache.GetOrGrade(counted);
-        existed = origin == ResultOrigin.CountedInLastRun;
+        wasReused = origin == ResultOrigin.CountedInLastRun;
         if (counted.IsCommitNotCheckedOut) WriteSourcesOfCommit(counted);
-        if (!existed) WriteFiles(submission, counted, graded, cancel);
+        if (!wasReused) WriteFiles(submission, counted, graded, cancel);
 
         File.Delete(journal);
         return graded.Result;
@@ -41,6 +42,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <returns>The preliminary result of the version that would count if none had a result, or its final result if that exists.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
+        // A callback that supplies no results makes the rules choose without running trials.
         var version = request.Rules.GradeAndChoose(submission, grade: _ => null).Counted.LoadSources();
         if (results.FolderOf(submission).ReadResult() is { } stored && request.ReusePolicy.CanReuse(stored, version))
             return stored;
@@ -48,6 +50,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         return version.StandInResult ?? grader.Grade(submission, version, trials, cancel).Result;
     }
 
+    // Git is null unless the version is from a Git clone. Its Note is a remark for the instructor, such as why the time is unknown.
     private static LabResult WithCommitAndTime(LabResult result, SubmittedVersion version) => result with
     {
         Commit = version.Git?.Value.Commit,
@@ -55,9 +58,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         Notes = version.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
-    // Returns the time from the download or, if there is none, the date of the commit. Later runs rely on the stored time, so it must not
-    // be one that can still change. That rules out a time that the instructor has entered in decisions.csv, and a time without a zone,
-    // whose meaning depends on the deadline's zone.
+    // Returns the time from the learning platform's download (version.At) or, if there is none, the date of the commit. Later runs rely on
+    // the stored time, so it must never change. A time without a zone is therefore not stored, since its meaning depends on the deadline's
+    // zone. Nor is a time that the instructor has entered in decisions.csv.
     private static DateTimeOffset? TimeToStore(SubmittedVersion version) => version.At switch
     {
         { Zone: { } zone } at => at.ToInstant(zone),
@@ -65,7 +68,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         _ => null,
     };
 
-    // The commands that replay a failure need the sources in a folder, and a commit that is not checked out has none.
+    // The commands that replay a failure need the sources in a folder, and a commit that is not checked out has none. The student controls
+    // the paths, so SafeName keeps them inside that folder.
     private static void WriteSourcesOfCommit(SubmittedVersion version) =>
         OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
@@ -78,15 +82,16 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var folder = results.FolderOf(submission);
         graded = graded with { Result = WithCommitAndTime(graded.Result, counted) };
 
-        // Replay the failures to explain and draw them. If the sources are lost, that is impossible, but any pictures of another version
-        // must still be deleted.
+        // Explain replays the failures, and writes their pictures (HTML diagrams). That is impossible if the sources are lost. Writing no
+        // pictures then deletes those of any other version.
         if (counted.StandInResult is null)
             graded = grader.Explain(submission, counted, graded, cancel);
         else
             folder.WritePictures(new Dictionary<string, byte[]>());
 
         var log = Log(request.Rules.PathOf(submission, counted), graded);
-        var report = request.BuildReport(request.Rules.ComputeGrades(submission, graded.Result, folder.ReadResult));
+        var report = request.BuildReport(request.Rules.ComputeGrades(submission, graded.Result, storedResultOf: folder.ReadResult));
+        // This writes result.json last, because a resumed run takes that file as proof that the others exist.
         folder.Write(graded.Result, report, log);
     }
 

@@ -4,11 +4,16 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Finds the columns and sheets of a roster that Labs doesn't understand, but that could change a score, so that the instructor
 /// can be asked about them before grading.</summary>
-/// <remarks>An unrecognized column might contain extensions, submission times or teams, and ignoring it would silently give wrong scores.
-/// But asking about every such column would be a nuisance. So this class tests whether any of those meanings would matter. As an extension,
-/// a cell matters only if its student's work is late. As a submission time, it matters only if that time is late. As a team or a section,
-/// it matters only if there may be teams. A column 'Major' therefore raises no question while all students are on time and work
-/// alone.</remarks>
+/// <remarks>
+/// <para>Ignoring an unknown column could silently give wrong scores, but asking about every such column would be a nuisance. So this class
+/// tests whether any of three possible meanings of a cell would matter:</para>
+/// <list type="bullet">
+/// <item>An extension of the deadline matters only if the student's work is late.</item>
+/// <item>A submission time matters only if that time is late.</item>
+/// <item>A team or a section matters only if there may be teams.</item>
+/// </list>
+/// <para>A column 'Major' therefore raises no question while all students are on time and work alone.</para>
+/// </remarks>
 /// <param name="rows">All submissions, with their times and authors. They are computed only if there is unknown input to judge.</param>
 internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
 {
@@ -18,22 +23,23 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
     // Null if lateness costs nothing, in which case neither times nor extensions matter.
     private Deadline? DeadlineWithPenalty => rules.Deadline is { HasPenalty: true } deadline ? deadline : null;
 
-    // The non-empty cells of the unknown columns, except those of Canvas's test student.
+    // The non-empty cells of the unknown columns, except those of Canvas's test student. A student may have a row in several files.
     private IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> UnknownCells =>
         from student in settings.Roster.Members
         where !student.IsTest
         from cell in student.Rows().SelectMany(row => row.UnknownCells)
         select (student, cell.Column, cell.Text);
 
-    // The students for whom an extension could matter: the authors of work that is late by the class's deadline or, if it has no time, that
-    // Canvas marks as late. A submission is skipped only if each of its authors is excused or has a score set by hand (IsSetOrExcused),
-    // because one member's extension holds for the whole team. A student with a known extension stays on the list, because an unknown
-    // column may say that this extension is for another lab.
+    // The students for whom an extension could matter: the authors of work that is late by the class's deadline. A student with a known
+    // extension is included, because an unknown column may say that this extension is for another lab.
     private HashSet<string> LateLogins => field ??= DeadlineWithPenalty is null ? [] :
     [
         .. from row in rows.Value
+           // Any upload that may count can be the late one. Canvas gives no times, but marks late uploads (IsLate).
            where row.HandedIn.Any(version => version.Lateness.At is { } at ? CostsPoints(at) : version.Lateness.Version.IsLate == true)
+           // One member's extension holds for the whole team, so skip a submission only if all authors are excused or scored by hand.
            where row.Grades.Any(grade => !grade.Recipient.IsSetOrExcused)
+           // CopiesOf returns the submission itself, and teammates' submissions with identical sources.
            from student in rules.Authorship.CopiesOf(row.Submission).SelectMany(rules.Authorship.StudentsOf)
            select student.Login,
     ];
@@ -71,8 +77,8 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         ? new[] { Moment.TryParse(text, DateOrder.DayFirst), Moment.TryParse(text, DateOrder.MonthFirst) }.OfType<Moment>()
         : [];
 
-    // --teams decides if it is given. Otherwise, a group with several students in the roster, or a heading such as 'Partner', suggests
-    // teams.
+    // HasTeams is the value of --teams, or null. Without that option, teams are suggested by a group with several students in the roster,
+    // or by a heading such as 'Partner'.
     private bool MayHaveTeams(string heading) =>
         settings.HasTeams ?? (settings.Roster.HasSharedGroups || RosterWords.SuggestsTeams(heading));
 

@@ -13,7 +13,7 @@ internal static class CopyPages
     /// <param name="pairs">All pairs, the most similar first.</param>
     /// <param name="shown">The number of pairs to list, each of which must get a page of its own.</param>
     public static string List(string lab, IReadOnlyList<SimilarPair> pairs, int shown) =>
-        HtmlPage.RenderPage($"{lab}: similar submissions", "copies", new
+        HtmlPage.RenderPage($"{lab}: similar submissions", template: "copies", new
         {
             Count = $"{pairs.Count:N0}",
             Median = pairs.Count == 0 ? "" : $"{pairs[pairs.Count / 2].Percent}",
@@ -30,9 +30,10 @@ internal static class CopyPages
     public static string Pair(SimilarPair pair)
     {
         var (first, second) = (pair.First, pair.Second);
+        // Prints are a submission's fingerprints: hashes of short runs of tokens, each with the places (ranges of lines) where it occurs.
         ulong[] shared = [.. first.Prints.SharedWith(second.Prints)];
         object[] sides = [Side("a", first, "b", second, shared), Side("b", second, "a", first, shared)];
-        return HtmlPage.RenderPage($"{first.Name} and {second.Name}: {pair.Percent} %", "pair", new { Sides = sides });
+        return HtmlPage.RenderPage($"{first.Name} and {second.Name}: {pair.Percent} %", template: "pair", new { Sides = sides });
     }
 
     // Builds the data for one half of the page. A line's anchor consists of the side, the file's index and the line number, as in "a0-17".
