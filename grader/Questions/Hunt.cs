@@ -7,26 +7,32 @@ namespace Labs.Grader.Questions;
 
 /// <summary>A debugging exercise: one line is changed in a copy of the student's code, and the student must work out from a failing run
 /// which line it was.</summary>
-/// <remarks><see cref="Plant"/> tries random one-line changes until it finds a suitable bug, and <see cref="Play"/> takes the student's
-/// guesses. The copy exists only in memory, and the failing run must be shown without source lines, which could give the answer
-/// away.</remarks>
-/// <param name="Failing">A shrunk, traced run in which the changed code breaks a rule of the lab.</param>
+/// <remarks>
+/// <para><see cref="Plant"/> tries random one-line changes until it finds a suitable bug, and <see cref="Play"/> takes the student's
+/// guesses. A bug is suitable if it shows only after a fault, such as a crash. A lab is solved in consecutive <i>parts</i>, and the bug
+/// must also stay hidden in the parts before those that the student has chosen to practise.</para>
+/// <para>The same code, seed and avoided lines must lead to the same bug. One random generator makes all choices, so the order of its uses
+/// matters. The copy exists only in memory. The failing run must be shown without source lines, which could give the answer away.</para>
+/// </remarks>
+/// <param name="Failing">A traced run in which the changed code breaks a rule of the lab, shrunk to the steps and faults that the failure
+/// needs.</param>
 /// <param name="Original">The same run with the unchanged code, which passes.</param>
 /// <param name="Files">The paths of the student's files for this lab, any of which may be named in a guess.</param>
 internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original, IReadOnlyList<string> Files)
 {
+    // Each change must be compiled and run, so this limits how long the student waits.
     private const int ChangesMax = 80;
 
-    // A safety violation gives the student more to go on than a run that merely stalls. So for this many changes, only safety violations
-    // are accepted. Other bugs are kept as candidates, in case no such violation turns up.
+    // A safety violation gives the student more to go on than a run that merely stalls. So at first, for this many changes, only safety
+    // violations are accepted. Other bugs are kept as candidates, in case no such violation turns up.
     private const int SafetyOnlyChanges = 8;
 
-    /// <summary>Looks for a bug that shows only after a fault, such as a crash, and that passes the lab's parts before the chosen
-    /// ones.</summary>
+    /// <summary>Looks for a suitable bug.</summary>
+    /// <param name="runner">Runs trials in a sandbox. Its <c>Code.Job</c> is the student's unchanged code, compiled.</param>
     /// <param name="scenarios">The scenarios of the lab's chosen parts. Searches (randomized scenarios) are preferred.</param>
     /// <param name="avoided">The <see cref="CodeChange.Fingerprint"/> of each line to leave alone, because a recent hunt changed
     /// it.</param>
-    /// <returns>Null if no such bug was found.</returns>
+    /// <returns>Null if no suitable bug was found.</returns>
     /// <exception cref="InputException">The code passes no scenario.</exception>
     public static Hunt? Plant(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, ulong seed, IReadOnlyList<string> avoided)
     {
@@ -34,17 +40,19 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
         var passed = PassedScenarios(runner, scenarios, random);
         var filter = new BugFilter(runner, scenarios, random);
         List<Bug> candidates = [];
-        // The search is lazy. It yields null for a change that gave no usable failure.
+        // Try is lazy. For each change, it compiles a copy and runs trials until one breaks a rule. It yields that bug, or else null.
         var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Fingerprint)).Take(ChangesMax);
-        foreach (var (tried, found) in tries.Index())
+        foreach (var (triedCount, found) in tries.Index())
         {
+            // The cheap checks come first, with one replay each. FailsAtOnce means that the run fails even with all its steps removed.
             if (found is not null && !filter.FailsAtOnce(found) && filter.NeedsFault(found)) candidates.Add(found);
-            var bug = tried < SafetyOnlyChanges ? candidates.Find(ViolatesSafety) : candidates.FirstOrDefault();
+            var bug = triedCount < SafetyOnlyChanges ? candidates.Find(ViolatesSafety) : candidates.FirstOrDefault();
             if (bug is null) continue;
             candidates.Remove(bug);
             if (Prepare(runner, filter, bug) is { } hunt) return hunt;
         }
 
+        // No changes are left to try, so fall back on the remaining candidates.
         return candidates.Select(bug => Prepare(runner, filter, bug)).FirstOrDefault(hunt => hunt is not null);
 
         static bool ViolatesSafety(Bug bug) => bug.Failing.Result.Run.Failure!.Kind == FailureKind.Safety;
@@ -72,6 +80,7 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
                 var guess = LineGuess.Read(answer, Files, knowsFile ? Change.Path : null);
                 if (guess.Path == Change.Path && guess.Line == Change.Line) return Reveal(dialogue, isFound: true);
                 dialogue.Say(guess.ErrorMessage ?? "That line is unchanged.");
+                // An answer that wasn't understood earns no hint.
                 if (guess.ErrorMessage is not null) continue;
             }
 
@@ -81,7 +90,8 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
         return null;
     }
 
-    // Returns the searches that the code passes in one trial. The other scenarios run only if it passes no search.
+    // Returns the randomized scenarios that the unchanged code passes in one trial each. If there are none, returns the other scenarios
+    // that it passes.
     private static List<Scenario> PassedScenarios(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, DeterministicRandom random)
     {
         var searches = scenarios.Where(scenario => scenario.IsSearch && Passes(scenario)).ToList();
@@ -98,6 +108,7 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
     {
         // Reset the runner's time limits, which earlier changes may have used up by hanging.
         runner.ResetLimits();
+        // Unlike the cheap checks, these run new trials, of the chosen parts and of the earlier ones.
         if (!filter.PassesWithoutFaults(bug) || !filter.PassesEarlierParts(bug)) return null;
         var failing = runner.Shrink(bug.Job, bug.Failing);
         var original = runner.Replay(runner.Code.Job, failing, keepTrace: true);
@@ -134,8 +145,9 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
         dialogue.Say($"{(isFound ? "Right. " : "")}The change was in {Change.Place}:\n  - {Change.Before}");
         dialogue.Say(Change.After.Length == 0 ? "  The line was removed." : $"  + {Change.After}");
         if (Divergence.Between(Original, Failing) is { } first) dialogue.Say(first.Describe(new RunDescriber(Failing)));
-        var broken = Failing.Result.Run.Failure!.Violation;
-        dialogue.Say($"The rule that it broke: {PlainText.Line(broken.Demand ?? broken.Text, most: 1000)}");
+        var violation = Failing.Result.Run.Failure!.Violation;
+        // Demand is the README's sentence for the rule, if known. Text says what was observed.
+        dialogue.Say($"The rule that it broke: {PlainText.Line(violation.Demand ?? violation.Text, most: 1000)}");
         return isFound;
     }
 }

@@ -6,15 +6,15 @@ namespace Labs.Grader.Questions;
 /// <summary>Remembers a student's recent bug hunts in a lab, so that a new <see cref="Hunt"/> doesn't change the same source line
 /// again.</summary>
 /// <remarks>
-/// <para>The file <c>.labs/LAB/hunts.txt</c> has one record per hunt, oldest first: <c>SEED CHANGED AVOIDED...</c>. The last two are
-/// fingerprints (hashes) of source lines, so the file gives no answer away. The avoided lines are stored because they affect which bug a
-/// seed leads to: repeating a hunt needs both its seed and the same list.</para>
+/// <para>The file <c>.labs/LAB/hunts.txt</c> has one record per hunt, oldest first: <c>SEED CHANGED AVOIDED...</c>. All fields after the
+/// seed are fingerprints (hashes) of source lines, so the file gives no answer away. The avoided lines are stored because they affect which
+/// bug a seed leads to: repeating a hunt needs both its seed and the same list.</para>
 /// <para>The history is only a convenience. An unreadable file counts as empty, and a failure to write it is ignored.</para>
 /// </remarks>
 internal sealed class LastHunts(LabCatalog catalog, string lab)
 {
-    private const int AvoidedMax = 10;
-    private const int KeptMax = 100;
+    private const int AvoidedLinesMax = 10;
+    private const int RecordsMax = 100;
 
     // Stored as CHANGED when a hunt found no new bug. New hunts ignore all records before it, so their lines can be used again.
     private const string Exhausted = "-";
@@ -26,7 +26,8 @@ internal sealed class LastHunts(LabCatalog catalog, string lab)
     /// avoids the same lines as the first time, or none if the seed is unknown.</param>
     public IReadOnlyList<string> Avoided(ulong? seed) => seed is { } given
         ? Read().Find(fields => fields[0] == Seeds.Format(given) && fields[1] != Exhausted)?[2..] ?? []
-        : [.. Read().Select(fields => fields[1]).Reverse().TakeWhile(fingerprint => fingerprint != Exhausted).Distinct().Take(AvoidedMax)];
+        : [.. Read().Select(fields => fields[1]).Reverse().TakeWhile(fingerprint => fingerprint != Exhausted)
+            .Distinct().Take(AvoidedLinesMax)];
 
     /// <summary>Appends a hunt to the file, dropping the oldest records if there are too many.</summary>
     /// <param name="change">The planted bug; null if the hunt found no new one.</param>
@@ -37,7 +38,7 @@ internal sealed class LastHunts(LabCatalog catalog, string lab)
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-            File.WriteAllLines(_path, Read().Append(added).TakeLast(KeptMax).Select(fields => string.Join(' ', fields)));
+            File.WriteAllLines(_path, Read().Append(added).TakeLast(RecordsMax).Select(fields => string.Join(' ', fields)));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

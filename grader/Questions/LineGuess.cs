@@ -5,7 +5,7 @@ using Labs.Reporting;
 namespace Labs.Grader.Questions;
 
 /// <summary>A student's guess at the changed line in a <see cref="Hunt"/>, parsed leniently from what was typed.</summary>
-/// <param name="Path">The guessed file's path, as the submission lists it; null if there is a <paramref name="ErrorMessage"/>.</param>
+/// <param name="Path">The guessed file's path, as the submission lists it; null if there is an <paramref name="ErrorMessage"/>.</param>
 /// <param name="ErrorMessage">Null for a valid guess. Otherwise a message that tells the student why the text was not understood.</param>
 internal sealed partial record LineGuess(string? Path, int Line, string? ErrorMessage)
 {

@@ -34,6 +34,7 @@ internal static class Practice
             // Accepts "AC", "a, c" and "A and C" alike. Digits are kept so that they fail the range check: their indexes are negative.
             var letters = answer.ToUpperInvariant().Replace("AND", "", StringComparison.Ordinal).Where(char.IsLetterOrDigit);
             int[] chosen = [.. letters.Select(letter => letter - 'A').Distinct().Order()];
+            // A Read question asks which results a get may return. It is the only kind that can have several right options.
             bool allowsSeveral = question.Kind == QuestionKind.Read;
             if (chosen is [>= 0, ..] && chosen[^1] < question.Options.Count && (allowsSeveral || chosen.Length == 1)) return chosen;
             dialogue.Say($"Write {(allowsSeveral ? "one or more letters" : "a letter")} from A to {Question.Letter(question.Options.Count - 1)}, or ? to see the answer.");

@@ -8,7 +8,7 @@ namespace Labs.Grader.Questions;
 internal sealed partial record Question
 {
     // The number of characters that fit into a printed line of prose, and into a table row or an option. Both follow from the fonts and
-    // widths in sheet.liquid.
+    // widths in sheet.liquid, the template of the printed sheet, and must change with them.
     private const int ProseWidth = 120;
     private const int RowWidth = 102;
 
@@ -17,6 +17,7 @@ internal sealed partial record Question
     /// <summary>The sentences before the table.</summary>
     public required string Setting { get; init; }
 
+    /// <summary>The table. A row usually shows one event, but the sends of one request to several nodes share a row.</summary>
     public required IReadOnlyList<Row> Rows { get; init; }
 
     /// <summary>The sentences after the table, which end with the question.</summary>
@@ -27,10 +28,11 @@ internal sealed partial record Question
     /// <summary>The indexes of the right options, in ascending order.</summary>
     public required IReadOnlyList<int> Right { get; init; }
 
+    /// <summary>Why the answer is right; the student sees this only after answering.</summary>
     public required string Explanation { get; init; }
 
-    /// <summary>A hint on editing the plan (the list of steps) that replays the run; empty if there is none. Only the instructor's answer
-    /// key prints it.</summary>
+    /// <summary>A sentence for the instructor's answer key on how to edit the run's plan (its list of steps) to see the answer in a replay;
+    /// empty if there is none.</summary>
     public string PlanNote { get; init; } = "";
 
     /// <summary>The excerpts of the student's code that determine the answer.</summary>
@@ -52,20 +54,20 @@ internal sealed partial record Question
 
     public static char Letter(int option) => (char)('A' + option);
 
-    /// <summary>Whether the question is fit to print: it needs at most <paramref name="height"/> lines, shows few enough events, and has no
-    /// unprintable characters or escapes.</summary>
-    /// <remarks>The options of a <see cref="QuestionKind.Change"/> question quote source code, so they are exempt from the last
-    /// check.</remarks>
+    /// <summary>Whether the question needs at most <paramref name="height"/> printed lines, shows few enough events, and has no unprintable
+    /// characters or escapes.</summary>
+    /// <remarks>The options of a "which change was made?" question quote source code, so they may contain escapes.</remarks>
     public bool Fits(int height) => Height <= height && Rows.Sum(row => row.Events.Count) <= NodeHistory.EventsMax
         && !Rows.Select(row => row.Text).Concat(Kind == QuestionKind.Change ? [] : Options).Append(Prompt).Any(Unreadable().IsMatch);
 
-    // Counts the lines of a text after word wrapping. Non-ASCII characters count double, because they can be twice as wide, and an overlong
-    // word spills over several lines. "used" starts at -1 because the first word needs no space before it.
+    // Counts the lines of a text after word wrapping. Non-ASCII characters count double, because they can be twice as wide. An overlong
+    // word spills over several lines.
     private static int Count(string text, int width)
     {
+        // "used" is the filled width of the current line. It starts at -1 because the first word needs no space before it.
         var (lines, used) = (1, -1);
-        foreach (int word in text.Split(' ').Select(word => word.Sum(letter => char.IsAscii(letter) ? 1 : 2)))
-            (lines, used) = used + 1 + word <= width ? (lines, used + 1 + word) : (lines + 1 + (word / width), word % width);
+        foreach (int length in text.Split(' ').Select(word => word.Sum(letter => char.IsAscii(letter) ? 1 : 2)))
+            (lines, used) = used + 1 + length <= width ? (lines, used + 1 + length) : (lines + 1 + (length / width), length % width);
         return lines;
     }
 

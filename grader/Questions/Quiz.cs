@@ -5,18 +5,20 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Generates a two-page quiz from one student's own code, to test whether the student understands that code.</summary>
 /// <remarks>
-/// <para>The questions come from simulated runs, so the simulator also knows their answers. The first page asks about runs of the code as
-/// it is, such as what a server replies. The second page asks about bugs, which are usually planted by changing one line in a copy of the
-/// code. The copies are as untrusted as the submission, so they are compiled and run in the sandbox, too.</para>
-/// <para>This class collects the runs and bugs, and divides up the room on the pages. The classes in the folder <c>Kinds</c> write the
-/// questions. Each drafts candidates, rejects the unfair ones, and confirms the rest by replay.</para>
+/// <para>The questions come from simulated runs, so the simulator also knows their answers. There are three stages:</para>
+/// <para>1. The <i>survey</i> runs the unchanged code, and keeps the runs as raw material.</para>
+/// <para>2. The second page gets its questions about bugs. These are usually planted by changing one line in a copy of the code. The copies
+/// are as untrusted as the submission, so they are compiled and run in the sandbox, too.</para>
+/// <para>3. Questions about the survey's runs, such as what a server replies, fill the first page and any empty place on the second.</para>
+/// <para>The classes in the folder <c>Kinds</c> write the questions. Their <c>Make</c> methods return null if they find no fair question
+/// that fits the given height.</para>
 /// <para>The same code and seed must give the same questions on any machine. All choices come from one random generator, so the order of
 /// its uses matters. Work is limited by counts, not by time; only <see cref="QuizTrialRunner"/> has time limits, to stop code that
 /// hangs.</para>
 /// </remarks>
 internal sealed class Quiz
 {
-    // All heights are in printed lines, and must match the layout in sheet.liquid.
+    // All heights are in printed lines, and must match the layout in sheet.liquid, the template of the printed sheet.
     private const int PageHeight = 70;
     private const int HeadingHeight = 6;
 
@@ -27,10 +29,10 @@ internal sealed class Quiz
     private const int LongHeightMax = PageHeight / LongQuestions;
 
     // The survey stops after this many trials, or when the runs that it has kept add up to this many events.
-    private const int RunsMax = 48;
+    private const int SurveyTrialsMax = 48;
     private const int SurveyEventsMax = 40_000;
 
-    private const int SameKindMax = 3;
+    private const int QuestionsPerKindMax = 3;
 
     // A change costs about a second to compile and try. A quiz should cost less than grading the submission, so the number of changes to
     // try grows with the lab's estimated grading time, within these bounds.
@@ -41,12 +43,13 @@ internal sealed class Quiz
     private readonly QuizTrialRunner _runner;
     private readonly DeterministicRandom _random;
 
-    // The survey's runs of the unchanged code that have a complete trace. They are the raw material for questions.
+    // The survey's runs, without those that were so long that the trace has lost its beginning.
     private readonly List<QuizRun> _runs = [];
 
     private Quiz(QuizTrialRunner runner, ulong seed) => (_runner, _random) = (runner, new DeterministicRandom(seed));
 
     /// <summary>Makes the questions, in their order on the sheet. There may be too few to fill both pages.</summary>
+    /// <param name="runner">Runs trials in the sandbox. Its <c>Code.Job</c> is the student's unchanged code, compiled.</param>
     /// <param name="scenarios">The searches (randomized scenarios) from which the runs come.</param>
     /// <exception cref="InputException">No question can be made; the message says why.</exception>
     public static IReadOnlyList<Question> Make(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, ulong seed)
@@ -73,10 +76,13 @@ internal sealed class Quiz
     private List<QuizRun> Survey(IReadOnlyList<Scenario> scenarios)
     {
         List<QuizRun> failed = [];
-        for (int trial = 0; trial < scenarios.Count || (trial < RunsMax && _runs.Sum(run => run.Trace.Count) < SurveyEventsMax); trial++)
+        for (int trial = 0;
+            trial < scenarios.Count || (trial < SurveyTrialsMax && _runs.Sum(run => run.Trace.Count) < SurveyEventsMax);
+            trial++)
         {
             var scenario = scenarios[trial % scenarios.Count];
-            // A scenario that broke a rule of the lab is worth more runs, but an exception or an endless loop would only recur.
+            // Skip a scenario that has failed with an exception or an endless loop, which would only recur. A scenario that broke a safety
+            // or liveness rule of the lab (BreaksRule) is worth more runs.
             if (failed.Exists(run => run.Scenario == scenario && !run.BreaksRule)) continue;
             var run = _runner.RunNewTrial(_runner.Code.Job, scenario, (ulong)_random.NextInt64(), keepTrace: true);
             if (run.HasWholeTrace) _runs.Add(run);
@@ -86,37 +92,42 @@ internal sealed class Quiz
         return failed;
     }
 
-    // Makes at most one question of each of two kinds: "which change was made?" (change) and "which fault must be removed for the run to
-    // pass?" (fault). The fault question states its change, which would answer the change question, so they need different bugs. Planted
-    // bugs are sought only in the "passed" scenarios, which the student's code did not fail in the survey.
+    // Makes at most one change question ("which change was made?") and one fault question ("which fault must be removed for the run to
+    // pass?"). The fault question states its change, which would answer the change question, so they need different bugs. "chosen" has all
+    // scenarios of the quiz. Planted bugs are sought only in "passed", those that did not fail in the survey.
     private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<QuizRun> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
         var filter = new BugFilter(_runner, chosen, _random);
-        var (changes, faults) = (new ChangeQuestions(_runner, search, _random), new FaultQuestions(_runner, _runs, _random));
+        var (changeMaker, faultMaker) = (new ChangeQuestions(_runner, search, _random), new FaultQuestions(_runner, _runs, _random));
         // For the fault question, prefer a real bug in the student's code to a planted one.
-        var fault = failed.Where(run => run.BreaksRule)
-            .Select(run => faults.Make(Shrunk(new Bug(null, _runner.Code.Job, run)), LongHeightMax))
+        var faultQuestion = failed.Where(run => run.BreaksRule)
+            .Select(run => faultMaker.Make(Shrunk(new Bug(Change: null, _runner.Code.Job, run)), LongHeightMax))
             .FirstOrDefault(question => question is not null);
-        Question? change = null;
-        // The search is lazy, so IsUnrelated sees the questions that have been made so far.
+        Question? changeQuestion = null;
+        // For each change, Try compiles a copy and runs trials until one breaks a rule. It yields that bug, or else null. Try is lazy, so
+        // IsUnrelated sees the questions that have been made so far.
         foreach (var found in search.Try(IsUnrelated).Take(ChangesToTry()).OfType<Bug>())
         {
-            bool lacksOnlyFault = change is not null;
-            if (lacksOnlyFault && !faults.MayNeedFault(found)) continue;
+            // If only the fault question is missing, skip a bug that fails alike without faults, before paying for its shrinking.
+            bool lacksOnlyFault = changeQuestion is not null;
+            if (lacksOnlyFault && !faultMaker.MayNeedFault(found)) continue;
+            // Skip a bug that is too obvious: its run fails even with all steps removed, or it fails an earlier part of the lab.
             if (filter.FailsAtOnce(found) || !filter.PassesEarlierParts(found)) continue;
             var bug = Shrunk(found);
-            var faultOfBug = fault is null ? faults.Make(bug, LongHeightMax) : null;
-            if (faultOfBug is not null) fault = faultOfBug;
-            else change ??= changes.Make(bug, fault?.Change, LongHeightMax);
-            if (fault is not null && change is not null) break;
+            // The fault question gets the first pick of each bug. Its change must not be an option of the change question.
+            var newFaultQuestion = faultQuestion is null ? faultMaker.Make(bug, LongHeightMax) : null;
+            if (newFaultQuestion is not null) faultQuestion = newFaultQuestion;
+            else changeQuestion ??= changeMaker.Make(bug, faultQuestion?.Change, LongHeightMax);
+            if (faultQuestion is not null && changeQuestion is not null) break;
         }
 
-        return [.. new[] { change, fault }.OfType<Question>()];
+        return [.. new[] { changeQuestion, faultQuestion }.OfType<Question>()];
 
         // Whether no question so far has its bug in the same member as this change, or offers this change as an option.
         bool IsUnrelated(CodeChange other) =>
-            other.Member != fault?.Change?.Member && other.Member != change?.Change?.Member && change?.Options.Contains($"{other}") != true;
+            other.Member != faultQuestion?.Change?.Member && other.Member != changeQuestion?.Change?.Member
+            && changeQuestion?.Options.Contains($"{other}") != true;
     }
 
     private int ChangesToTry()
@@ -126,12 +137,15 @@ internal sealed class Quiz
         return Math.Clamp((int)gradeTime.TotalSeconds / GradeSecondsPerChange, ChangesMin, ChangesMax);
     }
 
+    // Shrinking replays the failing run with fewer and fewer steps and faults, and keeps a smaller run that still fails.
     private Bug Shrunk(Bug bug) => bug with { Failing = _runner.Shrink(bug.Job, bug.Failing) };
 
     // Makes questions about the unchanged code, to fill the first page and any place that the questions about bugs have left empty. The
     // kinds are tried round-robin, and a kind drops out once it yields no question or reaches its limit.
     private List<Question> AskAboutRuns(List<Question> aboutBugs)
     {
+        // NodeQuestions asks what a server replies, or with what state it restarts. SkipsLookUps rejects a reply that can be copied from an
+        // earlier row of the question's table. ReadQuestions asks which results a get may return.
         var nodes = new NodeQuestions(_runner, _runs, _random) { SkipsLookUps = true };
         var reads = new ReadQuestions(_runner, _runs, _random);
         var kinds = new Queue<QuestionKind>([QuestionKind.Read, QuestionKind.Restart, QuestionKind.Reply]);
@@ -141,7 +155,7 @@ internal sealed class Quiz
             int height = HeightForNext(questions);
             if ((kind == QuestionKind.Read ? reads.Make(height) : nodes.Make(kind, height)) is not { } question) continue;
             questions.Add(question);
-            if (questions.Count(other => other.Kind == kind) < SameKindMax) kinds.Enqueue(kind);
+            if (questions.Count(other => other.Kind == kind) < QuestionsPerKindMax) kinds.Enqueue(kind);
         }
 
         return questions;

@@ -10,9 +10,13 @@ namespace Labs.Grader.Questions;
 
 /// <summary>A mutation of one line of a student's code, such as <c>&lt;</c> to <c>&lt;=</c>, that a quiz or a bug hunt can plant as a
 /// bug.</summary>
-/// <remarks><see cref="MutationWalker"/> finds all possible mutations. Compiling and trying each is expensive, so
-/// <see cref="ListShuffled"/> drops those that would teach nothing about the protocol, and tends to put subtle ones first. It judges by
-/// syntax alone, so a change may still turn out to be harmless, or not compile.</remarks>
+/// <remarks>
+/// <para><see cref="MutationWalker"/> finds all possible mutations, each a span of the text and its replacement. Compiling and trying each
+/// is expensive, so <see cref="ListShuffled"/> drops those that would teach nothing about the protocol, and tends to put subtle ones first.
+/// It judges by syntax alone, so a change may still turn out to be harmless, or not compile.</para>
+/// <para>The framework's methods are recognized by name. <c>Handle</c> registers a request handler, <c>Start</c> starts a background
+/// activity, <c>Delay</c> waits, and <c>Show</c> adds a value to the diagram of a run.</para>
+/// </remarks>
 internal sealed class CodeChange
 {
     private const int LineLengthMax = 170;
@@ -72,14 +76,14 @@ internal sealed class CodeChange
 
     private string ReplacedText => _text.ToString(_mutation.Span);
 
-    // Whether the change removes a statement, moves the bound of a comparison, or keeps only a part of an expression, as "a && b" to "a"
-    // does. An empty replacement removes a "!", which inverts a condition and is not subtle.
+    // A change is subtle if it removes a statement, moves the bound of a comparison, or keeps only a part of an expression ("a && b"
+    // becomes "a"). The last test excludes an empty replacement, which removes a "!" and so inverts a condition.
     private bool IsSubtle => _mutation.Replacement == RemovedStatement
         || (ReplacedText, _mutation.Replacement) is ("<", "<=") or ("<=", "<") or (">", ">=") or (">=", ">")
         || (_mutation.Replacement.Length > 0 && ReplacedText.Contains(_mutation.Replacement, StringComparison.Ordinal));
 
     // Whether the change would break no rule of the protocol: the server would just throw at once, run at another speed, or report another
-    // state. INode.Show only adds a value to the diagram of a run.
+    // state. If the mutated node is a whole statement, the change removes that statement.
     private bool IsDull => _node.AncestorsAndSelf().Any(node => IsOutsideProtocol(node) || IsProbe(node))
         || (_node is ExpressionStatementSyntax statement && (IsIndispensable(statement) || IsCallOf(statement.Expression, "Show")));
 
@@ -126,8 +130,7 @@ internal sealed class CodeChange
         _ => false,
     };
 
-    // Whether the code would fail to compile, throw at once or spin without this statement. A constructor's assignment from a member
-    // access, such as "_term = saved.Term", does not count, so it may be removed.
+    // Whether the code would fail to compile, throw at once or spin without this statement.
     private static bool IsIndispensable(ExpressionStatementSyntax statement)
     {
         bool isInConstructor = statement.Parent?.Parent is ConstructorDeclarationSyntax;
@@ -135,6 +138,7 @@ internal sealed class CodeChange
         {
             InvocationExpressionSyntax call => IsCallOf(call, "Handle") || (isInConstructor && IsCallOf(call, "Start")),
             AssignmentExpressionSyntax { Left: DeclarationExpressionSyntax } => true, // var (term, vote) = saved;
+            // A constructor's assignments are needed, except one from a member access, such as "_term = saved.Term".
             AssignmentExpressionSyntax { Right: not MemberAccessExpressionSyntax } => isInConstructor, // _node = node;
             AwaitExpressionSyntax wait => IsCallOf(wait.Expression, "Delay"),
             _ => false,

@@ -13,6 +13,7 @@ namespace Labs.Grader.Questions;
 /// miss. Parsing outside the sandbox is safe, because the sandboxed compiler has already accepted the files.</remarks>
 internal sealed class SourceIndex
 {
+    // HandlerOf adds no further excerpt once it has this many lines.
     private const int LinesWanted = 30;
 
     private readonly HashSet<string> _types;
@@ -32,8 +33,9 @@ internal sealed class SourceIndex
 
     public bool Declares(string type) => _types.Contains(type);
 
-    /// <summary>Returns the <c>Handle</c> call that registers the handler for a request type, followed by the methods that it refers to,
-    /// breadth first. The result is empty if there is no such call.</summary>
+    /// <summary>Returns excerpts of the code that handles a type of request; empty if none is found.</summary>
+    /// <remarks>A student registers a handler with a call such as <c>node.Handle&lt;Vote, VoteReply&gt;(OnVote)</c>. That call comes first,
+    /// followed by the methods that it refers to, breadth first.</remarks>
     public IReadOnlyList<CodeLines> HandlerOf(string request)
     {
         var pending = new Queue<SyntaxNode>(_calls.Where(call => MutationWalker.MethodOf(call) == "Handle" && Handles(call, request)));

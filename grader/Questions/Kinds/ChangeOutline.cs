@@ -2,16 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A draft of the quiz question "which change was made?". Given the options, it picks the events for the table and writes the
-/// text.</summary>
-/// <remarks>The table follows one node up to the first point at which the changed code behaves differently from the student's. Ideally it
-/// shows the node's whole history. If that is incomplete or too long, it shows only the last events.</remarks>
+/// <summary>Picks the table of events and writes the text for the quiz question "which change was made?", once its options are
+/// known.</summary>
+/// <remarks>
+/// <para>The table follows one node up to the first point at which the changed code behaves differently from the student's. Ideally it
+/// shows the node's whole history since its latest start. If that is incomplete or too long, it shows only the last events.</para>
+/// <para>The difference is an output, such as a send or a save. <c>divergence.Seen</c> is the changed code's output, and
+/// <c>divergence.Expected</c> is that of the student's code. One of them is null if that code does nothing at this point.</para>
+/// </remarks>
 /// <param name="answer">The planted change.</param>
 /// <param name="failing">The run with that change.</param>
 /// <param name="divergence">The first difference between that run and the same run of the unchanged code.</param>
 internal sealed class ChangeOutline(StudentCode code, CodeChange answer, QuizRun failing, Divergence divergence)
 {
-    private const int LastEventsMin = 4;
+    // A partial table is shortened until it fits, but not below this many events.
+    private const int PartialTableEventsMin = 4;
 
     public CodeChange Answer => answer;
 
@@ -22,24 +27,27 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, QuizRun
     /// <summary>Returns the question with the longest table that lets it fit into <paramref name="height"/> printed lines; null if none
     /// does.</summary>
     public Question? BuildQuestion(CodeChange[] options, int height) =>
-        Tables().Select(table => Word(table, options)).FirstOrDefault(question => question.Fits(height));
+        Tables().Select(table => WriteQuestion(table, options)).FirstOrDefault(question => question.Fits(height));
 
-    // Lists the possible tables, best first: the whole history if it is complete, and then fewer and fewer of its last events.
+    // Lists the possible tables, best first: the whole history, and then fewer and fewer of its last events.
     private IEnumerable<Table> Tables()
     {
+        // A history is incomplete if the node knows something that no row shows, such as a snapshot's content.
         if (History.IsComplete) yield return new Table(History.Events, IsWholeHistory: true);
         // A partial table is fair only if the difference shows in the changed member. Otherwise the change may have done its harm before
         // the first row, where the student can't see it.
         if (!DiffersInChangedMember()) yield break;
         // The events of lower labs, which this lab builds on, would crowd out its own. Keep only those at the instant of the difference.
         var events = History.Events.Where(happened => happened.At == divergence.At || !IsOfLowerLab(happened)).ToList();
-        for (int count = NodeHistory.EventsMax; count >= LastEventsMin; count--)
+        for (int count = NodeHistory.EventsMax; count >= PartialTableEventsMin; count--)
             yield return new Table([.. events.TakeLast(count)], IsWholeHistory: false);
     }
 
-    private Question Word(Table table, CodeChange[] options)
+    private Question WriteQuestion(Table table, CodeChange[] options)
     {
+        // The describer puts events into words, and replaces node addresses with names such as "server 1".
         var wording = new RunDescriber(failing);
+        // LabIndex covers this lab's sources, and FullIndex also those of lower labs. Without lower labs, they are the same object.
         string lowerLabsNote = code.LabIndex == code.FullIndex ? "" : ", without most of the lower labs,";
         return new Question
         {
@@ -57,7 +65,6 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, QuizRun
         };
     }
 
-    // Seen is what the changed code does, and Expected is what the student's code does. Null means that this code does nothing.
     private string DescribeDifference(Table table, RunDescriber wording)
     {
         if (divergence.Seen is null)
@@ -67,7 +74,8 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, QuizRun
         return $"The last row is the first difference: instead, your own code {wording.DescribeEvent(divergence.Expected)}.";
     }
 
-    // Whether either of the two differing events was produced by, or called from, a line in the excerpt of the changed member.
+    // Whether either of the two differing events was produced by (Source), or called from (Caller), a line of the changed method,
+    // constructor or property. Of a long member, CodeLines.Of keeps only the lines around the change.
     private bool DiffersInChangedMember()
     {
         var member = CodeLines.Of(answer.Member, answer.Line);

@@ -5,14 +5,16 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Suggests distractors (wrong options) for the quiz question "which fault must be removed for this run to pass?". It borrows
 /// faults from other runs of the same scenario, and tends to put the plausible ones first.</summary>
-/// <remarks>A fault has one of two <i>forms</i>. It is either a step of its own, or is injected at a <i>point</i> within another step, as
-/// in "after the 1st save of server/2: crash server/2 for a moment". Faults with the same form as the answer come first, so that the form
-/// doesn't give the answer away.</remarks>
+/// <remarks>A test is a list of steps, and a fault has one of two <i>forms</i>. It is either a step of its own, or is injected at a
+/// <i>point</i> within another step. In "after the 1st save of server/2: crash server/2 for a moment", the part before the colon is the
+/// point, the rest is the <c>Action</c>, and the whole is the <c>Text</c>. Faults with the same form as the answer come first, so that the
+/// form doesn't give the answer away.</remarks>
 internal static class FaultCandidates
 {
     private const int CandidatesPerFormMax = 30;
 
-    // Within a form, the lowest rank comes first. A rank is a random number below the spread, plus the penalties.
+    // Within a form, the lowest rank comes first. A rank is a random number below the spread, plus the penalties. So a penalty below the
+    // spread only makes a later place likelier, while one that equals the spread puts a fault behind all that have no penalty.
     private const int RankSpread = 100;
     private const int OtherNodePenalty = 40;
     private const int IdleNodePenalty = RankSpread;
@@ -36,8 +38,8 @@ internal static class FaultCandidates
         return !isAtLaterPoint && !namesNodeTwice;
     }
 
-    // A fault is judged by the first node that it names. It is less plausible if the answer doesn't name that node, or if the node sends
-    // nothing in the failing run before the final repair, at which all faults end.
+    // A fault is judged by the first node that it names. It gets one penalty if the answer doesn't name that node. It gets another if the
+    // node is idle: it sends nothing in the failing run before the repair, the point at which the test ends all faults.
     private static int Penalty(PlanStep fault, QuizRun failing, PlanStep answer)
     {
         var senders = failing.Trace.TakeWhile(happened => !PlanEvents.IsRepair(happened))

@@ -17,7 +17,7 @@ internal sealed record RunRequest(BuiltSuite Suite, Deployment Deployment, Loade
     /// <summary>How the servers answer gets, as one of <see cref="Deployment.ReadModes"/>; null for the lab's default.</summary>
     public string? Reads { get; init; }
 
-    /// <summary>The read modes that the submission must support, or the run is refused.</summary>
+    /// <summary>The read modes that the submission must support; if it lacks one, the run is refused.</summary>
     /// <remarks>A comparison of several modes lists them all here, so that a missing mode is noticed before the first load test.</remarks>
     public IReadOnlyList<string> Required { get; init; } = [];
 }

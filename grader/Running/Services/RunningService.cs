@@ -10,14 +10,14 @@ namespace Labs.Grader.Running;
 /// <remarks>
 /// <para><c>labs run</c> runs a submission outside the simulator. Each server is a real process with a real disk and real connections, and
 /// all clients share one more process. The faults are kills, pauses and network cuts.</para>
-/// <para>Servers are identified by number (<see cref="ServerNumbers"/>). Besides the group's initial members, there may be <i>spares</i>,
-/// which can join the group later and are started on demand, and <i>coordinators</i>, such as a view service, which are never
-/// killed.</para>
-/// <para>In <c>Running</c>, <c>Nodes</c> has the code inside those processes, and <c>Services</c> controls them. There are three ways to
-/// run: <c>Loads</c> generates operations and faults, <c>Prompts</c> lets a user type them, and <c>Jobs</c> runs a batch job to its end.
-/// <c>Histories</c> reads and checks recorded operations, also for <c>labs history</c>.</para>
-/// <para>A change must preserve this: all members are thread-safe, because reports from the processes arrive on their own threads. The lock
-/// of <see cref="ServiceMonitor"/> guards the shared state.</para>
+/// <para>Servers are identified by number, from 0. First come the group's initial members. Then come the <i>spares</i>, which can join the
+/// group later and are started on demand. Last come the <i>coordinators</i>, such as a view service, which are never killed.</para>
+/// <para>A server's process is null while the server is down. A new process has <i>started</i> once it runs in its sandbox, and is
+/// <i>ready</i> once the student's constructors have returned. A process that ends by itself sets <see cref="Failure"/>.</para>
+/// <para>Each process sends reports, such as its status, which arrive on a thread of their own. So read or change the state of processes
+/// only under the lock <c>_monitor.Gate</c>. The lock is reentrant, and is released while waiting for the start or for a cut.</para>
+/// <para>The neighbouring folders hold the rest of <c>labs run</c>. <c>Nodes</c> has the code inside the processes. <c>Loads</c> generates
+/// operations and faults, <c>Prompts</c> lets a user type them, <c>Jobs</c> runs batch jobs, and <c>Histories</c> checks operations.</para>
 /// </remarks>
 internal sealed class RunningService : IRealServers, IDisposable
 {
@@ -30,8 +30,8 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>Starts all processes and waits until they are ready.</summary>
     /// <param name="print">Receives messages about the run, one line at a time.</param>
     /// <param name="printLeader">Receives a line of text about each new leader.</param>
-    /// <param name="ended">Receives the operations of a load test in batches, one call at a time. The second argument is whether the
-    /// load test has ended.</param>
+    /// <param name="ended">Receives the operations of a load test, in which the clients generate operations themselves. They come in
+    /// batches, one call at a time. The second argument is whether the load test has ended.</param>
     /// <exception cref="InputException">The submission can't run.</exception>
     public RunningService(
         RunRequest request,
@@ -51,6 +51,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         try
         {
             StartAll(disks, cancel);
+            // Require throws if the submission lacks the read mode. The clients' process reports what is missing before it is ready.
             foreach (string mode in request.Required) Clients.Require(mode);
         }
         catch
@@ -75,7 +76,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
-    // The number of servers including the spares, unless the submission can't add members and therefore doesn't see the spares.
+    // Spares count only if the submission supports the optional command that adds a member. Otherwise it is not even told of the spares.
     private int UsableServerCount => Clients.Missing.ContainsKey(CommandCall.Add) ? _request.Servers : _request.ServersAndSpares;
 
     /// <summary>The numbers of all servers, up or down, without the coordinators and the spares that have never run.</summary>
@@ -92,21 +93,21 @@ internal sealed class RunningService : IRealServers, IDisposable
     public IReadOnlyList<int> Leaders =>
         ServersWith(process => process is { IsReady: true, IsPaused: false, Status.IsLeader: true });
 
-    /// <inheritdoc/>
+    /// <summary>The last status that a server has reported; null while it starts or is down.</summary>
     public ServerStatus? StatusOf(int server)
     {
         lock (_monitor.Gate) return _servers.Processes[server]?.Status;
     }
 
-    /// <summary>Throws if a process has ended through the machine's fault, as when the operating system kills it, because the run then says
-    /// nothing about the submission.</summary>
+    /// <summary>Throws if a process has ended through the machine's fault, as when the operating system kills it.</summary>
+    /// <remarks>Such a run says nothing about the submission.</remarks>
     /// <exception cref="GraderException">The machine has ended a process.</exception>
     public void ThrowIfMachineFault()
     {
         if (_monitor.MachineFault is { } fault) throw new GraderException(fault);
     }
 
-    /// <summary>Returns the lines for the prompt's <c>status</c> command.</summary>
+    /// <summary>Returns the output of the user's <c>status</c> command: each server's state, and the members if they can change.</summary>
     public IReadOnlyList<string> Describe()
     {
         lock (_monitor.Gate)
@@ -122,7 +123,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate) return _servers.Processes[server] is not null;
     }
 
-    /// <summary>Finds a server by its number, or the coordinator by its name.</summary>
+    /// <summary>Turns what the user has typed, a server's number or a coordinator's name, into a server number.</summary>
     /// <exception cref="InputException">There is no such server.</exception>
     public int Find(string name) => _numbers.Find(name, UsableServerCount);
 
@@ -137,11 +138,11 @@ internal sealed class RunningService : IRealServers, IDisposable
             throw new InputException($"{_numbers.Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
         NodeProcess[] killed;
         lock (_monitor.Gate) killed = _servers.Kill(servers);
-        // Dispose waits for the process to exit, so it runs outside the lock.
+        // So far the processes have only been sent the signal. Dispose waits for them to exit, so it runs outside the lock.
         foreach (var process in killed) process.Dispose();
     }
 
-    /// <summary>Restarts servers from their disks.</summary>
+    /// <summary>Restarts servers from their disks, and doesn't wait until they are ready.</summary>
     /// <exception cref="InputException">A server is already up.</exception>
     public void Start(params IReadOnlyList<int> servers)
     {
@@ -193,10 +194,10 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>Drops all messages between two servers, in both directions. Earlier cuts stay in effect.</summary>
     public void Cut(int one, int other) => _network.Cut([(one, other)]);
 
-    /// <inheritdoc/>
+    /// <summary>Drops all messages between the servers of each pair, and restores all other links.</summary>
     public void CutOnly(IReadOnlyCollection<(int One, int Other)> pairs) => _network.Cut(pairs, endsOthers: true);
 
-    /// <summary>Drops all messages between these servers and all others, and among themselves.</summary>
+    /// <summary>Cuts each of these servers off from every other server and coordinator; clients still reach it.</summary>
     public void Isolate(params IReadOnlyList<int> servers) => _network.Cut(
         from server in servers
         from other in _numbers.All
@@ -226,7 +227,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate) Restore([.. _servers.EverStarted]);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Performs an operation with any idle client, and waits for the service's answer.</summary>
     public Task<Operation> AskAsync(Operation operation) => Clients.AskAsync(operation);
 
     public void Dispose()
@@ -234,6 +235,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         NodeProcess[] all;
         lock (_monitor.Gate)
         {
+            // From now on, reports are ignored, so the kills below don't count as failures.
             _monitor.IsOver = true;
             all = [.. _servers.Processes.Append(Clients.Process).OfType<NodeProcess>()];
             foreach (var process in all) process.Kill();
@@ -244,14 +246,15 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     // ---- Starting ------------------------------------------------------------------------------------------------------------
 
-    // Returns the settings that all processes have in common.
-    private static NodeConfig CreateSharedConfig(RunRequest request, string[] servers)
+    // Returns the settings that all processes have in common: the lab's suite, the submission's assemblies (Images), each address's port,
+    // and a new secret key for this run.
+    private static NodeConfig CreateSharedConfig(RunRequest request, string[] serverAddresses)
     {
         // If the members can change, add one client, which a load test uses for those changes alone.
-        var clients = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientMain.Address);
+        var clientAddresses = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientMain.Address);
         // Each server gets a port, and all clients share the last one.
-        var freePorts = LoopbackPorts.Find(servers.Length + 1);
-        var ports = servers.Zip(freePorts).Concat(clients.Select(client => (client, freePorts[^1]))).ToDictionary();
+        var freePorts = LoopbackPorts.Find(serverAddresses.Length + 1);
+        var ports = serverAddresses.Zip(freePorts).Concat(clientAddresses.Select(client => (client, freePorts[^1]))).ToDictionary();
         return new NodeConfig(request.Submission.Job.Suite, request.Submission.Job.Images, ports, NodeConfig.NewKey())
         {
             Options = new ServiceOptions(request.Servers, request.Reads),
@@ -272,12 +275,13 @@ internal sealed class RunningService : IRealServers, IDisposable
             WaitUntilReady(cancel);
             ThrowIfMachineFault();
             if (Failure is { } failure) throw new InputException(failure);
+            // From now on, the monitor prints each failure, because nothing throws it any more.
             _monitor.HasStarted = true;
         }
     }
 
-    // The wait also ends when a process fails. After a timeout, the submission is blamed only if every process got as far as running in its
-    // sandbox (HasStarted), so that only the loading and the constructors of the student's code remained (IsReady).
+    // Waits until all processes are ready, or one has failed. A timeout is blamed on the submission only if all processes have started,
+    // because then only the loading and the constructors of the student's code remained.
     private void WaitUntilReady(CancellationToken cancel)
     {
         var limit = TimeLimits.ServerStart;
@@ -293,6 +297,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         .Select(server => _servers.Processes[server]).Append(Clients.Process)
         .All(process => process is not null && predicate(process));
 
+    // Network cuts outlast a restart, so the new process is told which peers it must not reach.
     private void StartProcess(int server) => _servers.Start(server, _network.AddressesCutOff(server));
 
     // ---- States --------------------------------------------------------------------------------------------------------------
@@ -314,9 +319,9 @@ internal sealed class RunningService : IRealServers, IDisposable
             { Status: { } status } => PlainText.Line(status.Text),
             _ => "is up",
         };
-        // A removed server may never learn of its removal.
+        // The server's own status can't be relied on for this, because a removed server may never learn of its removal.
         if (!_numbers.IsCoordinator(server) && !Members.Contains(server)) state += "; it is not a member";
-        var others = _servers.EverStarted.Intersect(_network.CutOff(server)).Select(_numbers.Name).ToList();
-        return $"{_numbers.Name(server)} {state}{(others.Count == 0 ? "" : $"; it is cut off from {string.Join(", ", others)}")}";
+        var unreachable = _servers.EverStarted.Intersect(_network.CutOff(server)).Select(_numbers.Name).ToList();
+        return $"{_numbers.Name(server)} {state}{(unreachable.Count == 0 ? "" : $"; it is cut off from {string.Join(", ", unreachable)}")}";
     }
 }

@@ -6,16 +6,20 @@ namespace Labs.Grader.Running;
 /// <summary>Sends requests to the child process that runs all clients for <c>labs run</c>, and matches its reports to the callers that wait
 /// for them.</summary>
 /// <remarks>
-/// <para>A client has at most one request in progress, so the client's number identifies the request. During a load test, the clients
-/// generate operations themselves. No caller waits for those, and they go to <paramref name="ended"/>.</para>
+/// <para>A request is an <i>operation</i> for the history, such as a get, or a lab's own <i>command</i>, such as adding a member. A client
+/// has at most one request in progress, so the client's number identifies the request.</para>
+/// <para>During a load test, the clients generate operations themselves. No caller waits for those, so they are passed to <paramref
+/// name="ended"/>.</para>
 /// <para>If the process dies, the tasks of all waiting callers are cancelled. A new process is then started, unless the old one never
-/// became ready. Reports arrive on a background thread, so the state is guarded by <see cref="ServiceMonitor.Gate"/>.</para>
+/// became ready, that is, never got through the student's constructors. Reports arrive on a background thread, so the state is guarded by
+/// <see cref="ServiceMonitor.Gate"/>.</para>
 /// </remarks>
 /// <param name="count">The number of clients from which an idle one is chosen.</param>
 /// <param name="ended">Receives the operations of a load test in batches, which may be empty, one call at a time. The second argument is
 /// true if the load test has ended or the process has died.</param>
 internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonitor monitor, Action<IReadOnlyList<Operation>, bool> ended)
 {
+    // Both are keyed by the client's number. Their tasks are completed under the lock, so continuations must run asynchronously.
     private readonly Dictionary<long, TaskCompletionSource<Operation>> _pendingOperations = [];
     private readonly Dictionary<long, TaskCompletionSource<CommandReply>> _pendingCommands = [];
 
@@ -87,9 +91,11 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
         List<Operation> loadOperations = [];
         lock (monitor.Gate)
         {
+            // Ignore reports after the shutdown, and those of a process that has been replaced.
             if (monitor.IsOver || Process != process) return;
             if (report is null)
             {
+                // RecordFailure also disposes of the process.
                 monitor.RecordFailure("a client", process);
                 foreach (var answer in _pendingOperations.Values) answer.TrySetCanceled();
                 foreach (var call in _pendingCommands.Values) call.TrySetCanceled();
@@ -103,8 +109,9 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
             {
                 foreach (var operation in operations)
                 {
-                    // An awaited operation is reported without a return time only when the process is about to end. It stays pending, and
-                    // is cancelled above once the process has ended.
+                    // If no caller waits for this client, the operation belongs to a load test. Otherwise, answer the caller, provided that
+                    // the operation has returned. An awaited operation lacks a return time only if the process is about to end, and its
+                    // task is then cancelled above.
                     if (!_pendingOperations.TryGetValue(operation.Client, out var answer)) loadOperations.Add(operation);
                     else if (operation.Return is not null && _pendingOperations.Remove(operation.Client)) answer.SetResult(operation);
                 }
@@ -115,6 +122,7 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
             }
             else
             {
+                // The remaining reports are about the process itself, such as that it is ready, or what it has printed.
                 Missing = report.Missing ?? Missing;
                 monitor.ApplyReport("a client", process, report);
             }

@@ -20,14 +20,16 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>Like <see cref="Failure"/>, but only for ends that are the machine's fault rather than the submission's.</summary>
     public string? MachineFault { get; private set; }
 
-    /// <summary>Whether the service has finished starting. An earlier failure is not printed, because the start throws it
-    /// instead.</summary>
+    /// <summary>Whether the service has finished starting.</summary>
+    /// <remarks>Only later failures are printed. During the start, the service throws <see cref="Failure"/> as an exception
+    /// instead.</remarks>
     public bool HasStarted { get; set; }
 
     /// <summary>Whether the service has been shut down, so that further reports must be ignored.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>Applies a report to its process, and wakes the waiting threads.</summary>
+    /// <summary>Updates a process's state from its report, prints any output of the student's code, and wakes the waiting
+    /// threads.</summary>
     /// <param name="name">The process's name in messages, such as <c>server 1</c>.</param>
     public void ApplyReport(string name, NodeProcess process, NodeReport report)
     {
@@ -38,10 +40,11 @@ internal sealed class ServiceMonitor(Action<string> print)
     /// <summary>Records that a process has ended unexpectedly, disposes of it, and wakes the waiting threads.</summary>
     public void RecordFailure(string name, NodeProcess process)
     {
-        var (reason, isOfMachine) = process.Explain(name);
+        // Explain must be called before Dispose.
+        var (reason, isMachineFault) = process.Explain(name);
         process.Dispose();
         Failure ??= reason;
-        if (isOfMachine) MachineFault ??= reason;
+        if (isMachineFault) MachineFault ??= reason;
         if (HasStarted) print(reason);
         Monitor.PulseAll(Gate);
     }

@@ -21,8 +21,8 @@ internal sealed class ServiceNetwork(IReadOnlyList<string> addresses, IReadOnlyL
     public string[] AddressesCutOff(int server) => [.. CutOff(server).Select(other => addresses[other])];
 
     /// <summary>Drops all messages between the servers of each pair.</summary>
-    /// <remarks>The method waits, for at most <see cref="TimeLimits.Cut"/>, until the servers have confirmed the cuts, so that no later
-    /// message passes.</remarks>
+    /// <remarks>The method waits until the servers have confirmed the cuts, so that no later message passes. After <see
+    /// cref="TimeLimits.Cut"/>, it returns anyway, without an error.</remarks>
     /// <param name="endsOthers">Whether to restore all links that are not among the pairs.</param>
     public void Cut(IEnumerable<(int One, int Other)> pairs, bool endsOthers = false)
     {
@@ -30,6 +30,8 @@ internal sealed class ServiceNetwork(IReadOnlyList<string> addresses, IReadOnlyL
         {
             if (endsOthers) _cuts.Clear();
             foreach (var (one, other) in pairs) _cuts.UnionWith([(one, other), (other, one)]);
+            // Each list replaces the server's previous one. The server confirms it with a report, which updates process.CutOff. WaitUntil
+            // releases the lock, so that those reports can be applied.
             for (int i = 0; i < processes.Count; i++) processes[i]?.Send(new NodeOrder(CutOff: AddressesCutOff(i)));
             monitor.WaitUntil(
                 () => !Enumerable.Range(0, processes.Count).Any(IsConfirmationPending), TimeLimits.Cut, CancellationToken.None);

@@ -60,6 +60,7 @@ internal sealed class ServiceServers(
             if (report is null)
             {
                 _processes[server] = null;
+                // RecordFailure also disposes of the process.
                 monitor.RecordFailure(numbers.Name(server), process);
             }
             else if (report.Status is { } status)
@@ -68,6 +69,7 @@ internal sealed class ServiceServers(
             }
             else
             {
+                // The remaining reports are about the process itself, such as that it is ready, or what it has printed.
                 monitor.ApplyReport(numbers.Name(server), process, report);
             }
         }
@@ -75,7 +77,8 @@ internal sealed class ServiceServers(
 
     private void UpdateStatus(int server, NodeProcess process, ServerStatus status)
     {
-        // Print a line when a server becomes the leader, or a leader's text changes. A change of only its member list is not worth one.
+        // Print a line when a server becomes the leader, or when a leader's text, such as "leads in term 3", changes. A change of only its
+        // member list is not worth a line.
         bool isNewLeaderText = status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader);
         if (isNewLeaderText) printLeader($"{numbers.Name(server)} {PlainText.Line(status.Text)}");
         // A deposed leader may not know it yet, so only the highest term counts.
