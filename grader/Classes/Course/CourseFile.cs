@@ -8,8 +8,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Each row names the results folder of a <i>batch</i>, a run of <c>labs batch</c> that has graded one lab for the whole class. For
 /// example, <c>raft-b/results,9,Raft B</c> under the header <c>results,weight,name</c> says that a full score there adds 9 to the total.
-/// Only <c>results</c> is required. Without the column <c>weight</c>, each lab is worth its maximum points. The column <c>repeat</c> is for
-/// <see cref="RepeatedParts"/>.</para>
+/// Only <c>results</c> is required. Without the column <c>weight</c>, each lab is worth its maximum points. A "yes" under <c>repeat</c>
+/// silences the warning that a row counts the same part of a lab as an earlier row (<see cref="RepeatedParts"/>).</para>
 /// <para>The table is written by hand, and a misread weight would silently change the totals. So an ambiguous weight is refused, not
 /// guessed.</para>
 /// </remarks>
@@ -28,24 +28,27 @@ internal sealed class CourseFile
     private bool HasWeights => _columns.IndexOf("weight", "weights") is not null;
 
     /// <summary>Reads the course file, and the gradebook (the table of scores) in each results folder that it names.</summary>
-    /// <param name="problems">Collects the problems of all rows. They are thrown here if a row yields no lab; otherwise the caller must
-    /// throw them.</param>
+    /// <param name="problems">Collects the problems of all rows. If a row can't be read at all, this method throws them. Otherwise the
+    /// caller must throw them.</param>
     /// <exception cref="InputException">The file or one of the gradebooks can't be read.</exception>
     public static IReadOnlyList<CourseLab> Read(UserPath path, CourseProblems problems)
     {
+        // The header is the first row with the heading 'results'. A title above the header is skipped.
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("results") is not null)
             ?? throw new InputException($"{path} has no column 'results'; write results,weight in its first line, and one line for each lab");
         return new CourseFile(path, columns, problems).ReadLabs();
     }
 
+    // A percent sign is ignored, so '30%' is 30. Returns null if the cell is not a number, or is ambiguous, as '1,000' is.
     private static decimal? NumberIn(string cell) => PointsText.TryParse(cell.TrimEnd('%', ' '));
 
     private List<CourseLab> ReadLabs()
     {
-        // Refuse a table in which something would be overlooked, such as a lab above the header. A row with a single cell could be a title,
-        // so the lambda checks whether that cell names a results folder.
+        // Refuse a table in which something would be overlooked, such as a lab above the header. Any new column must be added to this list
+        // of headings. A lone cell above the header passes as a title, unless it names a results folder.
         TableValidator.Check(
-            _path.Shown, _columns, ["results", "weight", "name", RepeatedParts.Column], cell => new ResultsFolder(FolderAt(cell)).HasBatch);
+            _path.Shown, _columns, headings: ["results", "weight", "name", RepeatedParts.Column],
+            isEntry: cell => new ResultsFolder(FolderAt(cell)).HasBatch);
         TableRow[] rows = [.. _columns.Rows];
         if (rows.Length is 0 or > LabsMax)
             throw new InputException($"{_path} has {rows.Length:N0} labs; write 1 to {LabsMax} below its header");
@@ -55,6 +58,7 @@ internal sealed class CourseFile
         List<CourseLab> labs = [];
         foreach (var row in rows)
         {
+            // Try records an InputException as a problem, and returns null.
             if (_problems.Try(() => ReadLab(row)) is not { } lab) continue;
             if (labs.Exists(other => other.Name == lab.Name))
                 _problems.Add($"{_path}, line {row.Line}: {lab.Name} is listed twice; if that is right, add a column 'name' with different names");
@@ -88,13 +92,16 @@ internal sealed class CourseFile
     private CourseLab ReadLab(TableRow row)
     {
         var folder = FolderAt(_columns.Cell(row, "results"));
+        // Decode the folder's tables with the --encoding that its batch used, which may differ from the course file's.
         var results = new ResultsFolder(StoredOption.WithEncodingOf(folder));
         if (!results.HasBatch)
             throw Wrong(row, $"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
 
+        // Taking the lock throws if a batch is rewriting the folder.
         using var resultsLock = new ResultsLock(folder, isShared: true);
         decimal? weight = HasWeights ? WeightIn(row) : null;
         string name = PlainText.Line(_columns.Cell(row, "name"));
+        // The default name is that of the graded lab, such as 'raft', which the batch has recorded in its settings.
         return LabGradebook.Read(results, name.Length > 0 ? name : results.SettingsHistory[0].Lab, weight, _problems) with
         {
             LineNumber = row.Line,
@@ -122,9 +129,10 @@ internal sealed class CourseFile
         return weight;
     }
 
-    // Returns the cell after the weight if it seems to hold the weight's decimals, split off by a decimal comma; otherwise null. In
-    // 'lab1,12,5,', the weight may be 12.5, but the 5 could also be a name or a remark. So the digits are suspicious only if they are under
-    // 'repeat', or if the row has more cells than the header. Zeros are harmless, because they wouldn't change the weight.
+    // Returns the cell after the weight if it seems to hold the weight's decimals, split off by a decimal comma; otherwise null.
+    // In 'lab1,12,5,', the weight may be 12.5, but the 5 could also be a name or a remark. So the digits are suspicious only if they are
+    // under 'repeat', or if the row has more cells than the header (WeightIn has already refused extra cells that aren't empty). Zeros are
+    // harmless, because they wouldn't change the weight.
     private string? SplitOffDecimals(TableRow row)
     {
         if (_columns.Table.Separator != ',' || _columns.IndexOf("weight", "weights") is not { } column) return null;

@@ -8,6 +8,9 @@ namespace Labs.Grader.Classes;
 /// <para>Nothing is graded here. Each lab was graded by a <i>batch</i> (a run of <c>labs batch</c>), whose gradebook says what a student
 /// would get with each number of <i>shared late days</i>: penalty-free days that can be spent on any lab. This class matches the students
 /// across the gradebooks, spends their days where they help most, and adds up the weighted scores.</para>
+/// <para>A <see cref="LabScore"/> is one student's row in one gradebook. Its <see cref="LabScore.Scores"/> are indexed by the late days
+/// spent: [24, 27, 30] means 24 points with no day, and 30 with two. An empty list means that there is no final score, and
+/// <see cref="LabScore.Note"/> then says why.</para>
 /// <para>A change must preserve this: a total is either right or left empty. A student gets no total if a lab's score still needs a
 /// decision by the instructor, if a lab's gradebook has no row for the student, or if the learning platform (LMS) has a different score.
 /// But a lab from which the student is excused is just left out, and "no submission" counts as 0.</para>
@@ -31,7 +34,8 @@ internal sealed class CourseGradebook
         _lines = [.. MatchStudents().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
     }
 
-    /// <summary>The parts of labs that the totals count more than once, without the instructor having confirmed it.</summary>
+    /// <summary>The parts of a lab (such as part A) that several batches have graded, and that therefore count more than once.</summary>
+    /// <remarks>Repetitions that the instructor has confirmed are not listed.</remarks>
     public IReadOnlyList<RepeatedParts> Repeats { get; }
 
     /// <summary>The totals of the students who have a total.</summary>
@@ -46,8 +50,9 @@ internal sealed class CourseGradebook
             + $"Each has {Count(_lateDays, "shared late day")}.",
         .. _labs.SelectMany(lab => lab.Notes),
         .. _labs.SelectMany(lab => NameList.SentenceIfAny($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
-        .. NotesOnMissingLines(),
+        .. NotesOnMissingRows(),
         .. _lms?.Notes() ?? [],
+        // Warns of labs whose cutoff for late work keeps students from spending their late days.
         .. UnspendableDays.Notes(_labs, _lateDays),
         .. NameList.SentenceIfAny("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
         .. NameList.SentenceIfAny("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
@@ -65,7 +70,7 @@ internal sealed class CourseGradebook
         return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.EscapeFormula)));
     }
 
-    private IEnumerable<string> NotesOnMissingLines()
+    private IEnumerable<string> NotesOnMissingRows()
     {
         var lacking = _labs.Select((lab, i) => (Lab: lab, Names: NamesOf(line => line.Labs[i].Note == LabScore.Absent).ToList()))
             .Where(one => one.Names.Count > 0).ToList();
@@ -87,21 +92,24 @@ internal sealed class CourseGradebook
         .Select(score => $"In {lab.Name}, {score.OpenQuestion} Then resume the batch in {lab.Results?.Folder}.")
         .Distinct();
 
-    // Late days can raise a question that the batch didn't need to ask, as when an unreadable late attempt could become the best attempt.
-    // The question matters only if students have enough late days. A null OpenLateDays compares as false.
+    // A gradebook can hold a question for the instructor that matters only once late days are spent. For example, a late attempt can't be
+    // opened, but without its penalty it might be the best attempt. OpenLateDays is the number of days from which the answer matters. It is
+    // null if there is no question, and the comparison is then false.
     private bool HasOpenQuestion(LabScore score) => score.OpenLateDays <= _lateDays;
 
     private LabScore WithholdIfOpen(LabScore score) =>
         HasOpenQuestion(score) ? score with { Scores = [], Note = "unresolved with late days" } : score;
 
-    // The cells must be in the same order as the headings in Write.
+    // The cells must be in the same order as the headings in ToCsv.
     private string[] Cells(Line line) =>
     [
         line.Member.Numbers.Count > 0 ? line.Member.Numbers[0] : "",
         line.Member.Login, line.Member.Name, line.Member.Email, line.Member.Section,
         Text(line.Total), Text(line.MaxTotal), Text(line.Total * 100 / line.MaxTotal), Text(_lateDays - line.Days.Sum()),
+        // The column 'note'.
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
             .Select(lab => $"{lab.Second.Name}: {lab.First.Note}").Concat(Repeats.Select(repeat => repeat.Note))),
+        // Two columns for each lab: the score, and the late days spent on it.
         .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.ScoreWithLateDays(lab.Second)), Text(lab.Second)]),
         line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", _labs.Select((_, i) => ArithmeticTerm(line, i)).OfType<string>())}",
     ];
@@ -129,6 +137,7 @@ internal sealed class CourseGradebook
         {
             foreach (var score in lab.Scores)
             {
+                // A key includes the kind of id, so that a login can't match a student number.
                 string[] keys = [.. score.Member.Person.Ids.Select(id => $"{id.KindInWords} {id.Value}")];
                 var matches = keys.Where(studentById.ContainsKey).Select(key => studentById[key]).Distinct().ToList();
                 // The row is ambiguous if it matches several students, a student who already has a row in this lab, or a student whose
@@ -150,7 +159,8 @@ internal sealed class CourseGradebook
         return students;
     }
 
-    // Whether two rows differ in more than one kind of id. A login or an e-mail address may change during a course, but not both.
+    // Whether two rows disagree on more than one id. One difference is tolerated, because a login or an e-mail address may change during a
+    // course. A kind of id that either row lacks is not a difference.
     private static bool Contradicts(LabScore? known, LabScore score) => known is not null
         && known.Member.Person.Ids
             .Count(id => score.Member.Person.IdOf(id.Kind)?.Equals(id.Value, StringComparison.OrdinalIgnoreCase) == false) > 1;
@@ -162,7 +172,8 @@ internal sealed class CourseGradebook
         var withMostIds = scoresByLab.OfType<LabScore>().Reverse().MaxBy(score => score.Member.Person.Ids.Count)!;
         var member = withMostIds.Member;
         LabScore[] labs =
-            [.. scoresByLab.Select(score => score ?? new(member, Scores: [], MaxScore: 0, LabScore.Absent)).Select(WithholdIfOpen)];
+            [.. scoresByLab.Select(score => score ?? new(member, Scores: [], MaxScore: 0, Note: LabScore.Absent)).Select(WithholdIfOpen)];
+        // Apply takes over the LMS's excuses, and empties the scores that the LMS contradicts. It also collects the findings for Notes.
         if (_lms is not null) labs = _lms.Apply(member.Person, withMostIds.Name, labs);
 
         IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, Weighted)];
@@ -182,8 +193,9 @@ internal sealed class CourseGradebook
         return [.. score.Scores.Select(points => points * lab.Weight / score.MaxScore)];
     }
 
-    // One student's line of the totals. Labs and Days (the late days spent) are indexed like _labs. Total is null if it could be wrong, or
-    // if the student is excused from all labs with a weight.
+    // One student's line of the totals. Member holds the student's name, ids and section. Labs and Days (the late days spent) are indexed
+    // like _labs. Total is null if it could be wrong, or if the student is excused from all labs with a weight. MaxTotal is the sum of the
+    // weights of the labs from which the student is not excused.
     private sealed record Line(
         RosterStudent Member, string Name, LabScore[] Labs, IReadOnlyList<int> Days, decimal? Total, decimal MaxTotal);
 }
@@ -208,6 +220,7 @@ internal static class LateDays
             plans = [.. Enumerable.Range(0, usedMax + 1).Select(used => BestWith(used, plans, values))];
         }
 
+        // MaxBy returns the first of equal totals, which is the plan with the fewest days.
         return plans.MaxBy(plan => plan.Total)!.Spent;
     }
 

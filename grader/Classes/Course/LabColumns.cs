@@ -15,6 +15,7 @@ internal static class LabColumns
 {
     /// <summary>Returns the labs with their <see cref="CourseLab.Column"/> set. A lab whose column is not found gets a note
     /// instead.</summary>
+    /// <param name="sheet">The content of the grade file.</param>
     /// <param name="problems">Gets a problem if a lab has no column while an unmatched column excuses students. That column may be the
     /// lab's, and its excuses would then be lost.</param>
     /// <exception cref="InputException">A lab's column doesn't hold plain points.</exception>
@@ -23,6 +24,7 @@ internal static class LabColumns
         // A Moodle worksheet covers only one assignment, here the course total, so it has no columns for the labs.
         var columns = sheet is MoodleSheet ? [] : sheet.Assignments;
         CourseLab[] assigned = [.. labs.Select(lab => lab with { Column = ColumnOf(lab, columns) })];
+        // Check throws if a column shows something other than points.
         foreach (var column in assigned.Select(lab => lab.Column).OfType<GradeColumn>()) sheet.Check(gradeFile.Shown, column);
 
         string unmatchedLabs =
@@ -47,9 +49,10 @@ internal static class LabColumns
     private static GradeColumn? ColumnOf(CourseLab lab, IReadOnlyList<GradeColumn> columns)
     {
         string? filledHeading = lab.Results is null ? null : BatchInputs.FilledColumnIn(lab.Results.Folder);
-        // Formerly recognizes the column even if it has been renamed since.
+        // The batch has recorded the heading that it filled. FindByOldHeading allows for later edits of the assignment on the platform.
         if (filledHeading is not null && GradeColumn.FindByOldHeading(columns, filledHeading) is { } same) return same;
 
+        // Otherwise match the name, ignoring case, spaces and punctuation. A column with the Heading 'Raft (4711)' has the Name 'Raft'.
         string name = NameText.LettersAndDigits(lab.Name);
         var named =
             columns.Where(column => NameText.LettersAndDigits(column.Name) == name || NameText.LettersAndDigits(column.Heading) == name);

@@ -6,9 +6,12 @@ namespace Labs.Grader.Classes;
 /// <summary>Reads one lab's scores from the <see cref="Gradebook"/> that <c>labs batch</c> wrote, so that <c>labs course</c> can add them
 /// to the course totals.</summary>
 /// <remarks>
-/// <para>The gradebook lies in the batch's results folder, next to the detailed <i>result</i> of each submission. <see cref="LabScore"/>
-/// parses a single row. This class adds what concerns the whole lab, such as its maximum points and warnings for the instructor, and
-/// withholds <i>incomplete</i> grades, which were computed without the hidden scenarios.</para>
+/// <para>A <i>batch</i> (a run of <c>labs batch</c>) grades one lab for the whole class. Its results folder holds the gradebook, a CSV
+/// table with a row for each student, and the detailed <i>result</i> of each submission. A row has no result if, for example, the student
+/// handed in nothing. <i>Resuming</i> the batch rewrites the gradebook, and keeps the results.</para>
+/// <para><see cref="LabScore"/> parses a single row. This class adds what concerns the whole lab, such as its maximum points and warnings
+/// for the instructor. It also withholds <i>incomplete</i> grades, which were computed without the scenarios that are hidden from
+/// students.</para>
 /// <para>The folder may have been written by an older release of the grader, so newer columns and files may be missing.</para>
 /// </remarks>
 internal sealed class LabGradebook
@@ -34,6 +37,7 @@ internal sealed class LabGradebook
     public static CourseLab Read(ResultsFolder results, string name, decimal? weight, CourseProblems problems)
     {
         var path = results.Folder.Combine(ResultsLayout.GradebookName);
+        // The column 'with_late_days' has the scores with one free late day, with two, and so on. The totals can't do without it.
         var columns = File.Exists(path) ? NamedColumns.Find(Table.Read(path), head => head.IndexOf("with_late_days") is not null) : null;
         if (columns is null)
             throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
@@ -47,6 +51,7 @@ internal sealed class LabGradebook
 
     private CourseLab ToLab(string name, decimal? weight)
     {
+        // A row without a student is a submission whose author is unresolved.
         var withStudent = _columns.Rows.Where(row => LabScore.HasStudent(_columns, row));
         var withoutStudent = _columns.Rows.Where(row => !LabScore.HasStudent(_columns, row));
         LabScore[] scores = [.. withStudent.Select(ScoreIn)];
@@ -79,22 +84,26 @@ internal sealed class LabGradebook
         // The releases of the grader that produced the results.
         string[] releases =
             [.. _columns.Rows.Select(row => PlainText.Line(_columns.Cell(row, "framework"))).Except([""]).Order(ReleaseOrder.OldestFirst)];
-        var batches = _results.SettingsHistory;
+        // The history has an entry for each release and each version of the suite that has graded into this folder.
+        var history = _results.SettingsHistory;
         if (releases.Length > 1)
             yield return $"The results of {name} come from the releases {string.Join(" and ", releases)}.";
 
-        if (releases is [var release] && HasResultsOfSeveralSuites(release, batches))
+        if (releases is [var release] && HasResultsOfSeveralSuites(release, history))
             yield return $"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades them all with the current one.";
 
+        // The Inputs file has hashes of the roster and the gradebook's other inputs, by which Read notices changes. Releases before 1.4.0
+        // didn't write it.
         if (!File.Exists(ResultsLayout.PathOf(_results.Folder, ResultsLayout.Inputs)))
             yield return $"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.";
     }
 
-    // Whether the results come from several versions of the suite. Suites that differ only in their points count as the same suite.
-    private bool HasResultsOfSeveralSuites(string release, IReadOnlyList<BatchSettings> batches)
+    // Whether the results come from several versions of the suite. A suite's hash (settings.Suite) also covers its points, so different
+    // hashes prove nothing. HasSameReleaseAndCode compares the suites without their points.
+    private bool HasResultsOfSeveralSuites(string release, IReadOnlyList<BatchSettings> history)
     {
         var suites = _columns.Rows.Select(row => _columns.Cell(row, "suite_hash")).ToHashSet();
-        var used = batches.Where(settings => settings.Release == release && suites.Contains(settings.Suite)).ToList();
+        var used = history.Where(settings => settings.Release == release && suites.Contains(settings.Suite)).ToList();
         return !used.TrueForAll(settings => settings.HasSameReleaseAndCode(used[0]));
     }
 
@@ -136,9 +145,10 @@ internal sealed class LabGradebook
         if (score.IsExcused)
             return score;
 
-        // A row with a result says itself whether it is incomplete. A score without a result was set by the instructor. It takes its
-        // maximum from the lab's results, so it is incomplete if all of them are.
+        // A row with a result is incomplete if it has missing points. A row without a result has a maximum only if the instructor has set
+        // its score by hand. That maximum is taken from the lab's results, so the row is incomplete if all results are.
         bool isIncomplete = MissingPointsIn(row) is { } missing ? missing > 0 : score.MaxScore > 0 && AreAllResultsIncomplete;
+        // Without scores, the student gets no total.
         return isIncomplete ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;
     }
 

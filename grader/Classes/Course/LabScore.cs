@@ -10,10 +10,11 @@ namespace Labs.Grader.Classes;
 /// <para>"No submission" has the single score 0. An excused student has no scores, and the total leaves the lab out. Any other student
 /// without scores gets no total.</para>
 /// </remarks>
+/// <param name="Member">The student's name, ids and section, as the row gives them.</param>
 /// <param name="Scores">The final score, indexed by the number of late days spent. It ends where more days no longer help.</param>
 /// <param name="MaxScore">The maximum points; 0 if the row has no final score.</param>
-/// <param name="Note">Why there is no ordinary score, such as <see cref="GradeState.Excused"/>; otherwise empty. Code compares it with such
-/// constants, and the instructor sees it in the totals.</param>
+/// <param name="Note">Why there is no ordinary score, such as <see cref="GradeState.Excused"/>; otherwise empty. The instructor sees it in
+/// the totals. It also serves as the state, so replacing it changes <see cref="IsExcused"/>.</param>
 internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Scores, decimal MaxScore, string Note = "")
 {
     /// <summary>The <see cref="Note"/> for a student who has no row in the gradebook.</summary>
@@ -24,8 +25,9 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
     /// <summary>Whether the student doesn't have to do the lab.</summary>
     public bool IsExcused => Note == GradeState.Excused;
 
-    /// <summary>Whether a mark on the learning platform, such as N/A, has excused a student whose work has points. It is false for
-    /// untouched starter code, and for an excuse in the instructor's adjustments.</summary>
+    /// <summary>Whether a mark on the learning platform, such as N/A, has excused a student whose work has points.</summary>
+    /// <remarks>The mark may then not be meant as an excuse. An excuse that the instructor has entered in the lab's table of score
+    /// adjustments is deliberate, and doesn't count here.</remarks>
     public bool HasWorkDespiteMark { get; init; }
 
     /// <summary>The student's name, or else an id.</summary>
@@ -66,10 +68,14 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
         string submission = Cell("student").StartsWith($"{lab}-", StringComparison.OrdinalIgnoreCase)
             ? Cell("student")[(lab.Length + 1)..]
             : Cell("student");
-        var member = new RosterStudent(Ids.All(id => Cell(id).Length == 0) ? submission : Cell("login"), Cell("name"), Cell("email"), Cell("section"), Group: "")
+        var member = new RosterStudent(
+            Login: Ids.All(id => Cell(id).Length == 0) ? submission : Cell("login"),
+            Cell("name"), Cell("email"), Cell("section"), Group: "")
         {
             Numbers = Cell("id").Length == 0 ? [] : [Cell("id")],
         };
+
+        // 'score' has the points that the work earned. 'final_score' also includes the late penalty and the instructor's adjustments.
         if (Cell("final_score").Length == 0)
         {
             string note = StateOf(columns, row) is (GradeState.NoSubmission or GradeState.Excused) and var state ? state : "no final score";
@@ -80,6 +86,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             };
         }
 
+        // 'with_late_days' has the scores with one late day, with two, and so on, as in '27 | 30'.
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
         return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")))
         {
@@ -89,6 +96,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             OpenQuestion = PlainText.Line(columns.UnescapedCell(row, "open_question"), most: 2000),
         };
 
+        // UnescapedCell removes the apostrophe that guards against spreadsheet formulas. PlainText.Line makes the text safe to print.
         string Cell(string name) => PlainText.Line(columns.UnescapedCell(row, name));
 
         decimal Number(string text) => PointsText.TryParse(text) is >= 0 and var number

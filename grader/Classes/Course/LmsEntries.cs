@@ -8,12 +8,16 @@ namespace Labs.Grader.Classes;
 /// <para>After a lab's scores were uploaded, an assistant may excuse a student in the LMS, or enter another score. An excuse is normally
 /// accepted. But if two scores differ, only the instructor knows which is right. The score is then withheld, by emptying
 /// <see cref="LabScore.Scores"/>, so the student gets no total until both agree.</para>
+/// <para>A cell in a lab's column may hold a number, an excuse such as EX, or N/A (<see cref="GradeSheet.IsUnassigned"/>). Canvas writes
+/// N/A if an assignment is not assigned to the student. That may be an excuse, but the student may also have another section's copy of the
+/// assignment.</para>
 /// <para><see cref="Apply"/> collects its findings as a side effect, so call <see cref="Notes"/> after all students are done.</para>
 /// </remarks>
 /// <param name="file">The table of scores exported from the LMS.</param>
+/// <param name="labs">The labs of the course. Those without a <see cref="CourseLab.Column"/> in the file are not checked.</param>
 internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 {
-    private readonly List<(string Topic, string Student)> _remarks = [];
+    private readonly List<(string Topic, string Student)> _findings = [];
     private readonly HashSet<CourseLab> _contradicted = [];
 
     private string Lms => file.Sheet.Platform;
@@ -21,7 +25,8 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     /// <summary>Lists the findings so far, each with the students it concerns, and then says how to settle the contradictions.</summary>
     public IEnumerable<string> Notes() =>
     [
-        .. _remarks.GroupBy(remark => remark.Topic, remark => remark.Student).SelectMany(same => NameList.SentenceIfAny(same.Key, same)),
+        .. _findings.GroupBy(finding => finding.Topic, finding => finding.Student)
+            .SelectMany(same => NameList.SentenceIfAny(same.Key, same)),
         .. labs.Where(_contradicted.Contains).Select(HowToSettle),
     ];
 
@@ -40,23 +45,28 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             string[] cells = [.. rows.Select(row => PlainText.Line(row[column.Index]).Trim())];
             if (isCertain && cells.Any(cell => Excuses(cell, score))) return Excuse(lab, score, name);
 
-            // Before release 1.19.0, a gradebook took N/A for an excuse even if the student had handed in work. Such a gradebook must be
-            // rewritten. Changing the note ends the excuse, and so leaves the student without a total.
+            // Before release 1.19.0, a gradebook took N/A for an excuse even if the student had handed in work (HasWorkDespiteMark). Such a
+            // gradebook must be rewritten. IsExcused is derived from the note, so replacing the note ends the excuse, and leaves the
+            // student without a total.
             if (score.HasWorkDespiteMark && cells.Any(GradeSheet.IsUnassigned))
             {
-                _remarks.Add(($"No total until you run \"{lab.ResumeCommand}\", because N/A doesn't excuse a student with work", name));
+                _findings.Add(($"No total until you run \"{lab.ResumeCommand}\", because N/A doesn't excuse a student with work", name));
                 return score with { Note = "work despite N/A" };
             }
 
-            // There is nothing to compare if the column is about to be overwritten with the totals, or if there is no score yet.
+            // There is nothing to compare if the lab has no final score yet. Nor is there if the lab's column is the one that is about to
+            // be overwritten with the totals (file.Heading).
             bool isTotalsColumn = PlainText.Line(column.Heading) == file.Heading;
             bool isSettled = score.Scores.Count > 0 || score.IsExcused;
             if (isTotalsColumn || !isSettled) return score;
             if (cells.Any(GradeSheet.IsUnassigned) && !score.IsExcused)
-                _remarks.Add(($"The column '{HeadingOf(lab)}' has N/A for these students, but their work for {lab.Name} counts", name));
+                _findings.Add(($"The column '{HeadingOf(lab)}' has N/A for these students, but their work for {lab.Name} counts", name));
 
-            // A cell contradicts the score in two cases. It has a number that matches none of the labs which use this column (the weeks of
-            // a lab may share a column). Or it has an excuse that was not applied above, because the row may be another student's.
+            // A cell contradicts the score in two cases:
+            // - Its number matches none of the labs that use this column. A lab that is graded week by week counts as several labs, which
+            //   may share a column.
+            // - It has an excuse that was not applied above, because the row may be another student's. That doesn't matter if the student
+            //   is excused anyway, or if the instructor has set the score by hand (IsSet).
             var labsInColumn = labs.Zip(scores).Where(other => other.First.Column == column);
             string? contradictingCell = cells.FirstOrDefault(cell => cell.Any(char.IsDigit)
                 ? !labsInColumn.Any(other => Agrees(cell, other.First, other.Second))
@@ -67,8 +77,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 
     private static string HeadingOf(CourseLab lab) => PlainText.Line(lab.Column!.Heading);
 
-    // Whether a cell excuses the student. Marks such as EX always do. But Canvas also writes N/A for a student who has another section's
-    // copy of the assignment, so N/A is an excuse only if the student certainly handed in nothing.
+    // Whether a cell excuses the student. N/A does so only if the student certainly handed in nothing. The other marks always do.
     private static bool Excuses(string cell, LabScore score) =>
         GradeSheet.IsUnassigned(cell) ? score.Note == GradeState.NoSubmission : GradeSheet.IsExcused(cell);
 
@@ -76,10 +85,12 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     private static decimal ScaleOf(CourseLab lab, LabScore score) =>
         PointsText.TryParse(lab.Column!.PointsPossible) is > 0 and var possible && MaxOf(lab, score) > 0 ? possible / MaxOf(lab, score) : 1;
 
+    // A row without a final score, such as "no submission", has the maximum 0.
     private static decimal MaxOf(CourseLab lab, LabScore score) => score.MaxScore > 0 ? score.MaxScore : lab.MaxScore;
 
-    // Compares the cell with the score without shared late days, which is the score that was uploaded. Both have two decimals, and either
-    // may have been calculated from the other. So allow one rounding error, just over 0.005, on the coarser of the two scales.
+    // Compares the cell with the first of the Scores, which is the score without free late days, and the one that was uploaded. Both
+    // numbers have two decimals, and either may have been calculated from the other. So allow one rounding error, just over 0.005, on the
+    // coarser of the two scales.
     private static bool Agrees(string cell, CourseLab lab, LabScore score)
     {
         decimal scale = ScaleOf(lab, score);
@@ -91,7 +102,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     private LabScore Excuse(CourseLab lab, LabScore score, string name)
     {
         string topic = $"Excused from {lab.Name} by the column '{HeadingOf(lab)}'";
-        _remarks.Add((score.IsSet ? $"{topic}, but the score that you have set counts" : topic, name));
+        _findings.Add((score.IsSet ? $"{topic}, but the score that you have set counts" : topic, name));
         return score.IsSet ? score : new(score.Member, Scores: [], MaxScore: 0, GradeState.Excused);
     }
 
@@ -103,7 +114,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             : $"{Lms} has '{cell}'";
         string contradiction =
             $"{lmsSide}, but Labs has {(score.Note.Length > 0 ? $"'{score.Note}'" : PointsText.Format(score.Scores[0]))}";
-        _remarks.Add(($"No total, because the column '{HeadingOf(lab)}' contradicts the gradebook of {lab.Name}", $"{name} ({contradiction})"));
+        _findings.Add(($"No total, because the column '{HeadingOf(lab)}' contradicts the gradebook of {lab.Name}", $"{name} ({contradiction})"));
         _contradicted.Add(lab);
         return score with { Scores = [], Note = contradiction };
     }

@@ -17,13 +17,16 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
     /// <summary>The remark for the column <c>note</c> of the totals.</summary>
     public string Note => $"{Later.Name}: {What} again, after {Earlier.Name}";
 
+    // NameOf gives 'part A' or 'parts A and B'.
     private string What => Parts.Count == 0 ? "may count a part" : $"counts {PlainText.Line(GradedScope.NameOf(Parts))}";
 
     /// <summary>Finds the repetitions that the instructor has not confirmed. Lines with the weight 0 are ignored.</summary>
+    /// <param name="labs">The lines of the course file, in order.</param>
     public static IReadOnlyList<RepeatedParts> FindIn(IReadOnlyList<CourseLab> labs)
     {
         List<RepeatedParts> found = [];
-        // Group by the lab that was graded, such as 'raft', because the instructor gives each week's line a different name.
+        // Group by the lab that was graded, such as 'raft', which is recorded in the settings of each line's results folder. The line's own
+        // Name won't do, because the instructor gives each week a different name.
         foreach (var lines in labs.Where(line => line is { Weight: > 0, Results: not null })
             .GroupBy(line => line.Results!.SettingsHistory[0].Lab))
         {

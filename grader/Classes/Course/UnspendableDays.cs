@@ -2,9 +2,12 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Warns the instructor if a lab's deadline keeps students from spending their <i>shared late days</i>, the penalty-free days for
 /// the whole course.</summary>
-/// <remarks>A late day removes one day's penalty, but doesn't move the cutoff (<see cref="Deadline.DaysMax"/>), the last day on which work
-/// gets any points. So with the cutoff '0 days', a late student gets 0 and keeps all late days, although the instructor may have meant "no
-/// late work, except with late days".</remarks>
+/// <remarks>
+/// <para>A <see cref="Deadline"/> first allows <see cref="Deadline.FreeDays"/> without a penalty, and then charges its
+/// <see cref="Deadline.Cost"/>. Work that is more than <see cref="Deadline.DaysMax"/> days late, the <i>cutoff</i>, gets no points.</para>
+/// <para>A shared late day adds one free day, but doesn't move the cutoff. So with the cutoff '0 days', a late student gets 0 and keeps all
+/// late days, although the instructor may have meant "no late work, except with late days".</para>
+/// </remarks>
 internal static class UnspendableDays
 {
     private const string Fix = "to give no points once a student's late days are used up, write '100% a day' in the lab's --deadline, "
@@ -31,7 +34,8 @@ internal static class UnspendableDays
             from lab in labs
             from score in lab.Scores
             where lab.Deadline is { } deadline && score.DaysLate > deadline.DaysMax && score.DaysLate <= deadline.FreeDays + lateDays
-            // Skip scores that the instructor has set by hand, and those that late days do raise, which have several entries.
+            // Scores has an entry for each number of late days that helps, so a single entry means that late days change nothing. IsSet
+            // means that the instructor has set the score by hand.
             where score is { IsSet: false, Scores.Count: 1 }
             select $"{score.Name} in {lab.Name}";
         string[] notes =
@@ -42,7 +46,7 @@ internal static class UnspendableDays
         return notes.Length == 0 ? [] : [.. notes, $"Late days don't move a lab's last day; {Fix}."];
     }
 
-    // Whether the lab has a cutoff, and no day before the cutoff has a penalty that a late day could remove.
+    // Whether the lab has a cutoff, and no day up to the cutoff has a penalty that a late day could remove.
     private static bool IsBlocked(CourseLab lab) =>
         lab.Deadline is { DaysMax: { } lastDay } deadline && (deadline.Cost.Amount == 0 || lastDay <= deadline.FreeDays);
 

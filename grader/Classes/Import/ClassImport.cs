@@ -28,13 +28,15 @@ namespace Labs.Grader.Classes;
 /// <c>Matching</c> finds their authors. To support another platform, derive from <see cref="Platform"/>, add the class to
 /// <see cref="Platform.All"/>, and describe the platform in <c>grader/reference/downloads.md</c>.</para>
 /// </remarks>
+/// <param name="Listing">The submissions and the skipped entries, before the authors are matched with the roster.</param>
 internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing, Authorship Authorship)
 {
     /// <summary>The submissions to grade, sorted by name.</summary>
     public IReadOnlyList<ClassSubmission> Submissions => Authorship.Submissions;
 
-    /// <summary>Reads the download at <paramref name="path"/>. Nothing is written: the copies that grading needs are only
-    /// planned.</summary>
+    /// <summary>Reads the download at <paramref name="path"/>, without writing anything.</summary>
+    /// <param name="results">The results folder. Grading may need copies of submissions there, but the import only chooses their
+    /// paths.</param>
     /// <exception cref="InputException">The download can't be read, or a decision names an unknown student.</exception>
     public static ClassImport Read(UserPath path, ResultsLayout results, ImportSettings settings)
     {
@@ -49,6 +51,7 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     /// <summary>Lists what the instructor should check, such as skipped files. Questions that need an answer are not included.</summary>
     public IEnumerable<string> Warnings() =>
     [
+        // The skipped entries of the download and rows of the roster. Routine cases, such as hidden files, need no warning.
         .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(item => !item.IsRoutine)
             .GroupBy(item => item.Reason, item => item.Name)
             .Select(names => $"{NameList.JoinShortened(names)} {(names.Count() == 1 ? "is" : "are")} skipped: {names.Key}."),
@@ -80,8 +83,8 @@ internal sealed record ImportSettings
     public IReadOnlyList<EarlierName> EarlierNames { get; init; } = [];
 
     /// <summary>Finds the attempt to which a submission time that the instructor has entered by hand applies.</summary>
-    /// <remarks>It takes the submission's name and its versions' hashes. See
-    /// <see cref="OverrideTargetFinder.FindUnlessDefault"/>.</remarks>
+    /// <remarks>It takes the submission's name and its versions' hashes. It returns null if there is no such time, or if the time simply
+    /// goes to the version that counts by default.</remarks>
     public Func<string, IReadOnlyList<string>, OverrideTarget?> FindOverrideTarget { get; init; } = (_, _) => null;
 
     /// <summary>The platform that the download is from; null to detect it from the file names.</summary>
@@ -93,7 +96,8 @@ internal sealed record ImportSettings
     public CancellationToken Cancel { get; init; }
 
     /// <summary>Returns a copy with the <see cref="Lab"/> and the <see cref="Inspector"/> for the given lab.</summary>
-    /// <inheritdoc cref="SourceInspector"/>
+    /// <param name="withReference">The labs, among those that this lab builds on, for which the reference solution or a model replaces the
+    /// student's code.</param>
     public ImportSettings WithLab(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference) => this with
     {
         Lab = lab.Name,

@@ -3,9 +3,14 @@ using System.ComponentModel;
 namespace Labs.Grader.Classes;
 
 /// <summary>Works out from its Git history when the work in a student's clone was done, so that late penalties can be applied.</summary>
-/// <remarks>The time is the date of the earliest commit that has the graded files as they are now, so later commits that change only other
-/// files don't make the work late. If the graded files are not committed, or Git can't read the clone, the time is unknown. That is not an
-/// error: the returned <see cref="CloneState"/> has a note for the instructor instead.</remarks>
+/// <remarks>
+/// <para>The time is the date of the earliest commit that has the graded files (the <i>sources</i>) as they are now. So later commits that
+/// change only other files don't make the work late. <see cref="CloneHistory"/> groups the commits with the same sources into a
+/// <see cref="Snapshot"/>.</para>
+/// <para>If the sources are not committed, or Git can't read the clone, the time is unknown. That is not an error: the returned
+/// <see cref="CloneState"/> has a note for the instructor instead.</para>
+/// <para>Always run Git through <see cref="CloneGit"/>, which ignores the student's Git settings, because those can start programs.</para>
+/// </remarks>
 internal static class Clone
 {
     // The size of the file that tests for free disk space. It is larger than Git's index of a large repository.
@@ -18,7 +23,8 @@ internal static class Clone
     /// committed.</param>
     public static CloneState ReadHeadState(string folder, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
-        var unread = new CloneState(null, null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
+        var unread =
+            new CloneState(Commit: null, At: null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
         return Read(folder, unread, git => StateOf(git, paths, files));
     }
 
@@ -53,7 +59,7 @@ internal static class Clone
 
     private static CloneState StateOf(CloneGit git, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
-        // Git prints a line 'ID NAME' for each reference, with HEAD first.
+        // Git prints a line 'ID NAME' for each reference, with HEAD first. Run splits each line into words.
         string[][] references = git.Run(["show-ref", "--head"], mayFail: true);
         if (references is not [[var head, "HEAD"], ..])
             return new CloneState(null, null) { Note = "The clone has no commit checked out, or this version of Git can't read it, so its time is unknown." };
@@ -62,10 +68,15 @@ internal static class Clone
         var branches = references.Where(line => line.Length == 2).Select(line => new Branch(Tip: line[0], Reference: line[1]))
             .OrderBy(branch => branch.Reference.EndsWith("/HEAD", StringComparison.Ordinal)).ToList();
         var history = new CloneHistory(CommitGraph.Read(git, head, branches, paths));
+
+        // A branch has other work if its tip is not merged into HEAD, and has different sources. If the upstream branch is among these,
+        // someone has fetched new work without pulling it.
         var withOtherWork = branches.FindAll(branch => history.HasOtherWork(branch.Tip));
         string? upstream = withOtherWork.Count > 0 ? git.FindUpstream() : null;
         var state =
-            new CloneState(head, null) { History = history, Unpulled = withOtherWork.Find(branch => branch.Reference == upstream) };
+            new CloneState(head, At: null) { History = history, Unpulled = withOtherWork.Find(branch => branch.Reference == upstream) };
+
+        // history.Head is the snapshot of the checked-out commit. HasLab says whether a commit has C# files in the lab's graded folder.
         if (!IsCommitted(git, head, paths.Pathspecs(), files, isDatedByPaths: history.Head.EarliestCommit.HasLab))
             return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
 
@@ -86,11 +97,13 @@ internal static class Clone
         // ls-files reads the index. CloneGit uses a temporary index, which starts out empty, so load the commit into it.
         git.Run(["read-tree", head]);
 
-        // Usually the date comes from the history of the graded paths. The same content at another path then doesn't count, because it may
-        // be newer. But if the commit has no files of the lab at those paths, the date is the commit's own, and any path will do.
+        // Usually the date comes from the history of the graded paths. Then search only those paths, because the same content at another
+        // path may be newer. But if the commit has no files of the lab at those paths, the date is the commit's own, so search the whole
+        // commit.
         string[] searched = isDatedByPaths ? paths : [];
         // Each line is 'MODE BLOB STAGE PATH'.
         var blobs = git.Run(["ls-files", "--stage", "--", .. searched]).Select(entry => entry.ElementAtOrDefault(1) ?? "").ToHashSet();
+        // IdsOf computes a file's blob id in two ways: as it is, and with CRLF converted to LF. 'like' only selects the hash algorithm.
         if (!files.All(file => blobs.Overlaps(GitObject.IdsOf(file, like: head))))
             return false;
 
@@ -100,12 +113,15 @@ internal static class Clone
 }
 
 /// <summary>What Git says about one version of a student's sources, usually the version that is checked out.</summary>
+/// <remarks><see cref="Clone"/> leaves <see cref="Name"/>, <see cref="Decisions"/> and <see cref="Commits"/> unset. Its caller adds
+/// them.</remarks>
 /// <param name="Commit">The id of the commit; null if it is unknown.</param>
 /// <param name="At">The date of the earliest commit that has the graded sources; null if it is unknown.</param>
 internal sealed record CloneState(string? Commit, DateTimeOffset? At)
 {
     /// <summary>The state of a clone that changed after its sources were read, so that its commit may not be theirs.</summary>
-    public static readonly CloneState Changed = new(null, null) { Note = "The clone changed while it was read, so its time is unknown." };
+    public static readonly CloneState Changed =
+        new(Commit: null, At: null) { Note = "The clone changed while it was read, so its time is unknown." };
 
     /// <summary>The group of commits that have exactly these sources; null if the sources are not committed.</summary>
     public Snapshot? Snapshot { get; init; }
@@ -114,7 +130,7 @@ internal sealed record CloneState(string? Commit, DateTimeOffset? At)
     /// clone can't be read.</summary>
     public string? Name { get; init; }
 
-    /// <summary>The instructor's decisions about the commits that have these sources.</summary>
+    /// <summary>The instructor's rows in <c>decisions.csv</c> about the commits that have these sources.</summary>
     public IReadOnlyList<Decision> Decisions { get; init; } = [];
 
     /// <summary>The clone's history; null unless these are the checked-out sources of a clone that Git can read.</summary>

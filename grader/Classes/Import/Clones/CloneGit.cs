@@ -11,7 +11,7 @@ namespace Labs.Grader.Classes;
 /// tree are read in place. A change must not let the student's settings take effect.</remarks>
 internal sealed class CloneGit
 {
-    // Limits on what is taken from the clone's '.git'.
+    // The student also controls the number and size of the files in '.git'. Files beyond these limits are silently skipped.
     private const int ReferenceFilesMax = 10_000;
     private const int FileBytesMax = 16 * 1024 * 1024;
 
@@ -50,6 +50,7 @@ internal sealed class CloneGit
     public string? FindUpstream()
     {
         if (Run(["symbolic-ref", "--quiet", "--short", "HEAD"], mayFail: true) is not [[var branch]]) return null;
+        // For example, merge = 'refs/heads/main' and remote = 'origin' give 'refs/remotes/origin/main'.
         return Setting("merge")?.Replace("refs/heads/", $"refs/remotes/{Setting("remote")}/", StringComparison.Ordinal);
 
         string? Setting(string name)
@@ -66,6 +67,7 @@ internal sealed class CloneGit
     public List<GitCommit> Log(int count, string[] arguments)
     {
         List<GitCommit> commits = [];
+        // The format is: the revision from which Git reached the commit, its id, its tree, committer date, author date, and parents.
         string[] log = ["log", $"-{count}", "--date-order", "--no-show-signature", "--format=%S %H %T %cI %aI %P", .. arguments, "--"];
         foreach (string[] line in Run(log, mayFail: true))
         {
@@ -122,15 +124,16 @@ internal sealed class CloneGit
     // reference format. Returns the path of the clone's object folder.
     private static string CopyReferences(string folder, string scratch)
     {
-        // Usually '.git' is the Git folder. In a submodule or a linked worktree, it is a file with the text 'gitdir: PATH'. A worktree has
-        // its own HEAD, but shares the rest with the repository that its file 'commondir' names. Without that file, both folders are the
-        // same.
+        // Usually '.git' is the Git folder (gitDir). In a submodule or a linked worktree, it is a file with the text 'gitdir: PATH'.
         string gitDir = Path.GetFullPath(Path.Combine(folder, ".git"));
         if (File.Exists(gitDir))
             gitDir = Path.GetFullPath(Text(gitDir).Replace("gitdir:", "", StringComparison.Ordinal).Trim(), Path.GetFullPath(folder));
+        // A linked worktree has its own HEAD, but shares the rest with the repository that its file 'commondir' names. Without that file,
+        // Text returns "", so commonDir is gitDir.
         string commonDir = Path.GetFullPath(Text(Path.Combine(gitDir, "commondir")).Trim(), gitDir);
         bool isReftable = Directory.Exists(Path.Combine(commonDir, "reftable"));
-        // The reftable format stores HEAD in the table, so copying the shared table would give the commit of another worktree.
+        // Reftable is Git's binary alternative to one file per reference. It stores HEAD in the table, too. So refuse a linked worktree,
+        // for which the shared table would give the commit of another worktree.
         if (isReftable && File.Exists(Path.Combine(gitDir, "commondir"))) throw new IOException();
         Directory.CreateDirectory(Path.Combine(scratch, "refs"));
         var files = ((string[])["refs/heads", "refs/remotes", "reftable"]).Select(name => Path.Combine(commonDir, name))

@@ -9,11 +9,17 @@ namespace Labs.Grader.Classes;
 /// Monday.</para>
 /// <para>The <i>checked-out history</i> is HEAD and its ancestors. Other branches are included, too. They may have later work, or an
 /// earlier date for sources that were then squash-merged.</para>
+/// <para>A commit <i>has the lab</i> (<see cref="GitCommit.HasLab"/>) if it has C# files in the lab's folder. A commit without the lab has
+/// a unique fingerprint, and so a snapshot of its own. <see cref="GitCommit.At"/> is the committer date, and
+/// <see cref="GitCommit.WrittenAt"/> is the author date, which survives an amend or a rebase.</para>
 /// </remarks>
 internal sealed class CloneHistory
 {
-    // The order matters: HEAD, then its ancestors, and then the commits of other branches. In each part, a commit comes before its parents.
-    // The exception is GitCommit.Missing, the placeholder for unread ancestors of HEAD, which comes last. Every parent is in the list.
+    // The code relies on this order:
+    // 1. HEAD and its ancestors, each commit before its parents.
+    // 2. The commits of other branches, again each before its parents.
+    // 3. GitCommit.Missing, if the history is cut off. This placeholder is the parent of the commits at the cut (IsCut).
+    // Every parent of a commit is in the list.
     private readonly List<GitCommit> _commits;
     private readonly Dictionary<string, GitCommit> _byId;
     private readonly ILookup<string, GitCommit> _byFingerprint;
@@ -63,9 +69,10 @@ internal sealed class CloneHistory
         .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
     /// <summary>Lists the last snapshot of each period, and the snapshot at the tip of each unmerged branch.</summary>
-    /// <remarks>A period is a span with the same late penalty, such as one late day. A commit is the last of its period if one of its
-    /// children is in another period. So of two commits before the deadline and one after it, the second is listed. The checked-out history
-    /// and the other branches are examined separately.</remarks>
+    /// <remarks>These are the snapshots that are worth grading. A period is a span with the same late penalty, such as one late day, or all
+    /// time before the deadline. A commit is the last of its period if one of its children is in another period. So of two commits before
+    /// the deadline and one after it, the second is listed. A child on an unmerged branch doesn't end the period of a parent in the
+    /// checked-out history.</remarks>
     /// <param name="periodOf">Returns the period that a time falls into.</param>
     /// <param name="timeOf">Returns the submission time that counts for a snapshot, which the instructor may have overridden.</param>
     public IEnumerable<Snapshot> LastOfEachPeriod<TPeriod>(Func<DateTimeOffset, TPeriod> periodOf, Func<Snapshot, DateTimeOffset> timeOf)
@@ -74,8 +81,8 @@ internal sealed class CloneHistory
         var periodEnds =
             from child in _commits
             from parent in ParentsOf(child)
-            let areInSamePart = child.IsInHeadHistory == parent.IsInHeadHistory
-            where areInSamePart && !periodsById[child.Id].Equals(periodsById[parent.Id])
+            let areBothMergedOrUnmerged = child.IsInHeadHistory == parent.IsInHeadHistory
+            where areBothMergedOrUnmerged && !periodsById[child.Id].Equals(periodsById[parent.Id])
             select parent;
         return periodEnds.Select(SnapshotOf).Union(UnmergedTips);
 
@@ -120,23 +127,23 @@ internal sealed class CloneHistory
 
     public Snapshot SnapshotOf(GitCommit commit) => _snapshotByFingerprint[commit.Fingerprint];
 
-    // A snapshot is dated by its first commit, but Git's dates can be wrong. Returns another plausible time for the snapshot, or null if
+    // A snapshot is dated by its earliest commit, but Git's dates can be wrong. Returns another plausible time for the snapshot, or null if
     // there is no reason for doubt. 'latestChange' is the date of the latest change to the lab in that commit or its ancestors.
-    private static OtherTime? DoubtAbout(GitCommit first, DateTimeOffset latestChange)
+    private static OtherTime? DoubtAbout(GitCommit earliest, DateTimeOffset latestChange)
     {
         // The sources may already have been in the missing commits, so they could be of any age.
-        if (first.IsCut)
+        if (earliest.IsCut)
         {
             return new OtherTime(
                 DateTimeOffset.UnixEpoch, "the clone is shallow, so its sources may be older; run 'git fetch --unshallow' in it");
         }
 
         // A commit can't really be older than its ancestors.
-        if (latestChange > first.At)
+        if (latestChange > earliest.At)
             return new OtherTime(latestChange, $"that commit builds on one of {Moment.Format(latestChange)}");
 
-        var written = first.WrittenAt;
-        if (written < first.At)
+        var written = earliest.WrittenAt;
+        if (written < earliest.At)
             return new OtherTime(written, $"that commit was first made {Moment.Format(written)}, and then amended or rebased");
 
         return null;
@@ -148,8 +155,9 @@ internal sealed class CloneHistory
 
     private bool ChangesLab(GitCommit commit) => commit.HasLab && IntroducesSources(commit);
 
-    // Whether the checked-out history contains the sources of a branch's commit, as after a squash merge. The second condition covers a
-    // squash that the student has reverted since. HEAD's sources then have their old date again, so the branch would wrongly look like
+    // Whether a branch's commit seems to have been squash-merged: HEAD has its sources, or a later commit of the checked-out history does.
+    // The second case matters after a revert. Suppose HEAD has sources from Monday, a branch changes them on Tuesday, and the student
+    // squashes the branch on Wednesday and then reverts that. HEAD's snapshot is from Monday again, so the branch would wrongly look like
     // later work.
     private bool IsSquashMerged(GitCommit branchCommit) =>
         SnapshotOf(branchCommit) == Head
@@ -161,9 +169,9 @@ internal sealed class CloneHistory
     private Snapshot NewSnapshot(List<GitCommit> withSameSources, Dictionary<string, DateTimeOffset> latestChanges)
     {
         // Some commit always introduces the sources, unless the history is damaged and has a cycle.
-        var first = withSameSources.Where(IntroducesSources).MinBy(commit => commit.At) ?? withSameSources[^1];
+        var earliest = withSameSources.Where(IntroducesSources).MinBy(commit => commit.At) ?? withSameSources[^1];
         bool isInHeadHistory = withSameSources.Exists(commit => commit.IsInHeadHistory);
-        return new Snapshot(first, DoubtAbout(first, latestChanges[first.Id]), Branch: isInHeadHistory ? null : first.Branch);
+        return new Snapshot(earliest, DoubtAbout(earliest, latestChanges[earliest.Id]), Branch: isInHeadHistory ? null : earliest.Branch);
     }
 
     // Maps each commit's id to the latest date on which that commit or one of its ancestors changed the lab.
@@ -171,8 +179,8 @@ internal sealed class CloneHistory
     {
         Dictionary<string, DateTimeOffset> latest = [];
 
-        // Parents must be visited before their children. Reversing gives that order within each part of _commits, and the stable sort puts
-        // the checked-out history first, because the other branches build on it.
+        // Parents must be visited before their children. Reversing gives that order within the checked-out history, and within the other
+        // branches. The stable sort then puts the checked-out history first, because the other branches build on it.
         var parentsFirst = Enumerable.Reverse(_commits).OrderBy(commit => !commit.IsInHeadHistory);
         foreach (var commit in parentsFirst)
         {

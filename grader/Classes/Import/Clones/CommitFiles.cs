@@ -8,10 +8,11 @@ namespace Labs.Grader.Classes;
 /// out.</summary>
 /// <remarks>Contents are loaded lazily, in two groups: the files in the graded folders, and all others. Opening any file loads its whole
 /// group with a single Git process, so the other files usually cost nothing.</remarks>
-/// <param name="skeleton">The lab's starter code. A partial clone may lack a file's content, but if the file's blob id is that of a
-/// skeleton file, the content is known anyway.</param>
+/// <param name="skeleton">The lab's starter code. A partial clone (<c>git clone --filter</c>) may lack a file's content. But if the file's
+/// blob id is that of a skeleton file, the content is known anyway.</param>
 internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList<SourceFile> skeleton)
 {
+    // A group is held in memory as a whole, and the student controls its size.
     private const int GroupBytesMax = 64 * 1024 * 1024;
 
     // Git's file mode for a symbolic link.
@@ -26,7 +27,7 @@ internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList
             var contents = new Lazy<Dictionary<string, byte[]>>(() => Read(blobs));
             // If the clone lacks a blob, its length is unknown. Claim 1 byte, because an entry with the length 0 would never be opened.
             foreach (var blob in blobs)
-                yield return new SourceEntry(blob.Path, blob.Length ?? 1, blob.IsLink, () => Open(blob, contents.Value));
+                yield return new SourceEntry(blob.Path, blob.Length ?? 1, blob.IsLink, Open: () => Open(blob, contents.Value));
         }
     }
 
@@ -44,7 +45,8 @@ internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList
         }
     }
 
-    // Returns the contents by blob id. Blobs that are too large are left out, and so are missing blobs, whose null length fails the test.
+    // Returns the contents by blob id. It leaves out blobs above the size limit for a submission's file, and missing blobs, whose null
+    // length fails the comparison.
     private Dictionary<string, byte[]> Read(IEnumerable<Blob> blobs)
     {
         var wanted = blobs.Where(blob => blob.Length <= SubmissionSources.FileBytesMax).DistinctBy(blob => blob.Id).ToList();
@@ -69,6 +71,7 @@ internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList
     private MemoryStream Open(Blob blob, Dictionary<string, byte[]> contents)
     {
         byte[]? content = contents.GetValueOrDefault(blob.Id);
+        // IdsOf computes the blob ids that a file may have, with and without CRLF. 'like' only selects the hash algorithm.
         content ??= skeleton.FirstOrDefault(file => GitObject.IdsOf(file, like: blob.Id).Contains(blob.Id))?.Content;
         return new MemoryStream(content ?? throw new IOException($"the clone lacks {blob.Path}"));
     }

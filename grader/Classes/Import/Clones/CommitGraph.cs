@@ -12,6 +12,7 @@ namespace Labs.Grader.Classes;
 /// their place.</remarks>
 internal static class CommitGraph
 {
+    // Anything beyond these limits is not read. CommitsMax applies once to the history of HEAD, and once to all other branches together.
     private const int BranchesMax = 200;
     private const int CommitsMax = 2000;
 
@@ -37,6 +38,7 @@ internal static class CommitGraph
             commits.Add(WithFingerprints(commit, files[commit.Tree], paths) with { Parents = parents });
         }
 
+        // IsCut means that the placeholder is among the commit's parents.
         if (commits.Exists(commit => commit.IsCut)) commits.Add(GitCommit.Missing);
         return commits;
     }
@@ -47,7 +49,8 @@ internal static class CommitGraph
             .ToDictionary(branch => branch.Tip, branch => PlainText.Line(branch.Name, most: 100));
         if (names.Count == 0) return [];
 
-        // '^HEAD' excludes the checked-out history. A commit's Tip is the id of the branch tip from which Git reached it.
+        // '^ID' excludes the history of HEAD. A commit's Tip is the id of the branch tip from which Git reached it. Setting Branch is what
+        // makes IsInHeadHistory false.
         return git.Log(CommitsMax, ["--ignore-missing", .. names.Keys, $"^{head}"])
             .Select(commit => commit with { Branch = names.GetValueOrDefault(commit.Tip, commit.Tip) });
     }
@@ -56,6 +59,7 @@ internal static class CommitGraph
     // accepts many pairs, so one Git process serves all commits. Git skips a tree that the clone lacks.
     private static Dictionary<string, List<string>> FilesByTree(CloneGit git, string head, List<GitCommit> commits, GradedPaths paths)
     {
+        // The empty tree's id depends on the repository's hash algorithm, which IdOf infers from the length of 'like'.
         string emptyTree = GitObject.IdOf("tree", [], like: head);
         string pairs = string.Concat(commits.Select(commit => $"{emptyTree} {commit.Tree}\n").Distinct());
         Dictionary<string, List<string>> trees = [];
@@ -80,7 +84,8 @@ internal static class CommitGraph
 
     private static GitCommit WithFingerprints(GitCommit commit, List<string> files, GradedPaths paths)
     {
-        // The first folder is that of the graded lab. The other folders belong to the labs that it builds on.
+        // The first folder is that of the graded lab. The other folders belong to the labs that it builds on. Fingerprint covers all of
+        // them, and LabFingerprint only the first.
         var labFiles = files.FindAll(file => file.Contains(paths.Folders[0], StringComparison.OrdinalIgnoreCase));
         // If the lab's folder has no files, the lab may have been elsewhere at the time, and its sources are unknown. Use the commit's id
         // as the fingerprint, so that it matches no other commit.
