@@ -15,10 +15,14 @@ namespace Labs.Grader.Questions;
 internal static partial class FieldOptions
 {
     private const int ValueLengthMax = 170;
+
+    // Combine gives each field OptionsMax / count values, and offers their product. That equals OptionsMax only because 2 * 2 = 4, so
+    // change Combine along with these limits.
     private const int OptionsMax = 4;
     private const int FieldsMax = 2;
 
-    // A field's rank is a random number below the spread, plus its penalties. The lowest ranks are asked about.
+    // A field's rank is a random number below the spread, plus its penalties. The lowest ranks are asked about. A default value only makes
+    // a field less likely. ConstantPenalty exceeds the other two numbers together, so a field that varies always beats a constant one.
     private const int RankSpread = 100;
     private const int DefaultValuePenalty = 70;
     private const int ConstantPenalty = 200;
@@ -29,7 +33,7 @@ internal static partial class FieldOptions
 
     /// <summary>Makes the options; returns null if no field both varies at this node and can be deduced from the question.</summary>
     /// <param name="right">The record that is the right answer.</param>
-    /// <param name="near">The same node's records of this type in this run, the most tempting first.</param>
+    /// <param name="near">Records of this type from the node and run that the question is about, the most tempting first.</param>
     /// <param name="far">Records of this type from all nodes and runs.</param>
     /// <param name="shown">The text of the question's table. No option may have a string or a long number that is not in it.</param>
     /// <returns>The shuffled options, and the index of the right one.</returns>
@@ -37,6 +41,7 @@ internal static partial class FieldOptions
         string right, IEnumerable<string> near, IEnumerable<string> far, string shown, Random random)
     {
         var candidates = FindWrongValues(right, ValuesOf(near), ValuesOf(far), shown, random);
+        // Pick the fields by rank, and then put them back into the record's order.
         var fields = candidates.OrderBy(field => random.Next(RankSpread) + Penalty(field)).Take(FieldsMax)
             .OrderBy(field => right.IndexOf($"{field.Name}=", StringComparison.Ordinal))
             .ToList();
@@ -48,7 +53,7 @@ internal static partial class FieldOptions
     }
 
     // Lists the fields worth asking about, with their wrong values. A field qualifies only if its value can be deduced from the question,
-    // and if some other record has a different value for it.
+    // and if some other record has a different value for it. "near" and "far" map a field's name to its values in those records.
     private static IEnumerable<Field> FindWrongValues(
         string record, ILookup<string, string> near, ILookup<string, string> far, string shown, Random random)
     {
@@ -57,6 +62,7 @@ internal static partial class FieldOptions
             var (name, right) = (field.Name, field.Value);
             var isWrong = DiffersFrom(right);
             if (!CanBeKnown(right, shown) || !near[name].Concat(far[name]).Any(isWrong)) continue;
+            // The order sets the preference: believable values first, and among them the node's own, then altered ones, then the rest.
             var wrong = near[name].Concat(Altered(right, random)).Concat(far[name])
                 .Where(value => isWrong(value) && CanBeKnown(value, shown)).Distinct()
                 .OrderBy(value => !IsBelievable(value, right, shown)).ToList();
@@ -104,6 +110,7 @@ internal static partial class FieldOptions
         && !value.Contains("...", StringComparison.Ordinal)
         && Literal().Matches(value).All(part => CanBeWorkedOut(part.Value) || shown.Contains(part.Value, StringComparison.Ordinal));
 
+    // A literal string includes its quotes, so a length of 2 means the empty string.
     private static bool CanBeWorkedOut(string literal) => literal[0] == '"' ? literal.Length == 2 : literal.Length <= 3;
 
     // A quoted string, or a word that begins with a digit, such as 12 or 1.5.

@@ -6,13 +6,19 @@ namespace Labs.Grader.Questions;
 
 /// <summary>A point in a run at which a quiz can ask the student to predict a node's behavior: what the node replies, or which state it has
 /// on disk when it crashes.</summary>
-/// <remarks>The question shows a table of the node's events up to this point (its <see cref="NodeHistory"/>). Each subclass recognizes one
-/// kind of moment and words its question.</remarks>
+/// <remarks>
+/// <para>The question shows a table of the node's events from its latest start up to this point (its <see cref="NodeHistory"/>). Each
+/// subclass recognizes one kind of moment and words its question.</para>
+/// <para>A remote call has four kinds of events: the caller's <c>Send</c>, the receiver's <c>Receive</c> and <c>Reply</c>, and the caller's
+/// <c>Answer</c> when the reply arrives. They share a <c>Call</c> number. Many events can have the same virtual time (<c>At</c>), so only
+/// their <c>Id</c> gives their order.</para>
+/// </remarks>
 /// <param name="Last">The last event that the table shows.</param>
-/// <param name="Answer">The reply or the save whose content the student must predict.</param>
+/// <param name="Answer">The reply or the save whose content the student must predict. It is unrelated to <c>EventKind.Answer</c>.</param>
 /// <param name="End">The event that a replay must reach for the whole moment to occur again.</param>
 internal abstract record NodeMoment(QuizRun Run, TraceEvent Last, TraceEvent Answer, TraceEvent End)
 {
+    /// <summary>The fewest events that a question's table may show.</summary>
     public const int RowsMin = 4;
 
     // A history with more events than this won't fit into a table, even after its repeated calls have been left out.
@@ -26,10 +32,11 @@ internal abstract record NodeMoment(QuizRun Run, TraceEvent Last, TraceEvent Ans
     /// <summary>Lists a run's reply moments if the kind is <see cref="QuestionKind.Reply"/>, and otherwise its crash moments.</summary>
     public static IEnumerable<NodeMoment> FindIn(QuizRun run, QuestionKind kind)
     {
-        foreach (var node in run.Trace.Where(NodeHistory.IsVisible).GroupBy(happened => happened.Node))
+        // The visible events are a node's inputs (including its starts), outputs (including its saves), crashes and pauses.
+        foreach (var nodeEvents in run.Trace.Where(NodeHistory.IsVisible).GroupBy(happened => happened.Node))
         {
             List<TraceEvent> sinceStart = [];
-            foreach (var happened in node)
+            foreach (var happened in nodeEvents)
             {
                 if (happened.Event == EventKind.Start) sinceStart.Clear();
                 else sinceStart.Add(happened);
@@ -76,12 +83,13 @@ internal sealed record ReplyMoment(QuizRun Run, TraceEvent Input, TraceEvent Rep
     public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, QuizRun run)
     {
         if (sinceStart[^1] is not { Event: EventKind.Reply } reply) return null;
+        // An input is any event that makes the node's code run: a message, but also a timeout or the end of a pause, for example.
         var input = sinceStart.FindLast(happened => happened.HasRole(EventRoles.Input));
         if (input is not { Event: EventKind.Receive or EventKind.Answer }) return null;
         return input.At == reply.At ? new ReplyMoment(run, input, reply) : null;
     }
 
-    // The answer key must name the line that replies.
+    // The answer key must name the line of the student's code that replies (Source), which the trace doesn't always know.
     public override bool CanBeAsked(NodeHistory history) => Reply.Source is not null;
 
     public override (string Prompt, string Explanation)? ComposeTexts(IReadOnlyList<Row> rows)
@@ -103,8 +111,10 @@ internal sealed record CrashMoment(QuizRun Run, TraceEvent Save, TraceEvent Cras
     public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, QuizRun run)
     {
         if (sinceStart is not [.., var previous, { Event: EventKind.Crash } crash]) return null;
-        // A crash can interrupt running code, and the table hides saves. So the student can tell whether a save came before the crash only
-        // if the crash directly follows an output that the table shows, or if time has passed since the previous event.
+        // A crash can interrupt running code, and the table hides saves. So the student can tell whether a save came before the crash in
+        // only two cases:
+        // - The crash directly follows an output that the table shows. (Return is the end of a client's operation.)
+        // - Time has passed since the previous event.
         bool isAtKnownPlace = previous.Event is EventKind.Send or EventKind.Reply or EventKind.Return || previous.At < crash.At;
         var save = sinceStart.FindLast(happened => happened.Event == EventKind.Save);
         return isAtKnownPlace && save is not null ? new CrashMoment(run, save, crash) : null;
@@ -117,14 +127,17 @@ internal sealed record CrashMoment(QuizRun Run, TraceEvent Save, TraceEvent Cras
     public override (string Prompt, string Explanation)? ComposeTexts(IReadOnlyList<Row> rows)
     {
         int rowBeforeSave = LastRowWith(rows, happened => happened.Id < Save.Id && happened.At == Save.At);
-        bool followsOutputAtOnce = rows is [.., { Events: [.., var before] },
-            _] && before.At == Crash.At && before.HasRole(EventRoles.Output);
+        // The last row is the crash, so look at the row above it.
+        bool followsOutputAtOnce =
+            rows is [.., { Events: [.., var before] }, _] && before.At == Crash.At && before.HasRole(EventRoles.Output);
         string timing = followsOutputAtOnce ? $"The crash comes right after row {rows.Count - 1}, before the next statement. " : "";
         return (
             $"{timing}With what state does {NodeName} restart: what is in the {TypeOf(Save)} on its disk?",
             $"Only the last save survives. It is at {RunDescriber.FormatTime(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {AnswerText}.");
     }
 
+    // Source is the line that saves, and Caller, if known, is the line that called Source's method. The excerpts are the methods around
+    // these two lines, and the Load calls that read the state back.
     public override IEnumerable<CodeLines> LinesIn(SourceIndex code) =>
         [.. code.MemberAt(Save.Caller), .. code.MemberAt(Save.Source), .. code.LoadsOf(TypeOf(Save))];
 }

@@ -6,17 +6,24 @@ namespace Labs.Grader.Questions;
 /// <summary>Makes quiz questions that show everything that has happened to one server, and ask what the server replies next, or with which
 /// state it restarts after a crash.</summary>
 /// <remarks>
-/// <para>The candidates are the <see cref="NodeMoment"/>s of the given runs. A question's table is the server's <see cref="NodeHistory"/>,
-/// and its options are variants of the real reply or saved state (the <i>record</i>), made by <see cref="FieldOptions"/>.</para>
+/// <para>The candidates are the <see cref="NodeMoment"/>s of the given runs: the points at which a server replies or crashes. A moment's
+/// <c>Answer</c> is the trace event of the reply or of the last save, and its <c>AnswerText</c> is that event's <i>record</i>, such as
+/// <c>VoteReply(Term=3)</c>. The question's table is the server's <see cref="NodeHistory"/>, and its options are variants of the
+/// record.</para>
 /// <para>A question is fair only if the table and the student's code determine the answer. The answer could also depend on something that
 /// the table doesn't show, such as a random number, so each question is checked by replays before it is accepted.</para>
 /// </remarks>
 /// <param name="runs">Traced runs of the student's code.</param>
 internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRun> runs, Random random)
 {
+    // The number of moments that are tried for one question. The second limit keeps a common shape of answer from using them all up.
     private const int CandidatesMax = 200;
     private const int CandidatesOfShapeMax = 20;
+
+    // The range of the random ranks by which the shapes are shuffled. Adding it to a rank puts that shape after all others.
     private const int RankSpread = 100;
+
+    // The number of records from each run that may supply values for wrong options.
     private const int SimilarRecordsMax = 12;
 
     // Checking a test step that the table doesn't show costs a replay, so only the last few such steps are checked.
@@ -56,12 +63,14 @@ internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
         .OrderBy(shape => random.Next(RankSpread) + (IsOfThisLab(shape.Key) ? 0 : RankSpread))
         .SelectMany(shape => shape.OrderBy(_ => random.Next()).Take(CandidatesOfShapeMax));
 
+    // LabIndex covers this lab's sources, and FullIndex adds those of the labs below it. They are the same object if nothing is added.
     private bool IsOfThisLab(string shape) => Code.LabIndex.Declares(shape.Split('(')[0]) || Code.LabIndex == Code.FullIndex;
 
     // Applies the checks that need no replay, and builds the question. Returns null if the moment is unsuitable.
     private Question? Ask(NodeMoment moment, QuestionKind kind)
     {
         var history = moment.History(Code);
+        // The table must show all that the server knows (IsComplete), and the answer must not disclose a reference solution's data.
         if (!history.IsComplete || !Code.MayDisclose(moment.Answer) || !moment.CanBeAsked(history)) return null;
         if (history.Events.Count is < NodeMoment.RowsMin or > NodeHistory.EventsMax) return null;
         if (SkipsLookUps && kind == QuestionKind.Reply && IsLookUp(history)) return null;
@@ -78,12 +87,14 @@ internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
             Options = choice.Options,
             Right = [choice.Right],
             Explanation = texts.Explanation,
+            // For the answer key: excerpts of the student's code, and a replay without the steps and faults that follow the moment.
             Lines = WithoutOverlaps(moment.LinesIn(Code.FullIndex)),
             Run = moment.Run.WithDeviationsUntil(moment.End),
         };
     }
 
-    // If a node has never restarted and has only talked to clients, its reply just repeats what an earlier row has stored.
+    // If a node has never restarted and has only talked to clients, its reply just repeats what an earlier row has stored. Only a node's
+    // first start has the variant None.
     private static bool IsLookUp(NodeHistory history) => history.Events.All(happened => happened.Event == EventKind.Start
         ? happened.Variant == EventVariant.None
         : happened.Peer is null || TracedEvents.GroupOf(happened.Peer) == "client");
@@ -105,6 +116,7 @@ internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
     }
 
     // Lists distinct records of the answer's type. Those just before the answer come first, as they are the most tempting wrong options.
+    // For a reply, Type is the type of the request, TypeOf is that of the reply itself, and Content is a hash of the reply.
     private static IEnumerable<string> SimilarRecords(IEnumerable<TraceEvent> events, TraceEvent answer) => events
         .Where(happened => happened.Event == answer.Event && happened.Type == answer.Type)
         .Where(happened => NodeMoment.TypeOf(happened) == NodeMoment.TypeOf(answer))
@@ -113,16 +125,18 @@ internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
         .Take(SimilarRecordsMax)
         .Select(RunDescriber.PayloadText);
 
-    // Checks that the table determines the answer. First, a plain replay must reproduce both. Then the run is perturbed in ways that the
-    // student can't see: by removing one of the test steps that the table doesn't show, or by giving the nodes other random numbers. The
-    // table may no longer occur in such a run, but if it does, it must still lead to the same answer.
+    // Checks that the table determines the answer:
+    // 1. A plain replay must reproduce the table and the answer.
+    // 2. Further replays perturb the run in ways that the student can't see. Each omits one test step that the table doesn't show, or gives
+    //    the nodes other random numbers. The table may no longer occur in such a replay. If it does, it must lead to the same answer.
     private bool IsConfirmedByReplay(NodeMoment moment, QuestionKind kind)
     {
         var run = moment.Run.WithDeviationsUntil(moment.End);
         if (!AnswersIn(runner.Replay(Code.Job, run, keepTrace: true)).Contains(moment.AnswerText)) return false;
+        // A run's DeviationKeys name its steps, faults and delays. The With methods only make a request, which Replay then runs.
         var withoutSteps =
             moment.History(Code).HiddenSteps.TakeLast(HiddenStepsMax).Select(step => run.WithDeviations(run.DeviationKeys.Except([step])));
-        foreach (var request in withoutSteps.Append(run.WithRandomVariation(1)))
+        foreach (var request in withoutSteps.Append(run.WithRandomVariation(variation: 1)))
         {
             var replay = runner.Replay(Code.Job, request, keepTrace: true);
             // A replay without a trace confirms nothing.

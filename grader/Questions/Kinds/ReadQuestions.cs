@@ -4,8 +4,13 @@ using Labs.Simulation;
 namespace Labs.Grader.Questions;
 
 /// <summary>Makes quiz questions on linearizability: given all operations on one key, which results may the final get return?</summary>
-/// <remarks>The operations come from a passing run of the student's code, as a <see cref="KeyHistory"/>. But the answer depends only on the
-/// question's table: the linearizability checker decides each option, and several options may be right.</remarks>
+/// <remarks>
+/// <para>The operations come from a passing run of the student's code. Each completed get gives a <see cref="KeyHistory"/>: that
+/// <c>Get</c>, and the <c>Others</c> that were called on its key before it returned. Their calls and returns are the question's
+/// table.</para>
+/// <para>The answer depends only on that table, and not on the student's code. The linearizability checker (<c>KeyHistory.Allows</c>)
+/// decides each option, and several options may be right.</para>
+/// </remarks>
 /// <param name="runs">Traced runs of the student's code. Each is used for at most one question.</param>
 internal sealed class ReadQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRun> runs, Random random)
 {
@@ -20,6 +25,7 @@ internal sealed class ReadQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
     {
         // Most gets have only one possible result. To offset that, prefer gets with several results two times out of three.
         bool wantsSeveral = random.Next(3) > 0;
+        // HasRace requires a write that overlaps the get or another write, or whose outcome is unknown. Otherwise the answer is obvious.
         var drafts = runs.Where(run => run.Passes && !_askedRuns.Contains(run))
             .SelectMany(KeyHistory.FindIn, DraftOf).OfType<Draft>()
             .Where(draft => draft.Question.Fits(height) && draft.History.HasRace)
@@ -55,6 +61,7 @@ internal sealed class ReadQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
     {
         var actual = Seen(history);
         if (history.Others.Count(operation => !operation.IsRead) < 2 || !history.Allows(actual)) return null;
+        // States lists plausible results of the get, both right and wrong.
         var states = history.States().Append(actual).Distinct().OrderBy(_ => random.Next()).ToLookup(history.Allows);
         var (allowed, forbidden) = (states[true], states[false]);
         KeyState[] options = [.. allowed.Take(OptionsMax - 1).Concat(forbidden).Take(OptionsMax)];
@@ -62,7 +69,8 @@ internal sealed class ReadQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
         random.Shuffle(options);
 
         var end = history.Events[^1];
-        // The last reply that the client got before its get returned tells which of the student's handlers to print in the answer key.
+        // The answer key prints the handler that served the get. To find it, take the last reply that reached the client (an Answer event)
+        // before the get returned. A reply's Type is the type of its request.
         var lastReply = run.Trace.LastOrDefault(one => one.Id < end.Id && one.Node == end.Node && one.Event == EventKind.Answer);
         var question = new Question
         {
@@ -81,11 +89,12 @@ internal sealed class ReadQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRu
         return new Draft(run, history, question, options);
     }
 
-    // The answer key offers a replay of the run without the steps and faults that follow the get. That replay only has to show the same
-    // table, because the answer depends on nothing else.
+    // The answer key offers a replay of question.Run, from which WithDeviationsUntil has removed the steps and faults that follow the get.
+    // That replay only has to show the same table, because the answer depends on nothing else.
     private bool IsConfirmedByReplay(Question question) => KeyHistory.FindIn(runner.Replay(runner.Code.Job, question.Run, keepTrace: true))
         .Any(history => history.Events.Select(history.Describe).SequenceEqual(question.Rows.Select(row => row.Text)));
 
+    // Options holds the results that the question's options describe, in the same order. Question.Right holds indexes into both.
     private sealed record Draft(QuizRun Source, KeyHistory History, Question Question, KeyState[] Options)
     {
         public bool HasSeveralAnswers => Question.Right.Count > 1;

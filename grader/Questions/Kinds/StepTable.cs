@@ -15,7 +15,8 @@ internal sealed partial class StepTable
 
     public StepTable(QuizRun run, RunDescriber wording)
     {
-        // The story's last sentence is the failure, which the question states separately. Event is 0 if a sentence has no trace event.
+        // The story's last sentence is the failure, which the question states separately. A story's sentence holds only the id of its trace
+        // event, or 0 if it has none. Index.Find turns the id into the event.
         _sentences =
         [
             .. Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => sentence.Event > 0)
@@ -24,6 +25,7 @@ internal sealed partial class StepTable
         ];
         int repair = _sentences.FindIndex(sentence => PlanEvents.IsRepair(sentence.Event));
         EndsWithRepair = repair >= 0;
+        // A row calls a node by its name ("server 1") instead of its address ("raft/1"). PlainText.Line makes the text safe to print.
         Rows =
         [
             .. _sentences.Take(EndsWithRepair ? repair + 1 : _sentences.Count)
@@ -51,7 +53,8 @@ internal sealed partial class StepTable
         // A step may end with a reference to another step, but the student sees only row numbers. So "of step 7" becomes, say, "of row 3".
         if (PlanEvents.StepStartedBy(happened) is { } step)
             return StepReference().Replace(step.Text, other => $"of row {RowOf(other.Groups["step"].Value)}");
-        // The disk is empty only because the node has saved nothing. "Restarts with an empty disk" would read like an additional fault.
+        // WithEmptyDisk marks the restart of a node that has saved nothing. The story's "restarts with an empty disk" would read like an
+        // additional fault.
         return happened.Variant == EventVariant.WithEmptyDisk ? $"{happened.Node} restarts" : sentence;
     }
 

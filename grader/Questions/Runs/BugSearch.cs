@@ -8,11 +8,12 @@ namespace Labs.Grader.Questions;
 /// <param name="scenarios">The scenarios to run. The unchanged code must have passed them.</param>
 internal sealed class BugSearch(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, Random random)
 {
-    // The budget for one change. A change that uses it up without a failure is harmless, or too hard to expose.
+    // The budget for one change, in trials and in simulated events. A change that uses up either without a failure is harmless, or too hard
+    // to expose. BugFilter has the same limits, so change both together.
     private const int TrialsMax = 50;
     private const int EventsMax = 50_000;
 
-    // A longer run is too slow to shrink, and too long to read.
+    // A failing run with more events is too slow to shrink (to reduce to the steps that the failure needs), and too long to read.
     private const int RunEventsMax = 20_000;
 
     private readonly Dictionary<CodeChange, WorkerJob?> _compiled = [];
@@ -33,7 +34,7 @@ internal sealed class BugSearch(QuizTrialRunner runner, IReadOnlyList<Scenario> 
         _compiled.TryGetValue(change, out var job) ? job : _compiled[change] = runner.Compile(change);
 
     // Runs the scenarios round-robin, and applies the budget of events only once each has had a trial. The first failure ends the search,
-    // even if it is unusable, such as an exception or a very long run.
+    // even if it is unusable. A usable failure is short, and violates safety or liveness (BreaksRule), unlike a mere exception.
     private Bug? Find(CodeChange change)
     {
         if (Compile(change) is not { } job) return null;
@@ -54,6 +55,7 @@ internal sealed class BugSearch(QuizTrialRunner runner, IReadOnlyList<Scenario> 
 /// <param name="Job">The compiled code that contains the bug.</param>
 internal sealed record Bug(CodeChange? Change, WorkerJob Job, QuizRun Failing)
 {
+    /// <summary>Runs the code with the bug again, with all steps and delays of the failing run except one fault.</summary>
     public QuizRun ReplayWithout(FaultStep fault, QuizTrialRunner runner) =>
         runner.Replay(Job, Failing.WithDeviations(Failing.DeviationKeys.Except([fault.Key])));
 }

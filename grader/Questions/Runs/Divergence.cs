@@ -5,9 +5,9 @@ namespace Labs.Grader.Questions;
 
 /// <summary>The point at which a planted bug first shows: the first difference between a run of the student's code and the same run of a
 /// changed copy.</summary>
-/// <remarks>Runs are deterministic, so the two traces agree until the change has an effect. Only events that are visible from outside a
-/// node are compared (see <see cref="NodeHistory.IsVisible"/>), and the difference must be a node's output, such as a send or a save. At
-/// least one of <paramref name="Expected"/> and <paramref name="Seen"/> is not null.</remarks>
+/// <remarks>Runs are deterministic, so the two traces agree until the change has an effect. Only <i>visible</i> events are compared: a
+/// node's inputs, outputs, crashes and pauses. The difference must be an output, such as a send or a save. At least one of
+/// <paramref name="Expected"/> and <paramref name="Seen"/> is not null.</remarks>
 /// <param name="Expected">The output of the student's code; null if the changed code produces an extra output.</param>
 /// <param name="Seen">The output of the changed code; null if the changed code omits an output.</param>
 /// <param name="Before">The same node's last visible event before the difference, in the changed run.</param>
@@ -32,7 +32,7 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
             changedEvents.ElementAtOrDefault(prefixLength),
             runningNode: changedEvents.ElementAtOrDefault(prefixLength - 1)?.Node);
         if ((AsOutput(seen) ?? AsOutput(expected)) is not { } first) return null;
-        // If the changed run was over by then, the node has not omitted the output. It just had no chance to produce it.
+        // If the changed run had ended by then (at its VirtualTime), the node has not omitted the output, but had no chance to act.
         if (prefixLength == changedEvents.Count && first.At >= changed.Result.Run.VirtualTime) return null;
         var before = changedEvents.Take(prefixLength).LastOrDefault(happened => happened.Node == first.Node);
         return before is null ? null : new Divergence(AsOutput(expected), AsOutput(seen), before);
@@ -55,11 +55,12 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         _ => $"{wording.DescribeEvent(Seen)}. The unchanged code {wording.DescribeEvent(Expected)}.",
     };
 
-    // Given the first pair of events that don't match, decides whether an event was replaced, added or omitted. If both have the same node
-    // and time, one replaces the other. Otherwise only the earlier event is the difference, and the later one is returned as null. For
-    // example, if the changed code omits a reply at 5 ms, that reply is paired with whatever comes next, such as a message at 9 ms.
-    // If different nodes have the events at the same time, the changed run's event counts as the earlier one only if it is a further output
-    // of runningNode, the node of the last event on which the runs agree.
+    // Given the first pair of events that don't match, decides whether an event was replaced, added or omitted. The two may be unrelated:
+    // if the changed code omits a reply at 5 ms, that reply is paired with whatever comes next, such as a message at 9 ms.
+    // - Same node and time: one event replaces the other, so both are returned.
+    // - Different times: only the earlier event is the difference, and the later one is returned as null.
+    // - Same time at different nodes: "seen" counts as the earlier event only if it is a further output of runningNode, the node of the
+    //   last event on which the runs agree.
     private static (TraceEvent? Expected, TraceEvent? Seen) KeepEarlier(TraceEvent? expected, TraceEvent? seen, string? runningNode)
     {
         if (expected is null || seen is null || (expected.Node, expected.At) == (seen.Node, seen.At)) return (expected, seen);
@@ -67,10 +68,10 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         return isSeenFirst ? (null, seen) : (expected, null);
     }
 
-    private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && happened.HasRole(EventRoles.Output)
-        ? happened
-        : null;
+    private static TraceEvent? AsOutput(TraceEvent? happened) =>
+        happened is not null && happened.HasRole(EventRoles.Output) ? happened : null;
 
+    // Value is the message or the saved state, as text. An event without one is compared by its description (Text).
     private static (TimeSpan, string, EventKind, EventVariant, string?, string) ComparisonKey(TraceEvent one) =>
         (one.At, one.Node, one.Event, one.Variant, one.Peer, one.Value ?? one.Text);
 

@@ -11,6 +11,8 @@ namespace Labs.Grader.Questions;
 /// leaves out repetitive calls (<see cref="RedundantCalls"/>), and events that would reveal a reference solution's data.</para>
 /// <para>The node may know something that no row shows. So check <see cref="IsComplete"/> before presenting the table as the whole
 /// history.</para>
+/// <para>A remote call has a <c>Send</c> event at the caller, a <c>Receive</c> and a <c>Reply</c> at the receiver, and an <c>Answer</c> or
+/// a <c>Timeout</c> back at the caller. These events share a <c>Call</c> number. An event's <c>Id</c> is its position in the run.</para>
 /// </remarks>
 internal sealed class NodeHistory
 {
@@ -30,20 +32,23 @@ internal sealed class NodeHistory
         _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Event == EventKind.Save);
         var runEvents = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
         var nodeEvents = runEvents.FindAll(happened => happened.Node == Node);
+        // Find the node's latest start. If a long trace has dropped that event, use the node's oldest event instead.
         var start = run.Index.ConditionAfter(last)?.Start ?? nodeEvents[0];
         _restoredSave = SaveRestoredAt(start, nodeEvents);
 
         var visible = VisibleSince(start, nodeEvents, showsSaves);
         var fromSuite = SuiteActions.FindAffecting(Node, start, run, runEvents);
+        // MayDisclose rejects the messages and saves that could reveal a reference solution's data.
         var events = visible.Where(code.MayDisclose).Concat(fromSuite.Shown).OrderBy(happened => happened.Id).ToList();
         var repeats = RedundantCalls.FindIn(events);
         Events = events.FindAll(happened => !repeats.Contains(happened));
         RepeatsNote = repeats.Count > 0 ? " If identical calls and replies repeat, it shows only the first and the last." : "";
         HiddenSteps = fromSuite.HiddenSteps;
 
+        // Value is a message or a saved state as text, which the trace shortens if it is long.
         bool showsAllInFull = visible.Append(_restoredSave).OfType<TraceEvent>()
             .All(happened => code.MayDisclose(happened) && !RecordText.IsShortened(happened.Value ?? ""));
-        // Once the test has run all its steps and ended the faults, it calls the nodes directly. No step records these calls.
+        // After its last step, the test ends all faults (the "repair"), and then calls the nodes directly. No step records these calls.
         bool hasPlanEnded = runEvents.Exists(PlanEvents.IsRepair);
         IsComplete = start.Event == EventKind.Start && showsAllInFull && !DependsOnSnapshot(nodeEvents, start) && !hasPlanEnded;
     }
@@ -70,9 +75,10 @@ internal sealed class NodeHistory
         + RepeatsNote;
 
     /// <summary>Whether an event can be observed from outside a node: an input, an output, a crash or a pause.</summary>
-    public static bool IsVisible(TraceEvent happened) =>
-        happened.IsAtNode()
-            && (happened.HasRole(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
+    /// <remarks>An input makes the node's code run, as a start, a message or a timeout does. An output is an action of that code, such as
+    /// a send or a save.</remarks>
+    public static bool IsVisible(TraceEvent happened) => happened.IsAtNode()
+        && (happened.HasRole(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
 
     /// <summary>Turns some or all of <see cref="Events"/> into rows. A request that is sent to several nodes at once takes one
     /// row.</summary>
@@ -90,6 +96,7 @@ internal sealed class NodeHistory
         return rows;
     }
 
+    // Content is a hash of the message.
     private static bool IsSameRequest(TraceEvent first, TraceEvent second) => first.Event == EventKind.Send
         && (first.Event, first.At, first.Type, first.Content) == (second.Event, second.At, second.Type, second.Content);
 
@@ -107,8 +114,9 @@ internal sealed class NodeHistory
         ? PlainText.Line($"restarts, and its disk has {RunDescriber.PayloadText(_restoredSave)}", most: 1000)
         : _wording.DescribeEvent(happened);
 
-    // The trace shows neither a snapshot's content nor when the service asked for it, so a history that depends on a snapshot is
-    // incomplete. A snapshot from before the start matters only if the node has restarted with its saved state.
+    // A save may include a snapshot of the service's state. The trace shows neither the snapshot's content nor when the service asked for
+    // it, so a history that depends on a snapshot is incomplete. A snapshot from before the start matters only if the node has restarted
+    // with its saved state.
     private bool DependsOnSnapshot(List<TraceEvent> nodeEvents, TraceEvent start) => nodeEvents.Exists(happened =>
         happened.Variant == EventVariant.WithSnapshot && (_restoredSave is not null || happened.Id > start.Id));
 
@@ -122,7 +130,7 @@ internal sealed class NodeHistory
             happened.Id >= start.Id && IsVisible(happened) && (showsSaves || happened.Event != EventKind.Save));
         return visible.FindAll(happened => !IsProvisional(happened));
 
-        // A suite may record a provisional result for a client's call, and later the final result. Only the last result is shown.
+        // A client's operation may have several Return events: a provisional result, and later the final one. Only the last is shown.
         bool IsProvisional(TraceEvent result) => result.Event == EventKind.Return
             && visible.Exists(later => later.Event == EventKind.Return && later.Call == result.Call && later.Id > result.Id);
     }

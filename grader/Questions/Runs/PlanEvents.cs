@@ -11,7 +11,8 @@ internal static class PlanEvents
     public static bool IsRepair(TraceEvent happened) => happened is { Event: EventKind.Story, Variant: EventVariant.EndsFault };
 
     /// <summary>Returns the step that begins with an event; null if the event begins no step.</summary>
-    public static PlanStep? StepStartedBy(TraceEvent happened) => happened is { Event: EventKind.Deviates, Value: { } key }
-        ? PlanStep.Of(key)
-        : null;
+    /// <remarks>The trace has a <c>Deviates</c> event for each step, but also for other faults and delays. <c>PlanStep.Of</c> parses a
+    /// step's key, such as <c>step 3 wait 1 s</c>, and returns null for the others.</remarks>
+    public static PlanStep? StepStartedBy(TraceEvent happened) =>
+        happened is { Event: EventKind.Deviates, Value: { } key } ? PlanStep.Of(key) : null;
 }

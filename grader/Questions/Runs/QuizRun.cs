@@ -6,8 +6,9 @@ namespace Labs.Grader.Questions;
 /// <summary>A finished run of a student's code, which also serves as the request to repeat that run, exactly or with
 /// modifications.</summary>
 /// <remarks>
-/// <para>A run is determined by its seed and its <i>deviations</i>: its faults, its delays, and the steps of the test's plan. Each
-/// deviation has a string key, so a replay with fewer keys shows what would have happened without, say, one crash.</para>
+/// <para>A run is determined by its seed and its <i>deviations</i>: its faults, its delays, and the steps that a randomized test has
+/// generated (the test's <i>plan</i>). Each deviation has a string key, such as <c>step 3 wait 1 s</c>. The attempt's <c>Schedule</c> lists
+/// the keys that may happen, so a replay with fewer keys shows what would have happened without, say, one crash.</para>
 /// <para>Beware that <see cref="WithDeviations"/>, <see cref="WithRandomVariation"/> and <see cref="WithDeviationsUntil"/> run nothing.
 /// They change only the attempt, while the result and the trace still describe the old run. Pass what they return to
 /// <see cref="QuizTrialRunner.Replay"/>, and read the run that you get back.</para>
@@ -22,12 +23,15 @@ internal sealed record QuizRun(Scenario Scenario, Attempt Attempt, TrialResult R
     /// <summary>Whether the trace begins with the run's first event. The trace of a long run may have lost its beginning.</summary>
     public bool HasWholeTrace => Trace is [{ Id: 1 }, ..];
 
+    /// <summary>Look-ups in the trace, such as finding an event by its id. The index is built only once for each run.</summary>
     public RunIndex Index => RunIndex.Of(Result.Run);
 
     /// <summary>The keys of the deviations, in order. <see cref="QuizTrialRunner"/> always fills them in.</summary>
     public IReadOnlyList<string> DeviationKeys => Attempt.Schedule.Keys!;
 
-    /// <summary>The steps of the plan that injected faults. Deviations that are not steps have no role, and are not included.</summary>
+    /// <summary>The steps of the plan that injected faults.</summary>
+    /// <remarks>Only steps have a role. An <c>Input</c> step may call a node or move its clock, and a <c>Passive</c> step waits, delivers
+    /// messages or ends a fault, for example. Every other role is a kind of fault.</remarks>
     public IEnumerable<FaultStep> Faults => Result.Run.Deviations.Where(one => one.Role is not (null or StepRole.Input or StepRole.Passive))
         .Select(one => new FaultStep(PlanStep.Of(one.Key)!, one.Role!.Value));
 
@@ -51,6 +55,7 @@ internal sealed record QuizRun(Scenario Scenario, Attempt Attempt, TrialResult R
         this with { Attempt = Attempt with { Schedule = Attempt.Schedule with { Keys = [.. keys] } } };
 
     /// <summary>Returns a request for the same run in which the nodes get different random numbers.</summary>
+    /// <param name="variation">Selects the new numbers; 0 keeps the current ones.</param>
     public QuizRun WithRandomVariation(int variation) =>
         this with { Attempt = Attempt with { Schedule = Attempt.Schedule with { Variation = Attempt.Schedule.Variation + variation } } };
 

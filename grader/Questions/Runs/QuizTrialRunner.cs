@@ -15,9 +15,10 @@ namespace Labs.Grader.Questions;
 internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel) : IDisposable
 {
     // A trial's worker may be killed or die, for example if the code hangs or fills the memory. After this many such trials, nothing more
-    // is compiled or run until Renew is called.
+    // is compiled or run until ResetLimits is called.
     private const int KilledTrialsMax = 3;
 
+    // The budget for one call of Shrink, in trials and in simulated events.
     private const int ShrinkAttemptsMax = 200;
     private const int ShrinkEventsMax = 250_000;
 
@@ -26,7 +27,8 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
     private const int FloodEventsMin = 20_000;
     private const int FloodFactor = 3;
 
-    // Normally the counts above end the work. These time limits stop code that is slow within a single event.
+    // Normally the counts above end the work. These time limits stop code that is slow within a single event. Time limits one trial, and
+    // TotalTime limits all trials until the next ResetLimits. DefaultTime is the grader's usual limit for one trial.
     private static readonly WorkerLimits Limits = WorkerLimits.Default with
     {
         Time = WorkerLimits.DefaultTime / 3,
@@ -35,7 +37,7 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
 
     private readonly WorkerPool _pool = new(size: 1, Limits);
     private int _killedTrials;
-    private long _longestRunEvents;
+    private long _longestPassingRunEvents;
     private int _trials;
 
     public StudentCode Code => code;
@@ -55,8 +57,9 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
         Screen.Open(context).RunWithSpinner("Compiling", show =>
         {
             using var compiler = CompilerClient.For(choice);
-            using var runner =
-                new QuizTrialRunner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, context.Cancel), context.Cancel)
+            // StudentCode's constructor compiles. The student runs their own code here, so no sandbox feature is required.
+            using var runner = new QuizTrialRunner(
+                new StudentCode(compiler, suite, choice, sandbox: SandboxFeatures.None, context.Cancel), context.Cancel)
             {
                 Progressed = trials => show($"Running trials: {trials:N0}"),
             };
@@ -86,11 +89,13 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
     public QuizRun Shrink(WorkerJob job, QuizRun failing)
     {
         long eventsLimit = EventCount + ShrinkEventsMax;
+        // The shrinker proposes smaller runs (attempts), and this callback runs them. Returning too few results acts as a cancellation.
         var shrinker = new Shrinker(
             attempts => attempts.TakeWhile(_ => EventCount < eventsLimit)
-                .Select(attempt => RunAttempt(job, failing.Scenario, attempt, false).Result),
+                .Select(attempt => RunAttempt(job, failing.Scenario, attempt, keepTrace: false).Result),
             ShrinkAttemptsMax);
         shrinker.Run(failing.Attempt);
+        // Original is null if the run had no failure that can be shrunk. Best is then invalid.
         return RunAttempt(job, failing.Scenario, shrinker.Original is null ? failing.Attempt : shrinker.Best.Attempt, keepTrace: true);
     }
 
@@ -104,16 +109,20 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
     {
         var request = TrialRequest.For(scenario, attempt, keepTrace) with
         {
+            // A probe is an optional method through which a server shows its state. A null EventLimit means the limit used in grading.
             Probing = Probing.Never,
-            EventLimit = job == code.Job ? null : Math.Max(FloodEventsMin, _longestRunEvents * FloodFactor),
+            EventLimit = job == code.Job ? null : Math.Max(FloodEventsMin, _longestPassingRunEvents * FloodFactor),
         };
+        // On cancellation, RunInOrder returns no result instead of throwing.
         var result = _killedTrials < KilledTrialsMax
             ? _pool.RunInOrder(job, [request], cancel).FirstOrDefault() ?? throw new OperationCanceledException(cancel)
             : TrialResult.WithoutRun(attempt.Seed, new Failure(FailureKind.Hang, "earlier trials did not end", TimeSpan.Zero));
+        // A kill by the operating system says nothing about the student's code. Any other lost worker (IsAborted) counts against the code.
         if (AbortedTrials.IsSystemKill(result))
             throw new GraderException($"{AbortedTrials.BySystemReason}, probably because the machine ran out of memory");
         if (AbortedTrials.IsAborted(result)) _killedTrials++;
-        if (job == code.Job && result.Verdict == Verdict.Passed) _longestRunEvents = Math.Max(_longestRunEvents, result.Run.Events);
+        if (job == code.Job && result.Verdict == Verdict.Passed)
+            _longestPassingRunEvents = Math.Max(_longestPassingRunEvents, result.Run.Events);
         EventCount += result.Run.Events;
         Progressed?.Invoke(++_trials);
         return new QuizRun(scenario, attempt, result).WithDeviations(result.Run.Deviations.Select(deviation => deviation.Key));

@@ -8,8 +8,12 @@ using static Labs.Testing.TracedEvents;
 namespace Labs.Grader.Questions;
 
 /// <summary>Puts the events and nodes of one run into words, for the tables and texts of quiz questions and for hints.</summary>
-/// <remarks>The trace identifies a node by its <i>address</i>, a group and a number such as <c>raft/1</c>. Students see a <i>name</i>
-/// instead. If there is only one group of servers, that name is <c>server 1</c>, as in the suite's messages.</remarks>
+/// <remarks>
+/// <para>The trace identifies a node by its <i>address</i>, a group and a number such as <c>raft/1</c>. Students see a <i>name</i> instead.
+/// If there is only one group of servers, that name is <c>server 1</c>, as in the suite's messages.</para>
+/// <para>Events and failures contain text from the student's code. <c>PlainText.Line</c> makes such text safe to print: it escapes line
+/// breaks, and cuts out the middle of a text that has more than <c>most</c> characters.</para>
+/// </remarks>
 internal sealed partial class RunDescriber
 {
     private readonly IReadOnlyList<string> _nodes;
@@ -29,7 +33,7 @@ internal sealed partial class RunDescriber
     public static string PayloadText(TraceEvent happened) => RecordText.Compact(happened.Value ?? "");
 
     /// <summary>Returns a failure's reason as one line of limited length, without its links to the lab's pages.</summary>
-    public static string FailureText(Failure failure) => PlainText.Line(failure.Violation.WithoutLinks(), 330);
+    public static string FailureText(Failure failure) => PlainText.Line(failure.Violation.WithoutLinks(), most: 330);
 
     /// <summary>Whether the first node that a text mentions is the given node; null if the text mentions no node.</summary>
     /// <remarks>The words <c>server 2</c> match node 2 of any group except the clients.</remarks>
@@ -49,8 +53,9 @@ internal sealed partial class RunDescriber
     public string ReplaceAddresses(string text) => Address().Replace(
         text, address => _nodes.Contains(address.Groups["node"].Value) ? NameOf(address.Groups["node"].Value) : address.Value);
 
-    /// <summary>Returns the name for an address, such as <c>server 1</c> or <c>client 0</c>. If there are several groups of servers, a node
-    /// whose group name contains a digit keeps its address.</summary>
+    /// <summary>Returns the name for an address, such as <c>server 1</c> or <c>client 0</c>.</summary>
+    /// <remarks>If there are several groups of servers, <c>raft/1</c> becomes <c>raft 1</c>. But an address whose group contains a digit,
+    /// such as <c>group2/1</c>, stays as it is.</remarks>
     public string NameOf(string node) => _hasOneGroup && GroupOf(node) != "client" ? $"server {IdOf(node)}"
         : GroupOf(node).Any(char.IsDigit) ? node : node.Replace('/', ' ');
 
@@ -77,12 +82,16 @@ internal sealed partial class RunDescriber
             EventKind.Answer => $"gets the reply {PayloadText(happened)} from {NameOf(happened.Peer!)}",
             EventKind.Timeout => $"gets no reply to its {happened.Type} from {NameOf(happened.Peer!)}",
             EventKind.Save => $"saves {PayloadText(happened)}{(happened.Variant == EventVariant.WithSnapshot ? " and a snapshot" : "")}",
+            // Call is a call of one of the suite's objects, such as a state machine. The text of a Declared call begins with its verb.
             EventKind.Call when happened.Variant == EventVariant.Declared => happened.Text,
             EventKind.Call => $"calls {PayloadText(happened)}",
+            // These act on a shared file. Kind is the kind as a word, so this gives "reads", "writes" or "renames".
             EventKind.Read or EventKind.Write or EventKind.Rename => $"{happened.Kind}s {happened.Text}",
+            // Invoke and Return begin and end a client's operation. Told is the result as text, and is empty if there is none.
             EventKind.Invoke => $"is called: {happened.Text}",
             EventKind.Return when happened.Operation is { Told: var told } => $"returns {(told.Length > 0 ? told : "from the call")}",
             EventKind.Return => $"returns: {happened.Text}",
+            // Deviates marks a step of the test, a fault or a delay. Story is a sentence that the suite adds to the account of the run.
             EventKind.Deviates when PlanStep.Of(happened.Value ?? "") is { } step => $"the test: {ReplaceAddresses(step.Action)}",
             EventKind.Story or EventKind.Deviates => $"the test: {happened.Text}",
             // These kinds of events never appear in a question's table.
@@ -97,8 +106,8 @@ internal sealed partial class RunDescriber
 
     private static string IdOf(string node) => node.Split('/')[^1];
 
-    // Matches an address such as "raft/1". Some suites write "server raft/1", so the match includes that word. Otherwise, Named would
-    // produce "server server 1".
+    // Matches an address such as "raft/1". Some suites write "server raft/1", so the match includes that word. Otherwise, ReplaceAddresses
+    // would produce "server server 1".
     [GeneratedRegex(@"(?:\bserver )?(?<node>[a-z][\w-]*/\d+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
 

@@ -18,22 +18,25 @@ internal sealed record SuiteActions(IReadOnlyList<TraceEvent> Shown, IReadOnlyLi
     /// <param name="events">The events of all nodes, from the beginning of the run to the table's last event.</param>
     public static SuiteActions FindAffecting(string node, TraceEvent start, QuizRun run, List<TraceEvent> events)
     {
-        // The setup is what the suite announces at time zero, before its first step.
+        // The setup is what the suite announces in Story events at time zero, before its first step.
         var shown = events.TakeWhile(happened => happened.At == TimeSpan.Zero && PlanEvents.StepStartedBy(happened) is null)
             .Where(happened => happened.Event == EventKind.Story).ToList();
         List<string> hiddenSteps = [];
+        // An event's Cause is the id of the event that led to it, so this maps a step's event to its direct effects at this node.
         var effectsOf = events.Where(happened => happened.Node == node && happened.Id > start.Id).ToLookup(happened => happened.Cause);
         foreach (var stepEvent in events)
         {
+            // Only an "input" step can call a node or move its clock. Other steps, such as crashes, show in the node's own events.
             if (PlanEvents.StepStartedBy(stepEvent) is not { } step || !run.IsInput(step)) continue;
             var effects = effectsOf[stepEvent.Id];
             // If the step starts a client operation at this node, the operation's own event already gives the table a row.
             if (effects.Any(effect => effect.Event == EventKind.Invoke)) continue;
-            // A step is taken to be about the first node that its text names. A step that names no node may concern all nodes, and is shown
-            // even if it came before this node's start.
+            // A step is taken to be about the first node that its text names. IsAbout returns null if the text names no node. Such a step
+            // may concern all nodes, and is shown even if it came before this node's start.
             bool? namesNodeFirst = RunDescriber.IsAbout(step.Action, node);
             bool mayConcernAllNodes = namesNodeFirst is null;
             if (stepEvent.Id <= start.Id && !mayConcernAllNodes) continue;
+            // A step about another node is shown, too, if it made this node send, save or produce another output.
             if (mayConcernAllNodes || namesNodeFirst == true || effects.Any(effect => effect.HasRole(EventRoles.Output)))
             {
                 shown.Add(stepEvent);

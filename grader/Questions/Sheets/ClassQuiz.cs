@@ -20,7 +20,8 @@ internal sealed class ClassQuiz
 
     public required BuiltSuite Suite { get; init; }
 
-    /// <summary>The settings that all submissions share: the course, and the labs for which the reference solution is used.</summary>
+    /// <summary>The settings for compiling that all submissions share, such as the earlier labs for which the reference solution is
+    /// used.</summary>
     public required SubmissionChoice Course { get; init; }
 
     /// <summary>The randomized scenarios (searches) whose runs the questions are about.</summary>
@@ -31,7 +32,8 @@ internal sealed class ClassQuiz
     /// <summary>The parts of the sandbox that are required to run a submission.</summary>
     public SandboxFeatures RequiredSandbox { get; init; }
 
-    /// <summary>The error for each student, by label, for whom the grader itself failed. These students get no sheet.</summary>
+    /// <summary>Maps the printed name of each student for whom the grader itself failed to the error. These students get no
+    /// sheet.</summary>
     /// <remarks>A submission that is at fault, for example by not compiling, is not listed here. It gets a sheet that states the
     /// problem.</remarks>
     public ConcurrentDictionary<string, string> Failed { get; } = new();
@@ -43,6 +45,7 @@ internal sealed class ClassQuiz
     /// <param name="cancel">Cancels the work; finished sheets are kept.</param>
     public void Write(QuizFolder folder, int jobs, Action<Sheet?> finished, CancellationToken cancel)
     {
+        // Each thread gets its own compiler, which runs in a separate process.
         CompilerClient[] compilers = [.. Enumerable.Range(0, jobs).Select(_ => new CompilerClient(ProcessLimits.Default))];
         try
         {
@@ -64,6 +67,7 @@ internal sealed class ClassQuiz
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
+            // These two types have messages for the instructor. Any other exception is unexpected, so keep its stack trace.
             Failed[student.Label] = error is GraderException or InputException ? error.Message : error.ToString();
             return null;
         }
@@ -73,10 +77,14 @@ internal sealed class ClassQuiz
     private Sheet? Make(CompilerClient compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         var submission = student.Submission;
+        // A student may have handed in several versions, and the quiz is about the default one. Given is the path of the code to compile.
+        // Refusal is the reason why the version's files can't be read, or null if they can.
         var choice = Course with { Given = submission.DefaultVersion.Path };
         string sourcesHash = submission.DefaultVersion.Refusal is null ? SourcesToCompile.HashOf(choice, Suite.Suite.Lab) : "";
-        // The same secret may be used for grading, where SeedOf is given a scenario's name. No such name contains a line break, so the
-        // "sheet\n" and "quiz\n" prefixes ensure that neither the id nor the questions reveal a grading seed.
+        // The id is printed on the sheet, and an existing sheet with the same id counts as up to date. So only a change in "identity" or
+        // in the secret causes a sheet to be made again.
+        // SeedOf derives a number from the secret and a text. Grading may use the same secret, with a scenario's name as the text. No such
+        // name contains a line break, so with the "sheet\n" and "quiz\n" prefixes, neither the id nor the questions reveal a grading seed.
         string identity = $"sheet\n{student.Login}\n{sourcesHash}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
         string id = $"{Secret.SeedOf(identity, 0):x16}"[..8];
         var sheet = new Sheet(student, id);
@@ -84,10 +92,12 @@ internal sealed class ClassQuiz
         folder.Delete(student.FileName);
         try
         {
+            // InputException means that the submission is at fault. StudentCode throws it if the code doesn't compile or breaks a rule, and
+            // Quiz.Make throws it if no question can be made.
             if (submission.DefaultVersion.Refusal is { } refusal) throw new InputException(refusal);
             var code = new StudentCode(compiler, Suite, choice, RequiredSandbox, cancel);
             using var runner = new QuizTrialRunner(code, cancel);
-            sheet = sheet with { Code = code, Questions = Quiz.Make(runner, Scenarios, Secret.SeedOf($"quiz\n{student.Login}", 0)) };
+            sheet = sheet with { Code = code, Questions = Quiz.Make(runner, Scenarios, Secret.SeedOf($"quiz\n{student.Login}", trial: 0)) };
         }
         catch (InputException error)
         {

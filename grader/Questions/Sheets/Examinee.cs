@@ -15,7 +15,8 @@ internal sealed record Examinee(string Login, string Label, ClassSubmission Subm
     /// listed.</summary>
     public static IReadOnlyList<Examinee> All(ClassImport import)
     {
-        var taken = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        var takenFileNames = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        // A recipient is a student's row in the gradebook. Its Member is the student's entry in the roster, or null without a roster.
         var recipients = GradeRecipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null);
         return
         [
@@ -31,6 +32,6 @@ internal sealed record Examinee(string Login, string Label, ClassSubmission Subm
         // Different logins can give the same safe file name, or names that differ only in case. The later ones get "-2", "-3" and so on.
         string UniqueFileName(string login) => Enumerable.Range(1, int.MaxValue - 1)
             .Select(n => n == 1 ? SafeName.Of(login) : $"{SafeName.Of(login)}-{n}")
-            .First(taken.Add);
+            .First(takenFileNames.Add);
     }
 }

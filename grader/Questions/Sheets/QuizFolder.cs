@@ -8,8 +8,9 @@ namespace Labs.Grader.Questions;
 
 /// <summary>The output folder of a class's quiz, which holds each student's question sheet and answer key as HTML pages.</summary>
 /// <remarks>
-/// <para>A student's sheet is <c>sheets/NAME.html</c>. The folder <c>keys/NAME</c> holds the answer key, and the sources and plan files
-/// that are needed to replay the run of each question.</para>
+/// <para>A student's sheet is <c>sheets/NAME.html</c>. The folder <c>keys/NAME</c> holds the answer key, and what is needed to replay the
+/// run of each question: the sources, and a <i>plan file</i> that lists the run's steps. The template <c>sheet.liquid</c> renders both the
+/// sheet and the key.</para>
 /// <para>A sheet is written after its key, and deleted before it. So even after an interruption, every sheet has a complete key, and
 /// resuming only needs to look at the sheets.</para>
 /// </remarks>
@@ -41,7 +42,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         OutputFile.CreateFolder(path);
         string marker = Path.Combine(path, MarkerFileName);
         var entries = Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry));
-        // Even a new folder may contain the tables that say which submission belongs to which student.
+        // Even a new folder may contain the two CSV files that say which submission belongs to which student.
         var others = entries.Except([Decisions.FileName, MatchingTable.FileName], StringComparer.OrdinalIgnoreCase);
         if (!File.Exists(marker) && others.Any(name => !name.StartsWith('.')))
             throw new InputException($"{path} contains other files; name an empty folder for the sheets");
@@ -70,6 +71,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
     }
 
     /// <summary>Writes a student's answer key with the files for its replays, and then the sheet.</summary>
+    /// <remarks>Call <see cref="Delete"/> first, because sources that remain from an older key would not be replaced.</remarks>
     public void Write(Sheet sheet)
     {
         var folder = Keys.Combine(sheet.Student.FileName);
@@ -104,7 +106,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
     private string FileOf(string name) => Path.Combine(Sheets, $"{name}.html");
 
     // Writes the sources and the plan file that reproduce a question's run, and returns the command that replays the run. A question about
-    // a planted bug gets its own copy of the sources. All other questions share the folder "code", which is written only once.
+    // a planted bug (a Change of one line) gets its own copy of the sources. The others share the folder "code", which is written once.
     private string WriteReplay(UserPath folder, StudentCode code, Question question, int number)
     {
         var sources = folder.Combine(question.Change is null ? "code" : $"code-{number}");
@@ -112,13 +114,16 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         OutputFile.WriteAll(sources, files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
         var plan = folder.Combine($"{number}{PlanFile.Extension}");
         Write(plan, new PlanFile(lab.Name, question.Run.Scenario.Name, question.Run.Attempt).Write($"The run of question {number}."));
+        // As in the quiz's run, the command replaces some earlier labs by reference solutions (WithReference) or test doubles (Models).
+        // Shown is a path as the user typed it.
         return new SuggestedCommands(lab.Name, sources.Shown, code.WithReference).WithModels(lab, code.Job.Models).ReplayPlan(plan.Shown);
     }
 
     // Renders the student's sheet if replays is null, and otherwise the answer key, with one replay command for each question. The data for
     // a sheet contains no answers (Keys is empty), so no mistake in the template can print them.
+    // The template reads the properties of these anonymous objects by name, so rename them in both places.
     private string Page(Sheet sheet, string[]? replays) =>
-        HtmlPage.RenderPage($"{(replays is null ? "Quiz" : "Key")}: {lab.Title}", "sheet", new
+        HtmlPage.RenderPage(title: $"{(replays is null ? "Quiz" : "Key")}: {lab.Title}", template: "sheet", model: new
     {
         Lab = lab.Title,
         Student = sheet.Student.Label,
