@@ -15,6 +15,8 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
     public static GradedPaths All { get; } = new([""], []);
 
     /// <summary>Derives the folders and exclusions from the files that are graded now.</summary>
+    /// <param name="graded">For each graded file, its path in the submission, such as <c>hw/Log/Entry.cs</c>, and the folder that serves as
+    /// its lab's source folder, such as <c>hw</c>. The graded lab's files come first.</param>
     /// <param name="sources">The paths of all C# files of the submission, graded or not.</param>
     public static GradedPaths Of(IReadOnlyList<SourceOrigin> graded, IEnumerable<string> sources)
     {
@@ -23,7 +25,8 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
         var gradedAndAncestors = graded.SelectMany(file => AncestorsAndSelf(file.Path)).ToHashSet();
         var ungraded = sources.Where(path => !gradedAndAncestors.Contains(path) && AncestorsAndSelf(path).Intersect(folders).Any());
 
-        // For each ungraded file, exclude its outermost folder that has no graded file, or the file itself if there is no such folder.
+        // For each ungraded file, exclude its outermost folder that has no graded file: 'raft/tests' for 'raft/tests/unit/A.cs'. If there
+        // is no such folder, exclude the file itself.
         return new(
             folders, [.. ungraded.Select(path => AncestorsAndSelf(path).First(part => !gradedAndAncestors.Contains(part))).Distinct()]);
     }

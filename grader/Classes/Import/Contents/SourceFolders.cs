@@ -24,6 +24,7 @@ namespace Labs.Grader.Classes;
 /// <param name="skeleton">The names of the skeleton's files, without their folders.</param>
 internal sealed class SourceFolders(string lab, IReadOnlyList<string> labs, IReadOnlyList<string> skeleton)
 {
+    // The folders of the course's repository that never hold a solution. MyTests.Folder is for the tests that students write themselves.
     private static readonly string[] CourseFolderNames = ["api", "tests", MyTests.Folder, "framework", "grader"];
 
     /// <summary>Groups the C# files by folder. Build output, the course's own files and the files of other labs are left out.</summary>

@@ -6,20 +6,24 @@ namespace Labs.Grader.Classes;
 /// <summary>Finds every set of sources in a student's upload that may be the solution, so that work in an unexpected folder isn't
 /// overlooked. Each set is called a <i>version</i>. Nothing is compiled.</summary>
 /// <remarks>
-/// <para>There are two searches. <see cref="SubmissionLocator"/> finds the <i>default</i> sources, which any command would read from the
-/// upload. But the work may be elsewhere: Ana has left the skeleton (the starter code) in <c>raft/src</c>, and has put her solution into
-/// <c>final</c>. So <see cref="SourceFolders"/> also lists all folders that may hold work. Up to a limit, each folder that differs from the
-/// skeleton and from the versions found so far becomes another version.</para>
+/// <para>For example, Ana has left the skeleton (the starter code) in <c>raft/src</c>, and has put her solution into <c>final</c>. Both
+/// folders become versions, because the results of two searches are merged:</para>
+/// <list type="number">
+/// <item><see cref="SubmissionLocator"/> finds the <i>default</i> sources, which a grader command reads if it is given the whole upload.
+/// Here, that is <c>raft/src</c>.</item>
+/// <item><see cref="SourceFolders"/> lists all folders that may hold work. Each folder that differs from the skeleton and from the versions
+/// found so far becomes another version.</item>
+/// </list>
 /// <para>A broken upload must not stop the grading of the class. So whatever can't be read is returned as a version, too, with the reason
 /// in its <see cref="InspectedSources.Refusal"/>.</para>
 /// </remarks>
-/// <param name="withReference">The names of the lower labs (those that the graded lab builds on) for which the reference solution or a
-/// model is used instead of the student's code.</param>
+/// <param name="withReference">The labs that the graded lab builds on, but for which the reference solution or a model (a fake in the
+/// suite) replaces the student's code. The student's code for any other such lab is part of each version.</param>
 /// <param name="recordedHashes">The source hashes that earlier runs recorded in the results folder; null for none.</param>
 internal sealed class SourceInspector(
     LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference, IReadOnlyCollection<string>? recordedHashes = null)
 {
-    // Folders beyond this limit don't become versions. Their files are only listed in UngradedFiles.
+    // Bounds the reading for an upload with many copies. Further folders don't become versions; their files only appear in UngradedFiles.
     private const int FoldersReadMax = 10;
 
     private readonly SourceVersionReader _reader = new(catalog, lab, withReference) { RecordedHashes = recordedHashes ?? [] };
@@ -50,8 +54,8 @@ internal sealed class SourceInspector(
         }
     }
 
-    // Makes an unreadable version of each file that may hold work in a form that the grader doesn't read, such as a patch or a Git bundle.
-    private static List<SourceVersion> OtherFormsIn(HandedInFiles files) =>
+    // Makes an unreadable version of each file that may hold work in an unsupported format, such as a patch or a Git bundle.
+    private static List<SourceVersion> UnsupportedFilesIn(HandedInFiles files) =>
     [
         .. from file in files.All
            let description = UnsupportedFormats.Describe(file)
@@ -59,9 +63,10 @@ internal sealed class SourceInspector(
            select new SourceVersion(file.Path) { Refusal = description },
     ];
 
-    // Maps the path of each file that was read to a key, which is equal for files with the same name and content, apart from line endings.
-    // A folder's Files and its version's LabFiles are both sorted by path, so Zip pairs them up. A folder that couldn't be read has no
-    // LabFiles, and adds nothing.
+    // Maps the path of each file that was read to its content key. FormerSkeletons.KeyOf works for any file: two keys are equal if the
+    // files have the same name and content, apart from line endings.
+    // A version's LabFiles are the files of the graded lab. They are sorted by path, like the folder's Files, so Zip pairs them up. A
+    // folder that couldn't be read has no LabFiles, and adds nothing.
     private static Dictionary<string, string> ContentKeysByPath(
         IReadOnlyList<SourceFolder> folders, List<SourceVersion> folderVersions) =>
         folders.Zip(folderVersions, (folder, version) => folder.Files.Zip(version.LabFiles))
@@ -72,32 +77,34 @@ internal sealed class SourceInspector(
     {
         var located = new SubmissionLocator(catalog, lab, _reader.LabNames).Find(files);
         var defaults = FindDefaults(located, name, files);
+        // FlatSources lists all C# files and treats nested archives as folders, which gives paths such as 'old.zip/src/Raft.cs'.
         var flat = new FlatSources(files);
 
-        // Two shortcuts for the usual case, in which the default sources contain work and there is nothing else to read: either the upload
-        // has no other C# files at all, or the others can't be work, such as the course's tests. The files are only counted, not compared.
+        // Usually there is one default version, which differs from the skeleton. Return it at once if the upload has no other C# files. The
+        // files are only counted, not compared.
         var soleDefault = defaults is [{ IsUnchanged: false } only] && flat.UnreadableArchives.Count == 0 ? only : null;
         bool hasNoOtherFile = flat.Files.Count == soleDefault?.LabFiles.Count && flat.AreInOneFolder;
         if (soleDefault is not null && hasNoOtherFile) return [soleDefault];
 
+        // Also return it at once if the other C# files can't be work. FindFolders leaves those out, for example the course's tests.
         var folders = FindFolders(flat);
         bool hasNoOtherWork = folders is [var soleFolder] && soleFolder.Files.Count == soleDefault?.LabFiles.Count;
         if (soleDefault is not null && hasNoOtherWork) return [soleDefault];
 
-        // The upload is certainly empty only if the locator could look into every part of it.
+        // IsEmpty means that there is certainly no work, so it is set only if the locator has skipped nothing, such as a damaged archive.
         if (defaults.Count == 0 && folders.Count == 0)
             return [NotFound() with { IsEmpty = located.UnreadReasons.Count == 0 }];
 
         // Files in unsupported formats are worth reporting only if the default sources are missing or are still the skeleton.
-        var otherForms = defaults.TrueForAll(version => version.IsUnchanged) ? OtherFormsIn(files) : [];
+        var unsupported = defaults.TrueForAll(version => version.IsUnchanged) ? UnsupportedFilesIn(files) : [];
         var folderVersions = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, flat)).ToList();
-        return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, folderVersions, [.. flat.UnreadableArchives, .. otherForms]);
+        return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, folderVersions, [.. flat.UnreadableArchives, .. unsupported]);
 
         SourceVersion NotFound() => new(Place: "") { Refusal = located.ExplainNotFound(name) };
     }
 
-    // If the locator finds several different sets of sources, other commands refuse to pick one. So all of them are marked as tied, and
-    // none as the default.
+    // Makes versions of what the locator has found. Several different sets of sources are all marked as tied, and none as the default,
+    // because a command that is given such an upload refuses to pick one.
     private List<SourceVersion> FindDefaults(LocatedSources located, string name, HandedInFiles files)
     {
         var found = located.Distinct();
@@ -109,7 +116,7 @@ internal sealed class SourceInspector(
         new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).GroupFiles(flat.Files);
 
     // Combines the results of both searches. The folder search usually finds the default sources again. DistinctBy keeps the first of equal
-    // versions, so the defaults must come first.
+    // versions, so the defaults must come first. An unreadable version has no hash, so its message identifies it.
     private List<SourceVersion> Merge(
         List<SourceVersion> defaults,
         IReadOnlyList<SourceFolder> folders,

@@ -5,10 +5,15 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Completes one candidate set of a lab's files into a <see cref="SourceVersion"/>, which has everything needed for
 /// grading.</summary>
-/// <remarks>A lab may build on <i>lower labs</i>, as a key-value store builds on Raft. The student's code for those labs is graded along
-/// with it, so this class finds that code in the submission and hashes all the files together. The hash is how later runs recognize the
-/// same work, so it must not change while the files stay the same.</remarks>
-/// <param name="withReference">The lower labs for which the reference solution or a model is used instead of the student's code.</param>
+/// <remarks>
+/// <para>A lab may build on <i>lower labs</i>, as a key-value store builds on Raft. The student's code for those labs is graded along with
+/// it, so this class finds that code in the submission and hashes all the files together.</para>
+/// <para>Later runs recognize the same work by that hash, so it must not change while the files stay the same. It covers paths as well as
+/// contents. So each file is hashed under its <i>standard path</i>, such as <c>raft/src/Raft.cs</c>, even if it was handed in as
+/// <c>hw/Raft.cs</c>.</para>
+/// </remarks>
+/// <param name="withReference">The lower labs for which the reference solution or a model (a fake in the suite) replaces the student's
+/// code.</param>
 internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {
     /// <summary>The source hashes that earlier runs recorded in the results folder.</summary>
@@ -29,6 +34,7 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
 
     /// <summary>Adds the lower labs to the given files of the graded lab. If a lower lab is missing or ambiguous, the result has a
     /// <see cref="InspectedSources.Refusal"/> and no hash.</summary>
+    /// <param name="sources">The graded lab's files, under their standard paths.</param>
     /// <param name="name">The submission's name, for messages.</param>
     /// <param name="searched">The files in which to look for the lower labs.</param>
     public SourceVersion Read(SubmissionSources sources, string name, HandedInFiles searched)
@@ -43,6 +49,8 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
         var byLab = new Dictionary<string, SubmissionSources> { [lab.Name] = sources };
         foreach (var lower in LowerLabs)
         {
+            // NeedsLabFolder accepts only sources in a folder with the lower lab's name, because a bare 'src' belongs to the graded lab.
+            // Distinct counts identical copies once.
             var located = new SubmissionLocator(catalog, lower, LabNames) { NeedsLabFolder = true }.Find(searched);
             var found = located.Distinct();
             if (found.Count != 1)
@@ -54,7 +62,7 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
             byLab[lower.Name] = found[0];
         }
 
-        byLab = WithRecordedNames(byLab);
+        byLab = WithLegacyNamesIfRecorded(byLab);
         return version with
         {
             Sources = byLab,
@@ -66,6 +74,7 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
     /// <summary>Reads an arbitrary folder as if it were the lab's standard source folder, such as <c>raft/src</c>.</summary>
     /// <remarks>The folder may be part of a copy of the whole repository, which has its own lower labs. So the lower labs are first looked
     /// for nearby: in <c>backup/labs/</c> for <c>backup/labs/raft/src/</c>. If that fails, the whole submission is searched.</remarks>
+    /// <param name="flat">All C# files of the submission, with nested archives treated as folders.</param>
     public SourceVersion ReadFolder(SourceFolder folder, string name, HandedInFiles submission, FlatSources flat)
     {
         try
@@ -89,9 +98,9 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
     private static string HashOf(Dictionary<string, SubmissionSources> byLab) =>
         SourceHash.Of(byLab.Values.SelectMany(ofLab => ofLab.Files));
 
-    // File names are part of the hash, and older releases of the grader decoded some names in zip archives differently. Try each old
-    // decoding, and keep the names that reproduce a recorded hash, so that old work doesn't look like a new upload.
-    private Dictionary<string, SubmissionSources> WithRecordedNames(Dictionary<string, SubmissionSources> byLab) =>
+    // Older releases of the grader decoded some file names in zip archives differently, and so got another hash. If one of the old
+    // decodings reproduces a recorded hash, use its names, so that old work doesn't look like a new upload. Otherwise, change nothing.
+    private Dictionary<string, SubmissionSources> WithLegacyNamesIfRecorded(Dictionary<string, SubmissionSources> byLab) =>
         LegacyZipNames.RenamingsFor(byLab.Values.SelectMany(ofLab => ofLab.Files))
             .Select(rename => byLab.ToDictionary(ofLab => ofLab.Key, ofLab => ofLab.Value.Renamed(rename)))
             .FirstOrDefault(renamed => RecordedHashes.Contains(HashOf(renamed)), byLab);

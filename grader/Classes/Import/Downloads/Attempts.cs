@@ -13,6 +13,7 @@ internal static class Attempts
     public static IReadOnlyList<Upload[]> GroupUploads(IReadOnlyList<Upload> uploads, Decisions decisions, List<LeftOut> leftOut)
     {
         var work = WorkAmong(uploads, decisions);
+        // IsRoutine means that the instructor needs no warning about the upload.
         leftOut.AddRange(uploads.Except(work).Select(upload =>
             new LeftOut(upload.Entry.Name,
                 decisions.ReasonToIgnore(upload.Entry.Name) ?? $"it is {upload.NonWorkDescription}") { IsRoutine = true }));
@@ -27,14 +28,15 @@ internal static class Attempts
         int CountReplacements(Upload upload) => work.Count(later => upload.ReplacedBy.Contains(later.Entry.Name));
     }
 
-    // Drops the uploads that the instructor ignores, and the asides: uploads that aren't work, such as a receipt or a typed-in text.
+    // Drops the uploads that the instructor has marked 'ignore' in decisions.csv, and those that aren't work, such as a receipt or a
+    // typed-in text.
     private static List<Upload> WorkAmong(IReadOnlyList<Upload> uploads, Decisions decisions)
     {
         var notIgnored = uploads.Where(upload => decisions.ReasonToIgnore(upload.Entry.Name) is null).ToList();
         var work = notIgnored.FindAll(upload => upload.NonWorkDescription is null);
-        // If a student has handed in nothing but asides, keep them, so that the student gets a report that explains the problem. This
-        // doesn't apply if the instructor has ignored any of the uploads.
-        bool hasOnlyAsides = work.Count == 0 && notIgnored.Count == uploads.Count;
-        return hasOnlyAsides ? notIgnored : work;
+        // If none of a student's uploads is work, keep them all, so that the student gets a report that explains the problem. This doesn't
+        // apply if the instructor has ignored any of them.
+        bool hasOnlyNonWork = work.Count == 0 && notIgnored.Count == uploads.Count;
+        return hasOnlyNonWork ? notIgnored : work;
     }
 }

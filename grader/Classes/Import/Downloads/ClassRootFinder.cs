@@ -3,9 +3,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Finds the folder or archive whose entries (its direct children) are the students' submissions, which may lie deeper than the
 /// path that the instructor has named.</summary>
 /// <remarks>
-/// <para>The difficulty is to tell a wrapper around the class from a single student's submission. The evidence is names from the roster, an
-/// <i>export</i> (entries that are named in the scheme of a learning platform), and as a last resort the shape of the folders. The first of
-/// these rules that applies decides. Rules 1 and 2 are recursive.</para>
+/// <para>The difficulty is to tell a wrapper around the class from a single student's submission. The best evidence is names from the
+/// roster, or an <i>export</i>: entries that are named in the scheme of a learning platform, such as Canvas or Moodle. The shape of the
+/// folders is the last resort.</para>
+/// <para>The first of these rules that applies decides. Rules 1 and 2 are recursive.</para>
 /// <list type="number">
 /// <item>If every folder holds a part of the class, as in <c>Section A/</c> and <c>Section B/</c>, join their entries.</item>
 /// <item>If the only folder or archive holds the class, as in <c>Downloads/submissions.zip</c>, take its entries.</item>
@@ -13,10 +14,12 @@ namespace Labs.Grader.Classes;
 /// </list>
 /// <para>An <see cref="EntryListing"/> may own an open archive, so each listing that has one must be disposed or handed on.</para>
 /// </remarks>
+/// <param name="results">The folder for the grader's results. It may lie among the submissions, and is left out of the listings.</param>
 /// <param name="trustedArchive">The path that is known to be the class's download. Any other archive may be a student's, and is listed only
 /// in a sandbox.</param>
 internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings settings, string trustedArchive)
 {
+    // The most folders that rule 1 joins.
     private const int PartsMax = 100;
 
     private Roster Roster => settings.Roster;
@@ -35,7 +38,7 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         return inner is not null && (IsExport(inner, canvasAuthorsMin: 2) || CountKnownAuthors(inner) > 1);
     }
 
-    // Applies the three rules. If the listing has an open archive, the result takes ownership of it.
+    // Applies the three rules. A container is a folder or an archive. If the listing has an open archive, the result takes ownership of it.
     private EntryListing FindRoot(EntryListing listing)
     {
         ClassEntry[] containers = [.. listing.Entries.Where(entry => entry.IsContainer)];
@@ -59,7 +62,7 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         }
     }
 
-    // Returns null for an archive inside an archive, which is not opened.
+    // Returns null for an archive inside an archive, which is not opened. Only an entry inside an archive has Files.
     private EntryListing? List(ClassEntry entry) => entry switch
     {
         { IsFolder: true, Files: { } files } => EntryListing.OfArchiveFolder(files, $"{entry.Path.Full}/"),
@@ -95,11 +98,13 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         };
     }
 
-    // Lists a folder if it holds a part of the class, and otherwise returns null. A part either contains an export, or is named after a
-    // section of the roster and has work of a known student. A lone folder must be named after a section, or else it is left to rule 2.
+    // Lists a folder if it holds a part of the class, and otherwise returns null. A folder is a part in two cases:
+    // - It contains an export.
+    // - It is named after a section of the roster, and has work of a known student.
     // Other folders are not joined, because that would lose a name such as 'late', which may matter.
     private EntryListing? ListPart(ClassEntry folder, bool isOnlyFolder)
     {
+        // A lone folder is left to rule 2, unless it is named after a section.
         bool isSection = Roster.IsSection(folder.Name);
         if (isOnlyFolder && !isSection) return null;
 
@@ -114,8 +119,8 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         return IsExport(part, canvasAuthorsMin: 2) || (isSection && CountKnownAuthors(part) > 0) ? part : null;
     }
 
-    // Rule 2; null if it doesn't apply. An export may be the only archive in a folder, or be inside the extra folder that Windows makes
-    // when it unpacks an archive.
+    // Rule 2; null if it doesn't apply. A typical wrapper is the export's archive, or the extra folder that Windows makes when it unpacks
+    // that archive.
     private EntryListing? Unwrap(EntryListing outer, ClassEntry[] containers)
     {
         if (containers is not [{ IsLink: false } wrapper] || IsExport(outer, canvasAuthorsMin: 1)) return null;
@@ -126,8 +131,10 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
             return null;
         }
 
+        // Files beside the wrapper are not graded. The instructor is warned only about C# files and archives; the rest is routine.
         var besideWrapper = outer.Entries.Where(entry => entry != wrapper)
             .Select(entry => new LeftOut(entry.Name, $"it is not inside {wrapper.Name}") { IsRoutine = !ClassEntry.IsCode(entry.Name) });
+        // At most one of the two listings has opened an archive. The result takes it over.
         return inner with
         {
             LeftOut = [.. outer.LeftOut, .. besideWrapper, .. inner.LeftOut],
@@ -160,6 +167,7 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     private int CountKnownAuthors(EntryListing listing)
     {
         if (Roster.Members.Count == 0) return 0;
+        // The platform parses each entry's name into an upload with authors. All uploads of one student or group have the same Key.
         return Platform.Detect(listing.Entries, settings).Read(listing.Entries, settings)
             .Where(upload => upload.Entry.IsContainer && upload.Authors.Any(IsKnown))
             .DistinctBy(upload => upload.Key)
@@ -168,9 +176,9 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         bool IsKnown(Person author) => Roster.Index.Find(author).IsCertain || Roster.MembersOfGroup(author.Label).Count > 0;
     }
 
-    // Whether the entries are named in a learning platform's scheme. A single name in Canvas's form proves little, because a student's own
-    // file can look like that. So callers require one Canvas author to stay at the current level, but two to take an inner folder or
-    // archive for the class.
+    // Whether the entries are named in a learning platform's scheme. Detect returns a FolderPlatform if it recognizes no scheme.
+    // A single name in Canvas's form proves little, because a student's own file can look like that. So canvasAuthorsMin is 1 for the
+    // decision to stay at the current level, but 2 for the decision to take an inner folder or archive for the class.
     private bool IsExport(EntryListing listing, int canvasAuthorsMin) => Platform.Detect(listing.Entries, settings) switch
     {
         FolderPlatform => false,

@@ -29,22 +29,23 @@ internal sealed class Download : IDisposable
     /// <summary>The entries, sorted by name.</summary>
     public IReadOnlyList<ClassEntry> Entries { get; }
 
-    /// <summary>What can't be a submission, such as hidden files, the results of other batches, and files beside an export.</summary>
+    /// <summary>What can't be a submission, such as hidden files, other runs' results, and files beside the class's archive.</summary>
     public IReadOnlyList<LeftOut> LeftOut => _root.LeftOut;
 
     /// <summary>Opens a download, and skips any folder or archive that merely wraps the submissions.</summary>
+    /// <param name="results">The folder for the grader's results, which may lie among the submissions.</param>
     /// <exception cref="InputException">It does not exist or is damaged, or the results would be inside a submission.</exception>
     public static Download Open(UserPath path, ResultsLayout results, ImportSettings settings)
     {
         if (!Path.Exists(path))
             throw new InputException($"there is no folder {Path.GetFullPath(path)}; name a folder that contains one submission for each student");
 
+        // The finder reads only the trusted archive directly. Any other archive may be a student's, so a sandboxed process lists it.
         var download = new Download(path, new ClassRootFinder(results, settings, trustedArchive: path));
         if (download._root is not { Reader: SandboxedArchives, ArchivePath: { } classArchive }) return download;
 
-        // The class was found in an archive inside the named folder. That archive might have been a student's, so it was listed in a
-        // sandbox, with access only to its C# files and archives. It has turned out to be the class's, so start over and trust it, as if
-        // the instructor had named it.
+        // The class was found in an archive inside the named folder. The sandbox gives access only to that archive's C# files and archives.
+        // The archive has turned out to be the class's, so start over and trust it, as if the instructor had named it.
         download.Dispose();
         return new Download(path, new ClassRootFinder(results, settings, trustedArchive: classArchive));
     }
@@ -53,7 +54,7 @@ internal sealed class Download : IDisposable
     /// <param name="names">The encoding of zip entry names that are not Unicode; null if the user has named none.</param>
     public static Archive OpenArchive(string path, Encoding? names) => Archive.Open(SourceEntry.OnDisk(path), ArchiveLimits.Class, names);
 
-    /// <inheritdoc cref="ClassRootFinder.HasClassIn"/>
+    /// <summary>Whether an entry that looks like one submission really holds the work of several students.</summary>
     public bool HasClassIn(ClassEntry entry) => _finder.HasClassIn(entry);
 
     /// <inheritdoc/>

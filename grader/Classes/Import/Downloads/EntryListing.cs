@@ -25,6 +25,8 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
         List<LeftOut> leftOut = [];
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos().OrderBy(entry => entry.Name, StringComparer.Ordinal))
         {
+            // This run's own results are skipped silently, and those of other runs with a reason. But a folder that has both this run's
+            // results and anything else would be a submission, into which the grader must not write.
             bool containsOwnResults = entry is DirectoryInfo && results.IsIn(entry.FullName);
             if (IsHidden(entry.Name))
             {
@@ -59,6 +61,7 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
     /// <summary>Lists an archive that may be a student's. It may be damaged or malicious, so a sandboxed process reads it.</summary>
     public static EntryListing OfUntrustedArchive(string path, Encoding? names, CancellationToken cancel)
     {
+        // These limits allow an archive as large as a class's, but otherwise trust it no more than a student's.
         var sandbox = new SandboxedArchives(ArchiveLimits.PossibleClass, cancel);
         try
         {

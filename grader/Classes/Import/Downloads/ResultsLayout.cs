@@ -6,10 +6,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Defines the names in a results folder, to which a <i>batch</i> (the grading of a whole class for one lab) writes, and
 /// recognizes such folders.</summary>
 /// <remarks>
-/// <para>The folder has one subfolder per submission beside the files named here, so no submission may take one of these names. It may also
-/// lie among the submissions, where it must not be mistaken for a student's work.</para>
-/// <para>When you add a file, add it to each list below that applies: <c>Reserved</c> (directly or through a list that it includes), and
-/// <see cref="IrreplaceableFiles"/> if the file can't be regenerated.</para>
+/// <para>The folder has one subfolder per submission beside the files named here, so no submission may take one of these names. The results
+/// folder may itself lie among the submissions, where it must not be mistaken for a student's work.</para>
+/// <para>A new file must be added to the first of these lists that fits, each of which is included in the next: <c>ToCopy</c>,
+/// <c>AllowedBeforeGrading</c>, <c>Reserved</c>. If the file can't be regenerated, also add it to <see cref="IrreplaceableFiles"/>.</para>
 /// </remarks>
 /// <param name="path">The results folder.</param>
 internal sealed partial class ResultsLayout(UserPath path)
@@ -17,7 +17,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the table that shows which submission counts for whom.</summary>
     public const string Matching = "matching.csv";
 
-    /// <summary>The name of the file with the instructor's adjustments.</summary>
+    /// <summary>The name of the file with the instructor's manual changes to scores.</summary>
     public const string Adjustments = "adjustments.csv";
 
     /// <summary>The name of the adjustments file if a spreadsheet program has saved it as a workbook.</summary>
@@ -59,21 +59,25 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the HTML page with the results of the class.</summary>
     public const string PageName = "index.html";
 
-    // How many levels of folders ContainsOnlyResults examines.
+    // How many levels of folders ContainsOnlyResults examines, and the size from which it doesn't read a settings file.
     private const int DepthMax = 4;
     private const int SettingsBytesMax = 10_000;
+
     private const string CopiesName = "submissions";
 
     // What the instructor must carry over when grading the same class into a new folder.
     private static readonly string[] ToCopy = [Decisions.FileName, Adjustments, AdjustmentsWorkbook, Times, Versions, Attempts, CopiesName];
 
+    // What a results folder may contain before its first batch. A dry run, which matches submissions but grades nothing, writes there too.
     private static readonly string[] AllowedBeforeGrading = [Matching, Options, Dropped, .. ToCopy];
 
+    // All of the batch's own names. GradeSheet.FileNames are the grade files to import into a learning platform.
     private static readonly string[] Reserved =
         [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. AllowedBeforeGrading];
 
-    /// <summary>The tables whose content no later run can reconstruct, and which therefore need protection against a power
-    /// failure.</summary>
+    /// <summary>The tables whose content no later run can reconstruct.</summary>
+    /// <remarks>To protect them against a power failure, they are flushed to the disk when written, and an empty table is refused as
+    /// damaged.</remarks>
     public static IReadOnlyList<string> IrreplaceableFiles { get; } =
         [Decisions.FileName, Adjustments, Times, Versions, Attempts, Options, Dropped, Outputs];
 
@@ -84,16 +88,16 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The folder for copies of sources: earlier attempts, Git commits, and submissions that can't be read in place.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);
 
-    /// <summary>Whether <see cref="CopiesFolder"/> exists without the file <see cref="Attempts"/>. Before the first batch, this means that
-    /// the grader didn't create that folder, and must not write into it.</summary>
+    /// <summary>Whether <see cref="CopiesFolder"/> exists without the file <see cref="Attempts"/>.</summary>
+    /// <remarks>Before the first batch, this means that the grader didn't create that folder, and must not write into it.</remarks>
     public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(PathOf(path, Attempts));
 
     /// <summary>Whether a file may already exist when a new batch starts, because a dry run writes it or the instructor copies it
     /// in.</summary>
     public static bool IsAllowedBeforeGrading(string name) => AllowedBeforeGrading.Contains(name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns the path of a file in a results folder, whether or not it exists. Tables that an instructor may edit and save are
-    /// matched in any letter case.</summary>
+    /// <summary>Returns the path of a file in a results folder, whether or not it exists.</summary>
+    /// <remarks>Tables that an instructor may edit and save are matched in any letter case, so <c>Decisions.CSV</c> is found too.</remarks>
     /// <exception cref="InputException">Two files match, with names that differ only in case.</exception>
     public static UserPath PathOf(UserPath folder, string name)
     {
@@ -123,6 +127,7 @@ internal sealed partial class ResultsLayout(UserPath path)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
+            // Explain returns null unless the disk is full. Either text must end in words that 'with --resume' can follow.
             string cause = FullDisk.Explain(error) ?? $"{error.Message}; solve this, then continue";
             throw new GraderException($"{problem}: {cause} with --resume");
         }

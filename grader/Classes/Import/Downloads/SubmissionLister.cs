@@ -5,9 +5,14 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Turns a <i>download</i>, the folder or archive with the work of a whole class, into a list of submissions.</summary>
 /// <remarks>
-/// <para>The download's top-level files and folders are its <i>entries</i>. The <see cref="Platform"/> (Canvas, Moodle, plain folders and
-/// so on) parses their names into uploads, which have authors and perhaps a time. The uploads are grouped by author and then into attempts,
-/// and each author's attempts become one named submission.</para>
+/// <list type="number">
+/// <item>The download's top-level files and folders are its <i>entries</i>.</item>
+/// <item>The <see cref="Platform"/> (Canvas, Moodle, plain folders and so on) parses each entry's name. That gives an <i>upload</i>, which
+/// has authors and perhaps a time.</item>
+/// <item>The uploads are grouped by author, and then into <i>attempts</i>: sets of uploads that were handed in together, the latest
+/// first.</item>
+/// <item>Each author's attempts get a name, and <see cref="SubmissionOpener"/> finds the sources in them. That gives one submission.</item>
+/// </list>
 /// <para>No entry may vanish silently: each must end up in a submission, or in the list of left-out entries with a reason. Nothing is
 /// written to the disk here; copies are only planned, in the returned <see cref="Unpacker"/>.</para>
 /// </remarks>
@@ -34,12 +39,13 @@ internal static class SubmissionLister
         if (attemptsByAuthor.Count == 0)
             throw new InputException($"{Path.GetFullPath(path)} contains no submissions: no folder and no zip archive");
 
-        // The entry names of each latest attempt identify the students, so fail if the zip archive's encoding left one of them undecoded.
-        // The names of the files inside a submission may stay undecoded.
+        // A zip archive may have names in an unknown encoding. RequireDecoded throws if that affects an entry of a latest attempt, because
+        // those names identify the students. The names of the files inside a submission may stay undecoded.
         download.Names?.RequireDecoded(
             path.Shown, attemptsByAuthor.SelectMany(attempts => attempts[0]).Select(upload => upload.Entry.Name));
-        // The instructor can write 'ignore' beside an entry's name, which Attempts.GroupUploads has handled, or beside a submission's name,
-        // which is only known now. If a name is both, it means the entry.
+
+        // In decisions.csv, the instructor can write 'ignore' beside an entry's name or beside a submission's name. GroupUploads has
+        // handled the entries, but the submissions get their names only now. A name that is both means the entry.
         var entryNames = download.Entries.Select(entry => entry.Name).ToHashSet();
         var byIsIgnored = SubmissionNames.Assign(attemptsByAuthor, results)
             .ToLookup(named => !entryNames.Contains(named.Name) && settings.Decisions.ReasonToIgnore(named.Name) is not null);
@@ -47,6 +53,7 @@ internal static class SubmissionLister
             from named in byIsIgnored[true]
             from upload in named.Attempts.SelectMany(attempt => attempt)
             select new LeftOut(upload.Entry.Name, settings.Decisions.ReasonToIgnore(named.Name)!) { IsRoutine = true });
+
         ClassSubmission[] submissions = [.. byIsIgnored[false].Select(named => Open(named.Name, named.Attempts))];
         string names = download.ArchivePath is not null ? $", with names in {download.Names?.EncodingName ?? "UTF-8"}" : "";
         string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
@@ -59,8 +66,9 @@ internal static class SubmissionLister
         {
             settings.Cancel.ThrowIfCancellationRequested();
             var submission = InputException.WrapFileErrors($"{name} in {path} can't be read", () => opener.Open(name, attempts));
-            // One entry may really hold a whole class, such as an export inside the folder. Checking means listing the entry again, so do
-            // it only if the submission looks odd: it has several source folders, or can't be read.
+            // One entry may really hold a whole class, such as a platform's archive among the students' folders. Checking means listing the
+            // entry again, so do it only if the submission looks odd: it has several source folders, or can't be read (Refusal). A Doubt
+            // becomes a question for the instructor.
             bool mayBeClass = submission is { DefaultVersion.HasSeveralFolders: true } or { DefaultVersion.Refusal: not null };
             return mayBeClass && download.HasClassIn(attempts[0][0].Entry)
                 ? submission with { Doubt = "contains the submissions of several students; unpack them into the folder of the class" }
@@ -69,7 +77,8 @@ internal static class SubmissionLister
     }
 
     // Parses the entries with the platform's naming scheme. The instructor may have added folders or archives by hand, such as work that
-    // came by e-mail, so the remaining entries are read as plain folders. What still remains is added to leftOut.
+    // came by e-mail, so the remaining entries are read as plain folders. What still remains is added to leftOut, where IsRoutine means
+    // that the instructor needs no warning.
     private static List<Upload> ReadUploads(
         UserPath path, IReadOnlyList<ClassEntry> entries, Platform platform, ImportSettings settings, List<LeftOut> leftOut)
     {

@@ -12,7 +12,9 @@ internal static class SubmissionNames
     private const int LengthMax = 80;
 
     /// <summary>Names the submissions, and sorts them by name.</summary>
-    /// <param name="submissions">For each submission, its attempts, the latest first.</param>
+    /// <param name="submissions">For each submission, its attempts, the latest first. An attempt is the files and folders that were handed
+    /// in together.</param>
+    /// <param name="results">The results of earlier runs, whose names are kept.</param>
     public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Assign(
         IEnumerable<IReadOnlyList<Upload[]>> submissions, ResultsLayout results)
     {
@@ -32,8 +34,9 @@ internal static class SubmissionNames
         string ClaimUnusedName(string name) => taken.Add(name) ? name : ClaimUnusedName($"{name}_");
     }
 
-    // Normally this is the name that the learning platform's reader suggests. But an earlier run may have read the download as plain
-    // folders, and named the submission after its folder or archive. If a result exists under that name, keep the name.
+    // The name is normally Upload.Submission, which was parsed from the learning platform's naming scheme. But an earlier run may have read
+    // the download as plain folders, and named the submission after its only folder or archive. If a result exists under that name, keep
+    // the name.
     private static string NameOf(Upload[] uploads, ResultsLayout results) =>
         uploads is [{ Entry.IsContainer: true } only] && only.Entry.NameWithoutArchiveEnding != only.Submission
             && Sanitize(only.Entry.NameWithoutArchiveEnding) is var entryName
@@ -46,6 +49,7 @@ internal static class SubmissionNames
     private static string Sanitize(string name)
     {
         string safe = string.Concat(name.Take(LengthMax).Select(character => IsAllowed(character) ? character : '_')).Trim();
+        // A name must not be empty, '.' or '..', or collide with a file that the grader writes beside the submissions' folders.
         if (safe.All(character => character == '.') || ResultsLayout.IsReserved(safe)) safe += "_";
         return safe == name ? name : $"{safe}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..8]}";
     }

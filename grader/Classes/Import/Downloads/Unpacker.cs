@@ -10,10 +10,11 @@ namespace Labs.Grader.Classes;
 /// loose files, so that each has a path of its own.</summary>
 /// <remarks>
 /// <para>Reading a class must not write anything, so there are two phases. <c>PlanCopy</c> only records a copy and returns its future path.
-/// <see cref="WriteCopies()"/> later makes all copies, in one pass over the archive. Meanwhile, the static methods let a caller inspect an
-/// <i>attempt</i> (the uploads that a student handed in together) as if it had been copied.</para>
-/// <para>Only C# files and archives are copied. Students choose the file names, so their paths must go through <see cref="SafeName"/>,
-/// which keeps them inside the target folder.</para>
+/// <see cref="WriteCopies"/> later makes all copies, in one pass over the class's archive.</para>
+/// <para>A copy is made either of sources that are already in memory, or of an <i>attempt</i>: the files and folders (uploads) that a
+/// student handed in together. The static methods let a caller inspect an attempt as if it had been copied.</para>
+/// <para>Only <i>code</i>, meaning C# files and archives, is copied. Students choose the file names, so their paths must go through
+/// <see cref="SafeName"/>, which keeps them inside the target folder.</para>
 /// </remarks>
 /// <param name="archive">The path of the archive with the whole class; null if the submissions are on the disk.</param>
 /// <param name="names">The encoding of the names in the archive that are not Unicode; null for none.</param>
@@ -31,7 +32,11 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     private const int PathBytesMax = 700;
 
     private readonly List<(string Name, Upload[] Uploads)> _plannedAttempts = [];
+
+    // The planned files that are already in memory, by their full destination paths.
     private readonly Dictionary<string, byte[]> _contentsByTarget = [];
+
+    // The folders of the copies. WriteCopies deletes all code in them that is not part of the plan.
     private readonly List<string> _copyFolders = [];
 
     /// <summary>Lists the files of an attempt, each with its path in the folder of the copy.</summary>
@@ -41,10 +46,11 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         var usedNames = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (index, upload) in uploads.Index())
         {
-            // Prefer the name that the student gave the file. A lone folder or archive without such a name is the copy itself, and so gets
-            // the empty name.
+            // FileName is the name that the student gave the file. It is null for a folder or an archive that the learning platform made.
+            // If such an upload is the only one, it becomes the copy itself, and so gets the empty name.
             string nameInCopy = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
             if (!usedNames.Add(SafeName.OfPath(nameInCopy))) nameInCopy = $"{index}-{nameInCopy}";
+            // Each path from Contents begins with the upload's own path. Replace that prefix with the upload's name in the copy.
             int entryPathLength = upload.Entry.Path.Full.Length;
             files.AddRange(upload.Entry.Contents().Select(file => (file, SafeName.OfPath(nameInCopy + file.Path[entryPathLength..]))));
         }
@@ -54,6 +60,8 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
 
     /// <summary>Opens an attempt as if it had already been copied.</summary>
     /// <param name="files">The result of <see cref="FilesOf"/> for the uploads.</param>
+    /// <remarks>An archive inside an archive has a size limit. <see cref="SourceEntry.AsOnDisk"/> exempts the student's upload from it,
+    /// because the nesting in the class's archive is not the student's doing.</remarks>
     public static HandedInFiles Open(string name, Upload[] uploads, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>
         IsOneArchive(uploads)
             ? HandedInFiles.Open(files[0].Entry.AsOnDisk())
@@ -86,6 +94,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         RefusalOf(name, files.Select(file => (InMemory(file.Path, file.Content), SafeName.OfPath(file.Path))).ToList());
 
     /// <summary>Plans the copy of an attempt under a name, and returns its path.</summary>
+    /// <remarks>If <c>RefusalOf</c> objects to the attempt, the copy is silently skipped later.</remarks>
     public UserPath PlanCopy(string name, Upload[] uploads)
     {
         // An archive is copied as a file, so it keeps its extension, such as '.tar.gz'.
@@ -126,10 +135,11 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         DeleteStaleFiles(kept: targets.Values.Concat(_contentsByTarget.Keys));
         // Create the folder even if there is no code to copy, so that the submission appears empty rather than missing.
         foreach (string copy in _copyFolders) OutputFile.CreateFolder(copy);
+        // The class's archive was closed after planning, so open it again, and copy its files in their own order.
         using var opened = archive is null ? null : Download.OpenArchive(archive, names);
         foreach (var file in (opened?.Files ?? targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
-            if (targets.TryGetValue(file.Path, out string? target)) WriteCopies(file, target);
-        foreach (var (target, content) in _contentsByTarget) WriteCopies(InMemory(target, content), target);
+            if (targets.TryGetValue(file.Path, out string? target)) CopyFile(file, target);
+        foreach (var (target, content) in _contentsByTarget) CopyFile(InMemory(target, content), target);
     }
 
     private static SourceEntry InMemory(string path, byte[] content) =>
@@ -141,12 +151,13 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
 
     private void DeleteStaleFiles(IEnumerable<string> kept) =>
         ResultsLayout.RunFileChange($"an old copy in {folder} can't be deleted", () =>
-    {
-        var files = _copyFolders.Where(Directory.Exists).SelectMany(copy => Directory.GetFiles(copy, "*", SearchOption.AllDirectories));
-        foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
-    });
+        {
+            var files = _copyFolders.Where(Directory.Exists).SelectMany(copy => Directory.GetFiles(copy, "*", SearchOption.AllDirectories));
+            foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
+        });
 
-    private static void WriteCopies(SourceEntry file, string target) => ResultsLayout.RunFileChange($"{target} can't be written", () =>
+    // RunFileChange turns an I/O error into a GraderException that starts with the given words.
+    private static void CopyFile(SourceEntry file, string target) => ResultsLayout.RunFileChange($"{target} can't be written", () =>
     {
         try
         {

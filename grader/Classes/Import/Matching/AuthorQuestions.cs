@@ -1,9 +1,13 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Words the questions that the instructor must answer when it is unclear which students get a submission's points.</summary>
-/// <remarks>Each question states the problem and how to fix it, usually by an entry in <c>decisions.csv</c>. The evidence comes as
-/// <see cref="Claim"/>s, each a reason why a submission may count for a student. A student's <see cref="ClaimContest"/> narrows them down
-/// to <i>finalists</i>, and is <i>open</i> if several remain, or if the only finalist is uncertain.</remarks>
+/// <remarks>
+/// <para>Each question states the problem and how to fix it. It also names the submissions that get a row in <c>decisions.csv</c>, where
+/// the instructor answers, and the students whose scores wait for the answer.</para>
+/// <para>The evidence comes as <see cref="Claim"/>s, each a reason why a submission may count for a student. A student's
+/// <see cref="ClaimContest"/> narrows them down to <i>finalists</i>, and is <i>open</i> if several remain, or if the only finalist is
+/// uncertain.</para>
+/// </remarks>
 internal static class AuthorQuestions
 {
     /// <summary>The advice for the instructor when a student has several submissions.</summary>
@@ -49,6 +53,7 @@ internal static class AuthorQuestions
     {
         string[] submissions = [.. finalists.Select(claim => claim.Submission.Name)];
         string who = NameList.JoinShortened(members.Select(member => member.Label), " and ");
+        // A DoubtfulTeammate is in the author's group on the roster, but that group may not be a team that shares its points.
         if (finalists.FirstOrDefault(claim => claim.Kind == ClaimKind.DoubtfulTeammate) is { } doubtful)
             return Ask($"{who} may share the points of {doubtful.Submission.Name}, but {doubtful.Doubt}", Teams.HowToSettleDoubt);
 

@@ -12,14 +12,15 @@ namespace Labs.Grader.Classes;
 /// <item>parts of the name, as in '4006831_Ana Rivera_final';</item>
 /// <item>a similar name, such as 'Ana María Rivera' for 'Ana Rivera', which gives only a guess.</item>
 /// </list>
-/// <para>There are two exceptions. If a learning platform gives a group's name together with one member's id, the submission counts for the
-/// group. If a folder's name fits both a group and a student outside that group, all these students are only guesses.</para>
+/// <para>A name that fits both a group and a student is an exception to this order; see <c>ClaimsOfAuthor</c>.</para>
 /// </remarks>
 /// <param name="submissions">All submissions of the class. Together they reveal naming habits, such as putting the family name
 /// first.</param>
 internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions decisions)
 {
     private readonly NamePartSearch _partSearch = new(roster, submissions);
+
+    // Whether most authors' names have their words in another order than on the roster. If so, 'Rivera Ana' fully matches 'Ana Rivera'.
     private readonly bool _areNamesReordered = roster.Index.AreMostReordered(submissions.SelectMany(submission => submission.Authors));
 
     /// <summary>Returns a claim for each student whom a submission names, or may name.</summary>
@@ -37,8 +38,8 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         if (submission.Doubt is { } doubt)
             return [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, Doubt = $"{submission.Name} {doubt}" })];
 
-        // The instructor may have written 'counts' beside the submission. That confirms a single guess or a set of certain claims, but it
-        // can't tell which of several guessed students is meant.
+        // ChoiceOfWhole finds a 'counts' that the instructor has written beside the submission. That confirms a single guess or a set of
+        // certain claims, but it can't tell which of several guessed students is meant.
         bool areStudentsClear = claims.Length == 1 || claims.All(claim => claim.IsCertain);
         if (areStudentsClear && decisions.ChoiceOfWhole(submission) is not null)
             return [.. claims.Select(claim => claim with { Kind = ClaimKind.Decided, MatchedBy = Decisions.FileName, IsChosen = true })];
@@ -48,17 +49,21 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
 
     private IEnumerable<Claim> ClaimsOfAuthor(ClassSubmission submission, Person author)
     {
+        // Label is the author's name, or else an id. The list is empty if no group is called that.
         var group = roster.MembersOfGroup(author.Label);
-        // A learning platform gives a name and ids of known kinds. A folder's name is just one text, which may be a name or any id.
+
+        // A learning platform gives a name and ids of known kinds, whereas a folder's name is one text that may be a name or any id. If a
+        // platform's name is a group's, the ids may just be the uploader's, so the group is tried before them.
         bool isFolderName = author.HasUntypedId;
         if (group.Count > 0 && !isFolderName && !IsNamedLikeStudent(author))
             return ClaimsOfPlatformGroup(submission, author, group);
 
+        // Step 1. A match is certain if it has exactly one candidate, and nothing speaks against that candidate.
         var match = roster.Index.Find(author, _areNamesReordered);
         if (match.Candidates.Count == 0)
             return group.Count > 0 ? ClaimsOfGroup(submission, group) : ClaimsOfMatch(submission, author, FindLoosely(author));
 
-        // A folder '7' may be that of a group, or of a student with this id.
+        // A folder '7' may be that of a group, or of a student with this id. If the student is not in that group, all of them are guesses.
         if (group.Count > 0 && isFolderName && IsStudentOutside(group, match))
             return Guesses(submission, author, [.. match.Candidates, .. group], "a student and a group have this name");
 

@@ -7,6 +7,7 @@ namespace Labs.Grader.Classes;
 /// <para>A <see cref="Claim"/> is a reason why a submission may count for a student, such as a matching login or a shared team. First,
 /// <see cref="ClassClaims"/> weighs each student's claims. A claim <i>wins</i>, and gives the student points, if it is certain and no other
 /// claim competes with it. Then <see cref="UnclearAuthors"/> raises questions about the remaining students and submissions.</para>
+/// <para>The constructor runs both steps. The rest of this class only answers queries about the result, and words some warnings.</para>
 /// </remarks>
 internal sealed class Authorship
 {
@@ -17,7 +18,7 @@ internal sealed class Authorship
 
     /// <summary>Matches the submissions of a class with its roster.</summary>
     /// <param name="decisions">The instructor's decisions; null for none.</param>
-    /// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given.</param>
+    /// <param name="hasTeams">Whether the lab is done in teams, as given by <c>--teams</c>; null if that option is missing.</param>
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
     public Authorship(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions? decisions = null, bool? hasTeams = null)
     {
@@ -25,6 +26,8 @@ internal sealed class Authorship
         _claims = new ClassClaims(roster, submissions, decisions ?? Decisions.None, hasTeams);
         _unclear = new UnclearAuthors(_claims, submissions, hasRoster: roster.Members.Count > 0);
 
+        // Dropped submissions are the test student's, or have lost to the instructor's choice. Needless submissions contain no work, and
+        // their authors have another submission.
         Replaced = _claims.Dropped.Concat(_unclear.Needless).ToDictionary();
         Submissions = [.. submissions.Where(submission => !Replaced.ContainsKey(submission.Name))];
         _overruledByChosenSubmission = _claims.Overruled.ToLookup(loser => loser.Chosen.Name);
@@ -40,10 +43,10 @@ internal sealed class Authorship
     /// <summary>Maps the name of each submission that is not graded to the reason, usually that another submission counts.</summary>
     public IReadOnlyDictionary<string, string> Replaced { get; }
 
-    /// <inheritdoc cref="UnclearAuthors.StudentsWithoutWork"/>
+    /// <summary>The students for whom no submission counts yet, each with the first question about the student, if any.</summary>
     public IReadOnlyList<(RosterStudent Member, OpenQuestion? Question)> StudentsWithoutWork => _unclear.StudentsWithoutWork;
 
-    /// <inheritdoc cref="UnclearAuthors.HasUnmatchedWork"/>
+    /// <summary>Whether some work has no certain author, and so may belong to any student who seems to have submitted nothing.</summary>
     public bool HasUnmatchedWork => _unclear.HasUnmatchedWork;
 
     /// <summary>The questions about authors that the instructor still has to answer.</summary>
@@ -68,10 +71,11 @@ internal sealed class Authorship
     public IEnumerable<string> OtherSubmissionsOf(RosterStudent member) => _otherSubmissionsByLogin[member.Login].Distinct();
 
     /// <summary>Returns another submission that may hold the real work of this submission's students; null if there is none.</summary>
-    /// <remarks>A score of zero must not become final while such a submission exists.</remarks>
+    /// <remarks>For example, Ana's own submission has earned no points, but she is also a co-author of Bo's. Her score of zero must not
+    /// become final while such a submission exists.</remarks>
     public ClassSubmission? OtherWorkOf(ClassSubmission submission)
     {
-        return ClaimsOfUndecidedStudents(submission).SelectMany(PossibleWorkOfStudent)
+        return AllClaimsOfEachWinner(submission).SelectMany(PossibleWorkOfStudent)
             .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
 
         // A student's work may be in a shared submission, in a submission that is only guessed to be the student's, or in a submission that
@@ -85,8 +89,9 @@ internal sealed class Authorship
     /// <remarks>A team gets one score, so the earliest time among these copies counts for all members.</remarks>
     public IEnumerable<ClassSubmission> CopiesOf(ClassSubmission submission)
     {
+        // HasOneScore marks a student whose team shares one score. Two work keys are equal only if the sources are known to be identical.
         var copies =
-            from claims in ClaimsOfUndecidedStudents(submission)
+            from claims in AllClaimsOfEachWinner(submission)
             where claims.Any(claim => claim.HasOneScore)
             from claim in claims
             where claim.IsCertain && Teams.WorkKeyOf(claim.Submission) == Teams.WorkKeyOf(submission)
@@ -98,11 +103,12 @@ internal sealed class Authorship
     public IEnumerable<OverruledSubmission> OverruledBy(ClassSubmission chosen) => _overruledByChosenSubmission[chosen.Name];
 
     // Returns one list for each student who gets the submission's points, with that student's claims on all submissions. Students whom the
-    // instructor has assigned to the submission are skipped, because their other claims no longer matter.
-    private IEnumerable<IEnumerable<Claim>> ClaimsOfUndecidedStudents(ClassSubmission submission) =>
+    // instructor has assigned to the submission (ClaimKind.Decided) are skipped, because their other claims no longer matter.
+    private IEnumerable<IEnumerable<Claim>> AllClaimsOfEachWinner(ClassSubmission submission) =>
         WinningClaimsOf(submission).Where(winner => winner.Kind != ClaimKind.Decided)
             .Select(winner => _claims.ByLogin[winner.Member.Login]);
 
+    // A direct claim is that of a student whom the submission itself names, as opposed to a teammate.
     private ILookup<string, string> ListOtherSubmissions() => _claims.DirectBySubmission.SelectMany(claims => claims)
         .Where(claim => claim.Kind == ClaimKind.Shared || Replaced.ContainsKey(claim.Submission.Name))
         .ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
@@ -110,6 +116,7 @@ internal sealed class Authorship
     // Warns about co-authors who get no points, because there is no roster or because they are not on it.
     private IEnumerable<string> NotesOnSharedSubmissions()
     {
+        // A submission with a Doubt, such as an ambiguous file name, already raises a question.
         var shared = Submissions.Where(submission => submission.Authors.Count > 1 && submission.Doubt is null);
         if (Roster.Members.Count == 0)
         {
@@ -118,6 +125,8 @@ internal sealed class Authorship
                 shared.Select(submission => submission.Name));
         }
 
+        // An author is unknown if no claim was made from that author's name. If the instructor has assigned all the submission's students,
+        // there is nothing to warn about.
         var unknownAuthors =
             from submission in shared
             where WinningClaimsOf(submission).Any(claim => claim.Kind != ClaimKind.Decided)
@@ -126,7 +135,8 @@ internal sealed class Authorship
         return NameList.SentenceIfAny("These authors of shared submissions are not on the roster, and get no points", unknownAuthors);
     }
 
-    // If more than half of the submissions wait for an answer about their authors, the download itself may have been misread.
+    // The download itself may have been misread if more than half of the submissions wait for an answer about their authors (HeldBack), and
+    // at least one names no student at all (WorkOfStranger).
     private IEnumerable<string> NotesOnLayout()
     {
         bool areMostUnclear = _unclear.HeldBack.Count * 2 > Submissions.Count;

@@ -1,10 +1,14 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Decides which submission counts for one student, or finds that the instructor must choose.</summary>
-/// <remarks>Each <see cref="Claim"/> is a reason why some submission may count for the student. The strongest <see cref="ClaimKind"/>
-/// usually wins: Ana's own upload beats an upload that is only guessed to be hers. If two claims are equally strong, as when Ana has made
-/// two different submissions, there is no winner. In a few cases, which <see cref="Competes"/> lists, a weaker claim also prevents a
-/// winner, because ignoring it could cost the student points.</remarks>
+/// <remarks>
+/// <para>Each <see cref="Claim"/> is a reason why some submission may count for the student. Its <see cref="ClaimKind"/> gives its
+/// strength, from the strongest: the instructor's decision, sole author, shared, teammate, doubtful teammate, guess. The last two kinds are
+/// <i>uncertain</i>, and never give points.</para>
+/// <para>The strongest claim usually wins: Ana's own upload beats an upload that is only guessed to be hers. If two claims are equally
+/// strong, as when Ana has made two different submissions, there is no winner. In a few cases, which <see cref="Competes"/> lists, a weaker
+/// claim also prevents a winner, because ignoring it could cost the student points.</para>
+/// </remarks>
 internal sealed class ClaimContest
 {
     private readonly bool _teamHasOneScore;
@@ -40,16 +44,18 @@ internal sealed class ClaimContest
         return remaining.FindAll(claim => Competes(claim, strongest: remaining[0]));
     }
 
-    // Drops the submissions that have no sources or only the skeleton, provided that the student has a certain claim on real work. For
-    // example, one member of a team may submit only a report, or the instructor may add the files of a student who submitted a link.
+    // Drops the submissions that have no sources or only the skeleton (the starter code), provided that the student has a certain claim on
+    // real work. For example, one member of a team may submit only a report, or the instructor may add the files of a student who submitted
+    // a link.
     private static List<Claim> WithoutEmptySubmissions(List<Claim> claims) =>
         claims.Exists(claim => claim.IsCertain && claim.Submission.MayHaveWork)
             ? claims.FindAll(claim => claim.Submission.MayHaveWork)
             : claims;
 
-    // If several members of a team submit identical sources, there is nothing to choose, so only one of these claims is kept: the
-    // strongest, and among equals the earliest. Other claims are grouped by the submission's name, and so are never merged. The result must
-    // stay sorted by strength, because the caller takes its first claim as the strongest.
+    // If several members of a team submit identical sources, which have the same work key, there is nothing to choose. So keep one of these
+    // claims: the strongest, and among equals the earliest. IsLate orders submissions from Canvas, which gives no times. Claims that don't
+    // involve a team are grouped by the submission's name, and so are never merged.
+    // The result must stay sorted by strength, because the caller takes its first claim as the strongest.
     private List<Claim> WithoutRepeatedWork(List<Claim> claims) =>
     [
         .. claims.GroupBy(claim => MayBeFromTeam(claim) ? Teams.WorkKeyOf(claim.Submission) : claim.Submission.Name)
@@ -75,7 +81,8 @@ internal sealed class ClaimContest
 
     private bool MayBeFromTeam(Claim claim) => IsForTeamScore(claim) || claim.Kind is ClaimKind.Teammate or ClaimKind.DoubtfulTeammate;
 
-    // Whether the claim is a candidate for a score that the whole team shares. In such a team, the student's own submissions are just
-    // further submissions of the team.
+    // Whether the claim is a candidate for a score that the whole team shares. HasOneScore is set on the claims that come from being in
+    // such a team. The student's other certain claims are candidates too, because the student's own submissions are just further
+    // submissions of the team.
     private bool IsForTeamScore(Claim claim) => claim.HasOneScore || (_teamHasOneScore && claim.IsCertain);
 }

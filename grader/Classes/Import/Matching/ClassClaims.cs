@@ -1,22 +1,30 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Works out which submission counts for each student of a class, as far as the evidence is clear.</summary>
-/// <remarks>A <see cref="Claim"/> is a reason why a submission may count for a student. <see cref="AuthorSearch"/> makes the <i>direct</i>
-/// claims, for the students whom a submission itself names, and <see cref="Teams"/> adds claims for their teammates. Submissions that the
-/// instructor has decided against are dropped next, so that they can't compete. Finally, one <see cref="ClaimContest"/> per student weighs
-/// the remaining claims. Asking the instructor about contests without a winner is left to <see cref="UnclearAuthors"/>.</remarks>
+/// <remarks>
+/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student. The constructor takes four steps:</para>
+/// <list type="number">
+/// <item><see cref="AuthorSearch"/> makes the <i>direct</i> claims, for the students whom a submission itself names.</item>
+/// <item><see cref="Teams"/> adds claims for their teammates.</item>
+/// <item>Submissions that must not compete are dropped. For example, if the instructor has chosen 'raft-ana-1' in <c>decisions.csv</c>,
+/// that choice <i>overrules</i> 'raft-ana'.</item>
+/// <item>One <see cref="ClaimContest"/> per student weighs the remaining claims.</item>
+/// </list>
+/// <para>Asking the instructor about contests without a winner is left to <see cref="UnclearAuthors"/>.</para>
+/// </remarks>
 internal sealed class ClassClaims
 {
     private readonly Dictionary<string, string> _dropped = [];
     private readonly List<OverruledSubmission> _overruled = [];
 
-    /// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given.</param>
+    /// <param name="hasTeams">Whether the lab is done in teams, as given by <c>--teams</c>; null if that option is missing.</param>
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
     public ClassClaims(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions decisions, bool? hasTeams)
     {
         var search = new AuthorSearch(roster, submissions, decisions);
         DirectBySubmission = submissions.SelectMany(search.ClaimsOf).ToLookup(claim => claim.Submission.Name);
         Teams = new Teams(roster, DirectBySubmission, hasTeams);
+        // Keep the order of these claims. It follows the roster's submission times, and is the last tie-breaker in a contest.
         var claims = Teams.ClaimsWithTeammates();
 
         var overruling = new OverruledFinder(DirectBySubmission, claims, decisions);

@@ -30,9 +30,10 @@ internal static class DecidedStudents
         if (roster.Members.Count == 0) return [new RosterStudent(name, name, Email: "", Section: "", Group: "")];
 
         var withId = StudentsWithId(name, roster);
-        // A login is often derived from a name that other students have too, and names are compared loosely. To keep such a login usable, a
-        // text that is somebody's id also counts as a name only if a student's name is spelled exactly like it.
+        // Names are compared loosely, and a login is often derived from a name that other students have too. Such a login must stay usable.
+        // So if the text is somebody's id, it matches only a name that is spelled exactly like it.
         var withName = roster.Index.Find(new Person(name, [])).Candidates.Where(member => withId.Count == 0 || member.Name == name);
+        // TeamsCalled returns several teams if several sections each have a team of this name.
         (string, IReadOnlyList<RosterStudent>)[] meanings =
         [
             .. withId.Select(member => ("an id of", new[] { member })),
