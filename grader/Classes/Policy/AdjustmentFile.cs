@@ -45,8 +45,10 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     /// <exception cref="InputException">The header or a row is invalid.</exception>
     public static AdjustmentFile Read(string path, Table table)
     {
-        var file = new AdjustmentFile(path, []);
+        var file = new AdjustmentFile(path, Rows: []);
         if (table.Rows.All(row => row.IsBlank)) return file;
+
+        // The header is the first row with 'student' or 'scenario', and with 'add' or 'set'. A title may come before it.
         var columns = NamedColumns.Find(
             table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set") is not null)
             ?? throw new InputException($"{path} has no header; write {Header} in its first line");
@@ -68,10 +70,12 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 
     private Adjustment Read(NamedColumns columns, TableRow row)
     {
+        // PlainText.Line makes the text safe to print in messages and reports.
         string Cell(string name) => PlainText.Line(columns.Cell(row, name).ReplaceLineEndings(" "));
         var (student, scenario, add, set, reason) = (Cell("student"), Cell("scenario"), Cell("add"), Cell("set"), Cell("reason"));
 
-        // Cells beyond the last column suggest an unquoted comma. "a > 0 == b > 0" is true if both cells are filled in, or neither is.
+        // Cells beyond the last column suggest an unquoted comma.
+        // Here and below, "a.Length > 0 == b.Length > 0" is true if both cells are filled in, or neither is.
         if (row.Cells.Skip(columns.HeaderRow.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
             throw ErrorAt(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
         if (add.Length > 0 == set.Length > 0) throw ErrorAt(row.Line, "write a number in either 'add' or 'set'");
@@ -82,6 +86,8 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
             throw ErrorAt(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
         if (Math.Abs(points) >= PointsMax)
             throw ErrorAt(row.Line, $"'{add}{set}' is too large; write a number of points below {PointsMax:N0}");
+
+        // Normalize turns variants such as a full-width plus sign into ASCII.
         if (Typography.Normalize(set).StartsWith('+'))
             throw ErrorAt(row.Line, $"'{set}' in 'set' may be the new points or points to add; leave out the sign, or move the number to 'add'");
         if (scenario.Length > 0 && (add.Length > 0 || !decimal.IsInteger(points)))

@@ -6,6 +6,7 @@ namespace Labs.Grader.Classes;
 /// the wrong person. For example, <c>lee</c> is rejected if it is both a student's login and the name of a group with other
 /// members.</remarks>
 /// <param name="recipients">The students of the gradebook, without adjustments so far.</param>
+/// <param name="authorship">The roster and the submissions, including those whose authors are not settled yet.</param>
 internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship authorship, AdjustmentFile file)
 {
     private PersonIndex<GradeRecipient> Index => field ??= new(recipients, recipient => recipient.Person);
@@ -20,6 +21,7 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
             .ToLookup(match => match.Recipient, match => match.Row);
         foreach (var rows in rowsOf)
         {
+            // IsOverride means that the row sets the score or excuses the student, rather than adding points.
             if (rows.Where(row => row.IsOverride).ToArray() is [var first, var second, ..])
                 throw file.ErrorAt(second.Line, $"line {first.Line} already sets the score of {rows.Key.Name}; keep one of them");
         }
@@ -32,15 +34,17 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
     private IReadOnlyList<GradeRecipient> StudentsOf(Adjustment row)
     {
         string place = $"{file.Path}, line {row.Line}";
-        // NameResolver.ResolveUnambiguous ignores interpretations without students, and throws if the remaining ones disagree.
+        // ResolveUnambiguous ignores interpretations without students, and throws if the remaining ones disagree. The lambda names a
+        // student in that error. Member is the student's entry in the roster, or null if there is no roster.
         var students =
             NameResolver.ResolveUnambiguous(place, row.Student, student => student.Member?.Label ?? student.Name, MeaningsOf(row.Student));
-        return students.Count > 0 ? students : throw Unknown(row);
+        return students.Count > 0 ? students : throw UnknownNameError(row);
     }
 
     // Lists each interpretation of the text with the students that it selects. "What" describes it in the error about an ambiguity.
     private List<(string What, IReadOnlyList<GradeRecipient> Students)> MeaningsOf(string text)
     {
+        // Search once for a person with only this id, of any kind, and once for a person with only this name.
         var withId = CertainMatches(new Person("", [new(IdKind.Any, text)]));
         // Names are normally matched loosely. But if the text is also an id, a name competes with it only if it differs at most in case.
         var withName = CertainMatches(new Person(text, [])).Where(student => withId.Count == 0 || IsSameName(text, student.Name));
@@ -48,6 +52,7 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
         [
             .. withId.Select(student => ("an id of", new[] { student })),
             .. withName.Select(student => ("the name of", new[] { student })),
+            // Usually one team, but the Monday and Tuesday sections may each have a 'Team 1'.
             .. authorship.Roster.TeamsCalled(text).Select(team => ("the group of", RecipientsIn(team))),
         ];
 
@@ -59,7 +64,7 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
         return meanings;
     }
 
-    // Discards matches that the index considers a guess. Several students may still match, such as two with the same name.
+    // A match with a Doubt is only a guess, and is discarded. Several students may still match, such as two with the same name.
     private IReadOnlyList<GradeRecipient> CertainMatches(Person person) => Index.Find(person) is { Doubt: null } match
         ? match.Candidates
         : [];
@@ -67,7 +72,7 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
     private GradeRecipient[] RecipientsIn(IEnumerable<RosterStudent> team) =>
         Array.FindAll(recipients, student => team.Any(member => member.Login == student.Member?.Login));
 
-    private InputException Unknown(Adjustment row)
+    private InputException UnknownNameError(Adjustment row)
     {
         // The submission exists but has no recipients, because its authors are not settled.
         if (authorship.Submissions.Any(submission => IsSameName(row.Student, submission.Name)))

@@ -19,8 +19,9 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     /// <summary>The names of the submissions that have counted for each login.</summary>
     public ILookup<string, string> ByLogin { get; } = entries.ToLookup(entry => entry.Login, entry => entry.Submission);
 
-    /// <summary>Lists the submission names that the results folder already uses, so that a new download can reuse them.</summary>
-    /// <param name="others">Names from other records, which have no login or label. They come before the names from the log.</param>
+    /// <summary>Lists the submission names that the results folder already uses, the oldest first, so that a student's submission can keep
+    /// its name in a new download.</summary>
+    /// <param name="others">Names from other records, which have no login or label. They are treated as older than the log's names.</param>
     public EarlierName[] NamesAfter(IEnumerable<string> others) =>
     [
         .. others.Select(name => new EarlierName(name)),
@@ -39,6 +40,8 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
         var rows = File.Exists(path)
             ? TimeTableReader.Read(path, deadline, needsTimes: false)
             : TimeTableReader.ReadGradebook(folder, deadline).FindAll(WasScoredFromWork);
+
+        // A row without a hash identifies no sources. Text returns a cell by its column's heading, or "" if there is no such column.
         var attempts =
             from row in rows
             where row.Hash.Length > 0
@@ -65,19 +68,19 @@ internal sealed record LoggedAttempt(string Submission, string Login, string Lab
     /// <summary>The label, or the submission's name if the label is unknown.</summary>
     public string LabelOrSubmission => Label.Length > 0 ? Label : Submission;
 
-    /// <inheritdoc cref="SubmittedVersion.LabelWithHash"/>
+    /// <summary>A name that still identifies these sources after a new upload has reused the label: <c>lab.zip~3f2a91c</c>.</summary>
     public string LabelWithHash => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
 
     /// <summary>Whether a downloaded version may be this very attempt, rather than a second, late upload of the same sources.</summary>
     /// <param name="version">A version whose sources are already known to equal this attempt's.</param>
     public bool MayBeSameAttemptAs(SubmittedVersion version)
     {
+        // The two are told apart only if Canvas marks the version as late. IsLate is null on other platforms.
         if (version.IsLate != true)
             return true;
 
-        // Canvas marks this version as late but gives no times, so only a different file name can reveal a second upload. An entry from an
-        // earlier release has no file name. If such an entry has a time, the instructor must have entered it for a late upload, so assume
-        // that it is this one.
+        // Canvas gives no times, so only a different file name (the label) can reveal a second upload. An entry from an earlier release has
+        // no label. If such an entry has a time, the instructor must have entered it for a late upload, so assume that it is this upload.
         bool wasLateWithoutLabel = Label.Length == 0 && At is not null;
         return Label == version.Label.Trim() || wasLateWithoutLabel;
     }

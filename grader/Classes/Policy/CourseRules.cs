@@ -59,13 +59,15 @@ internal sealed class CourseRules
     public WorkArchive? Stored { get; init; }
 
     /// <summary>The points of the scenarios.</summary>
-    public Rubric Rubric { get; init; } = new([], AdjustmentFile.None);
+    public Rubric Rubric { get; init; } = new(scenarios: [], AdjustmentFile.None);
 
     /// <summary>The value of <c>--attempts</c>; <see cref="AttemptPolicy.Ask"/> if it isn't given.</summary>
     public AttemptPolicy AttemptsOption { get; init; }
 
     /// <summary>Whether any input says when some work was handed in, or whether it was late. If not, no penalty can apply.</summary>
-    /// <remarks>An unreadable time counts too, because it raises a question rather than passing as on time.</remarks>
+    /// <remarks>A time can come from the roster, the download (the platform's export of the class), a commit or an override. An unreadable
+    /// time (<c>UnreadTime</c>) counts too, because it raises a question rather than passing as on time. So does an override for an upload
+    /// that has since been replaced (<c>OfReplaced</c>).</remarks>
     public bool HasAnyTime =>
         Authorship.Roster.Members.SelectMany(member => member.Rows()).Any(row => row.HandedInAt is not null || row.UnreadTimes.Count > 0)
         || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(version =>
@@ -74,14 +76,15 @@ internal sealed class CourseRules
 
     private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
 
-    private VersionCollector Versions => new(Authorship, TeamTimes, Stored, Seen, MaxScore);
+    private VersionCollector Collector => new(Authorship, TeamTimes, Stored, Seen, MaxScore);
 
     // This can't be made in the constructor, because it needs properties that are set afterwards.
-    private StudentsWithoutSubmission WithoutSubmission => field ??= new(_withoutSubmission, Authorship, Versions);
+    private StudentsWithoutSubmission WithoutSubmission => field ??= new(_withoutSubmission, Authorship, Collector);
 
     /// <summary>Returns the rule by which a version of a submission is chosen.</summary>
-    /// <remarks>For a clone, the default is the best version. Students go on committing after the deadline, for example to begin the next
-    /// part, and that must not make their on-time work late.</remarks>
+    /// <remarks>Under the default, <c>Ask</c>, the latest version counts unless a doubt raises a question. But for a clone that is timed by
+    /// its commits, the default is the version with the most points. Students go on committing after the deadline, for example to begin the
+    /// next part of the lab, and that must not make their on-time work late.</remarks>
     public AttemptPolicy AttemptPolicyFor(ClassSubmission submission) =>
         AttemptsOption == AttemptPolicy.Ask && submission.DefaultVersion is { Git: not null, IsTimedByDownload: false }
             ? AttemptPolicy.Best
@@ -93,8 +96,9 @@ internal sealed class CourseRules
     /// <param name="lastResult">The result that counted in the last run, or null. It records the time that its sources had then.</param>
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
+        // A cache that grades on demand. StandInResult is the stored result of a version whose sources are lost; otherwise it is null.
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
-        var versions = Versions.Collect(submission, results, lastResult, AttemptPolicyFor(submission));
+        var versions = Collector.Collect(submission, results, lastResult, AttemptPolicyFor(submission));
         return CountedWork.GradeAndChoose(submission.Name, versions, results, AttemptPolicyFor(submission), _mostHaveTimes);
     }
 
@@ -102,7 +106,8 @@ internal sealed class CourseRules
     /// <remarks>This repeats the choice of <see cref="GradeAndChoose"/> with stored results only, so it runs no trials.</remarks>
     /// <param name="countedResult">The result of the version that counts; null before the grading, or if the grader failed.</param>
     /// <param name="storedResultOf">Returns the stored result of any other version, or null if it has none.</param>
-    /// <param name="absence">The <see cref="GradeState"/> to report if <paramref name="countedResult"/> is null.</param>
+    /// <param name="absence">Why <paramref name="countedResult"/> is null, as a constant such as <see cref="GradeState.Failed"/>; null
+    /// before the grading.</param>
     public GradedSubmission ComputeGrades(
         ClassSubmission submission,
         LabResult? countedResult,
@@ -116,7 +121,8 @@ internal sealed class CourseRules
         var result = WithRubric(countedResult);
         int score = result?.Score ?? AssumedScoreOf(work.Counted.LoadSources());
 
-        // Doubt about the authors takes precedence. Doubt about the score is moot if the instructor has set the score of every author.
+        // The row shows one question, preferably the one about the authors. A question about the score is moot if the instructor has set
+        // the score of every author.
         var authorQuestion = Authorship.QuestionAbout(submission.Name);
         var scoreQuestion = QuestionAboutScore(submission, work, score);
         var authors = _authorsBySubmission[submission.Name].ToList();
@@ -156,6 +162,7 @@ internal sealed class CourseRules
     /// submission, whose work may have vanished from the download.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
+        // Skip a question that holds back no submission, if each student whom it concerns is excused or has a set score.
         .. Authorship.Questions.Where(question => !WithoutSubmission.IsSettledBySetScores(question)),
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
@@ -174,16 +181,20 @@ internal sealed class CourseRules
         submission.DefaultVersion is { At: not null } or { Git: not null }
         || Authorship.StudentsOf(submission).Any(author => author.ListedTime() is not null);
 
+    // Applies the scenarios' current points to a result.
     private LabResult? WithRubric(LabResult? stored) => stored is null ? null : Rubric.Rescore(stored);
 
-    // Questions must be asked before there is a result, as in a dry run. Assume that any real work earns full points.
+    // Questions must be asked before there is a result, as in a dry run. Assume full points, unless the version is the unchanged starter
+    // code, or a clone without this lab's sources.
     private int AssumedScoreOf(SubmittedVersion version) => version.IsUnchanged || version.IsCloneWithoutLab ? 0 : MaxScore;
 
     private GradedSubmission RowOf(ClassSubmission submission, CountedWork work, LabResult? result)
     {
-        // An answer is the instructor's choice of a version. Its Submission is null if the versions that it leaves out belong to this
-        // submission rather than to a competing one.
+        // An answer is the instructor's choice of a version, and lists the versions that it excludes. Its Submission is null if these
+        // belong to this submission, and otherwise names the competing submission.
         var ownAnswers = work.Versions.Answers.Where(answer => answer.Submission is null);
+
+        // Recorded is the work that earlier runs saw. Only work that is missing from the download can have MayCount or IsIgnored set.
         var replaced = work.Versions.Recorded.Where(version => version.PastRecord is { MayCount: true } or { IsIgnored: true });
         return new GradedSubmission(submission, result)
         {
@@ -198,13 +209,17 @@ internal sealed class CourseRules
         };
     }
 
+    // Returns the first of these doubts, or null if the score is settled:
+    // 1. A team member seems to have uploaded again since the download.
+    // 2. It is unclear which version counts, or how late it is (work.Question).
+    // 3. An author may be excused.
+    // 4. The score is 0, and another submission may be the student's real work.
     private OpenQuestion? QuestionAboutScore(ClassSubmission submission, CountedWork work, int score)
     {
         var aboutExcuses = _authorsBySubmission[submission.Name].Select(author => author.QuestionAboutExcuse).OfType<OpenQuestion>();
         if ((TeamTimes.QuestionAboutNewerUpload(submission) ?? work.Question ?? aboutExcuses.FirstOrDefault()) is { } question)
             return question;
 
-        // A zero is final only if no other submission may hold the student's real work.
         bool getsNothing = score == 0 || work.Counted.LoadSources().IsUnchanged;
         if (!getsNothing || Authorship.OtherWorkOf(submission) is not { } other)
             return null;
@@ -213,20 +228,21 @@ internal sealed class CourseRules
 
         // If the instructor is already being asked who wrote the other submission, repeat that advice, and add no rows to decisions.csv.
         return Authorship.QuestionAbout(other.Name) is { } aboutOther
-            ? new(QuestionKind.Author, problem, aboutOther.Fix, [])
-            : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, [submission.Name, other.Name]);
+            ? new(QuestionKind.Author, problem, aboutOther.Fix, DecisionRowNames: [])
+            : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, DecisionRowNames: [submission.Name, other.Name]);
     }
 
-    // Every grade passes through here, however it was decided. That includes "no submission" (work is null), which counts as 0 in the
-    // course total although an earlier download may have contained work.
+    // Notes in the grade's explanation any graded version that would get more points. The score doesn't change. A student without a
+    // submission (work is null) is checked too, because an earlier download may have contained work.
     private StudentGrade WithBetterWork(StudentGrade grade, CountedWork? work)
     {
         if (grade.State is not (GradeState.Graded or GradeState.NoSubmission))
             return grade;
 
+        // Without a submission, search the records by the student's roster entry, and by the submissions that an open question names.
         RosterStudent[] onlyStudent = grade.Recipient.Member is { } student ? [student] : [];
         var recorded = work?.Versions.Recorded
-            ?? Versions.RecordedWithoutGrading(grade.Recipient.Question?.DecisionRowNames ?? [], onlyStudent);
+            ?? Collector.RecordedWithoutGrading(grade.Recipient.Question?.DecisionRowNames ?? [], onlyStudent);
         return grade.WithBetterWork(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
     }
 }

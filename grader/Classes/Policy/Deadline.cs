@@ -11,7 +11,8 @@ namespace Labs.Grader.Classes;
 /// penalties must fall into different periods. The search for a student's best commit starts from the last commit of each period, and could
 /// otherwise skip the one that should count.</para>
 /// </remarks>
-/// <param name="Due">The last minute that is on time, before <see cref="ExtraDays"/> are added.</param>
+/// <param name="Due">The last minute that is on time, before <see cref="ExtraDays"/> are added. A <see cref="Moment"/> is a wall-clock time
+/// (<c>Clock</c>) with an optional time zone.</param>
 internal sealed record Deadline(Moment Due)
 {
     /// <summary>The penalty for each late <see cref="Period"/>, which is charged in full as soon as the period begins.</summary>
@@ -23,7 +24,8 @@ internal sealed record Deadline(Moment Due)
     /// <summary>The limit on the total penalty; null for no limit. Work later than <see cref="DaysMax"/> still gets no points.</summary>
     public Penalty? Cap { get; init; }
 
-    /// <summary>The length of an extension that is given in whole days. Any other extension moves <see cref="Due"/> instead.</summary>
+    /// <summary>The length of an extension that is given in whole days; any other extension moves <see cref="Due"/> instead.</summary>
+    /// <remarks>Whole days are kept apart so that they end where late days end, even across a change of daylight saving time.</remarks>
     public int ExtraDays { get; init; }
 
     /// <summary>The number of late days without a penalty. Unlike an extension, they still count towards <see cref="DaysMax"/>.</summary>
@@ -46,11 +48,11 @@ internal sealed record Deadline(Moment Due)
     public bool HasPenalty => Cost.Amount > 0 || DaysMax is not null;
 
     /// <summary>Parses the value of <c>--deadline</c>.</summary>
-    /// <param name="given">The text of the deadline, or the path of a file that contains it.</param>
+    /// <param name="given">The deadline's text, or the path of a file that contains it. <c>Shown</c> is the argument as typed.</param>
     /// <exception cref="InputException">The text is not a deadline.</exception>
     public static Deadline Read(UserPath given) =>
-        InputException.WrapFormatErrors($"{(File.Exists(given) ? given.Shown : "--deadline")}: ",
-            () => DeadlineParser.Parse(TextOf(given)));
+        InputException.WrapFormatErrors(
+            $"{(File.Exists(given) ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(TextOf(given)));
 
     /// <summary>Returns the content of the file if the argument names one, and otherwise the argument itself.</summary>
     public static string TextOf(UserPath given) => File.Exists(given) ? InputFile.ReadText(given) : given.Shown;
@@ -68,10 +70,10 @@ internal sealed record Deadline(Moment Due)
     /// <summary>Counts the days by which a submission is late after any extension, rounding up; 0 if it is on time.</summary>
     public int DaysLate(DateTimeOffset handedIn)
     {
-        var counted = Counted(handedIn);
+        var effective = EffectiveTime(handedIn);
         // A late day may last longer than 24 hours (see EndOfDay), so start from an underestimate and count up.
-        int days = Math.Max(ExtraDays, (counted - EndOfDay(0)).Days - 1);
-        while (counted > EndOfDay(days)) days++;
+        int days = Math.Max(ExtraDays, (effective - EndOfDay(0)).Days - 1);
+        while (effective > EndOfDay(days)) days++;
         return days - ExtraDays;
     }
 
@@ -79,6 +81,7 @@ internal sealed record Deadline(Moment Due)
     public decimal ScoreAfterPenalty(int score, DateTimeOffset handedIn)
     {
         int days = DaysLate(handedIn);
+        // The comparison is false if DaysMax is null.
         if (days > DaysMax) return 0;
         if (days <= FreeDays) return score;
         decimal periods = Period switch
@@ -87,7 +90,7 @@ internal sealed record Deadline(Moment Due)
             PenaltyUnit.Day => days - FreeDays,
             _ => 1,
         };
-        decimal penaltyMax = Math.Min(score, Cap?.PointsLost(score, 1) ?? score);
+        decimal penaltyMax = Math.Min(score, Cap?.PointsLost(score, times: 1) ?? score);
         return score - Math.Min(Cost.PointsLost(score, periods), penaltyMax);
     }
 
@@ -117,15 +120,15 @@ internal sealed record Deadline(Moment Due)
 
     // The hours that are charged, rounded up. They begin after the extension and the free days.
     private int HoursLate(DateTimeOffset handedIn) =>
-        Math.Max(0, (int)Math.Ceiling((Counted(handedIn) - EndOfDay(ExtraDays + FreeDays)).TotalHours));
+        Math.Max(0, (int)Math.Ceiling((EffectiveTime(handedIn) - EndOfDay(ExtraDays + FreeDays)).TotalHours));
 
     // The time that counts: without its seconds, and less the grace period. Reports show no seconds, so 23:59:30 must not be late for a
     // deadline of 23:59.
-    private DateTimeOffset Counted(DateTimeOffset handedIn) =>
+    private DateTimeOffset EffectiveTime(DateTimeOffset handedIn) =>
         new(Math.Max(0, (handedIn.UtcTicks / TimeSpan.TicksPerMinute) - GraceMinutes) * TimeSpan.TicksPerMinute, TimeSpan.Zero);
 
-    // Returns Due plus a number of days. Across a change of daylight saving time, calendar days and 24-hour days end at different times,
-    // and the student gets the later of the two.
+    // Returns the end of the nth day after Due, not a midnight; day 0 ends at Due itself. Across a change of daylight saving time, calendar
+    // days and 24-hour days end at different times, and the student gets the later of the two.
     private DateTimeOffset EndOfDay(int day)
     {
         var byClock = (Due with { Clock = Due.Clock.PlusDays(day) }).ToInstant(Zone);

@@ -35,9 +35,9 @@ internal static partial class DeadlineParser
     [
         (CostRule(), (deadline, rule) => deadline with { Cost = PenaltyOf(rule), Period = UnitOf(rule) }),
         (CapRule(), (deadline, rule) => deadline with { Cap = PenaltyOf(rule) }),
-        (Free(), (deadline, rule) => deadline with { FreeDays = (int)AmountOf(rule) }),
-        (LastDay(), (deadline, rule) => deadline with { DaysMax = (int)AmountOf(rule) }),
-        (Grace(), (deadline, rule) => deadline with { GraceMinutes = (int)AmountOf(rule) * (rule.Groups["hour"].Success ? 60 : 1) }),
+        (FreeDaysRule(), (deadline, rule) => deadline with { FreeDays = (int)AmountOf(rule) }),
+        (LastDayRule(), (deadline, rule) => deadline with { DaysMax = (int)AmountOf(rule) }),
+        (GraceRule(), (deadline, rule) => deadline with { GraceMinutes = (int)AmountOf(rule) * (rule.Groups["hour"].Success ? 60 : 1) }),
     ];
 
     /// <summary>Parses the text of a deadline.</summary>
@@ -79,11 +79,13 @@ internal static partial class DeadlineParser
     /// <summary>Rewrites a valid deadline on one line, with a time zone added to its due time, for a suggested command.</summary>
     public static string WithZone(string text, string zone)
     {
+        // terms[true] are the rules, and terms[false] are the pieces of the due time.
         var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Pattern.IsMatch(term)));
         return string.Join(", ", terms[true].Prepend($"{string.Join(", ", terms[false])} {zone}"));
     }
 
-    // Drops comment lines, turns decimal commas into points, and splits the rest. '、' is the ideographic comma of Chinese and Japanese.
+    // Drops comment lines, turns decimal commas into points, and splits the rest. Normalize replaces typographic dashes, special spaces and
+    // full-width characters with ASCII. '、' is the ideographic comma of Chinese and Japanese.
     private static string[] TermsOf(string text)
     {
         string lines = string.Join('\n', Typography.Normalize(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
@@ -105,12 +107,14 @@ internal static partial class DeadlineParser
         if (terms.Length == 0) throw new FormatException($"the date is missing; write a deadline such as {Example}");
         if (Moment.TryParse(string.Join(", ", terms)) is { } due) return due;
 
-        // Parsing has failed, and the rest only picks the most helpful error. If the leading terms form a date, the next term is probably a
-        // misspelled rule. The call of Moment.Parse serves only to throw its own error about the date.
+        // Parsing has failed, and the rest only picks the most helpful error. Find the longest run of leading terms that forms a date. The
+        // next term is then probably a misspelled rule.
         int termsInDate = Enumerable.Range(1, Math.Min(terms.Length - 1, DateTermsMax))
             .LastOrDefault(count => Moment.TryParse(string.Join(", ", terms[..count])) is not null);
         if (termsInDate == 0 && terms[0].Contains('%', StringComparison.Ordinal))
             throw new FormatException($"'{PlainText.Line(terms[0], most: 100)}' needs a comma between the date and each rule, as in {Example}");
+
+        // The mistake is in the date, the time or the zone. Moment.Parse is called only to throw its own error about it.
         if (termsInDate == 0 || TimeOrZone().IsMatch(terms[termsInDate])) return Moment.Parse(string.Join(", ", terms));
         throw new FormatException(
             $"'{PlainText.Line(terms[termsInDate], most: 100)}' is not a rule for late submissions; write '10% a day', '1 point an hour' or '20%' for the penalty, "
@@ -137,8 +141,9 @@ internal static partial class DeadlineParser
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalComma();
 
-    // Matches a comma that may or may not be a decimal comma. The first alternative finds '23:59 -2,5%' and '23:59,-2,5%', which may mean a
-    // penalty of 2.5%, or the offset -2 and a penalty of 5%. The second finds '23:59, ,5%', where a leading zero may be missing.
+    // Matches a comma that may or may not be a decimal comma. The pattern has two alternatives:
+    // 1. '23:59 -2,5%' or '23:59,-2,5%' may mean a penalty of 2.5%, or the UTC offset -2 and a penalty of 5%.
+    // 2. '23:59, ,5%' may mean 5%, or 0.5% without the leading zero.
     [GeneratedRegex(
         $@"(?<=,|[^,;\n、 ] +)(?<!({Limit}|flat) ){NegativeAmount},[0-9]+|(?<=[,;\n、] +-?),[0-9]+",
         Options,
@@ -167,17 +172,17 @@ internal static partial class DeadlineParser
 
     // The late days without a penalty: '2 free days'.
     [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Free();
+    private static partial Regex FreeDaysRule();
 
     // The last late day on which work still gets points: '3 days' or 'up to 3 days'.
     [GeneratedRegex(
         @"^((at most|up to|max\.?) )?(?<amount>[0-9]{1,3}) days?( at most| max)?\.?$", Options, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex LastDay();
+    private static partial Regex LastDayRule();
 
     // '15 minutes grace' or 'grace period of 1 h'. The lookahead requires the word 'grace', which may come before or after the length.
     [GeneratedRegex(
         @"^(?=.*grace)(grace( period)?( of|:)? )?(?<amount>[0-9]{1,4})[ -]?(m|mins?|minutes?|(?<hour>h|hours?))'?( (of )?grace( period)?)?\.?$",
         Options,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Grace();
+    private static partial Regex GraceRule();
 }

@@ -38,16 +38,19 @@ internal sealed record GradeRecipient(Person Person, RosterStudent? Member, Clas
     public bool IsSetOrExcused => ScoreOverride is not null || Excuse is not null;
 
     /// <summary>The question to ask if the student is excused in a column that may or may not be this lab's; otherwise null.</summary>
-    /// <remarks>Nothing is asked if the answer can't matter: the score is set, or the mark is N/A and the student may have work.</remarks>
+    /// <remarks><c>PossibleExcuses</c> are the grade file's cells with a mark such as 'EX' or 'N/A' (unassigned) in such a column. Nothing
+    /// is asked if the answer can't matter: the score is set, or the mark is N/A and the student may have work.</remarks>
     public OpenQuestion? QuestionAboutExcuse => (
         from cell in Member?.Rows().SelectMany(row => row.PossibleExcuses) ?? []
         where !IsSetOrExcused && !(MayHaveWork && GradeSheet.IsUnassigned(cell.Value!))
-        select new OpenQuestion(QuestionKind.Score, $"{Name} may be excused, because {cell.Problem}", cell.Fix, [])).FirstOrDefault();
+        select new OpenQuestion(QuestionKind.Score, $"{Name} may be excused, because {cell.Problem}", cell.Fix, DecisionRowNames: []))
+        .FirstOrDefault();
 
     /// <summary>The name, for display.</summary>
     public string Name => Member?.Name ?? (Person.Name.Length > 0 ? Person.Name : Submission?.Name ?? "");
 
-    // Without a submission, an open question means that one may still turn out to be this student's.
+    // Whether the student may have handed in more than the starter code. Without a submission, an open question means that a submission may
+    // still turn out to be this student's.
     private bool MayHaveWork => Submission?.MayHaveWork ?? Question is not null;
 
     /// <summary>Lists a class's students with their adjustments. A submission whose authors are in doubt counts for nobody.</summary>
@@ -64,7 +67,8 @@ internal sealed record GradeRecipient(Person Person, RosterStudent? Member, Clas
         return new AdjustmentMatcher(all, authorship, adjustments).AddAdjustments();
     }
 
-    // Each claim links the submission to one student on the roster for whom it counts.
+    // Each claim links the submission to one student on the roster (Member) for whom it counts. Its Author is the same student as the
+    // download names them, or null if the student was matched in another way, such as through a teammate.
     private static IEnumerable<GradeRecipient> AuthorsOf(ClassSubmission submission, Claim[] claims)
     {
         // Without a roster, only the download names the authors.

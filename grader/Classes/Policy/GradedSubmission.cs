@@ -20,8 +20,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The uploads and folders that can't count because a decision chooses another version.</summary>
     public IReadOnlyList<WorkVersion> SetAside { get; init; } = [];
 
-    /// <summary>The submission times that the roster gives for the latest upload, and for the latest upload of each teammate's submission
-    /// that a decision leaves out in favor of this one.</summary>
+    /// <summary>The submission times that the roster gives for the team's latest uploads.</summary>
+    /// <remarks>There is one entry for this submission, and one for each teammate's submission that a decision rejects in favor of it. The
+    /// times are recorded, so that a later run can notice when they change.</remarks>
     public IReadOnlyList<RosterTimes> RosterUploadTimes { get; init; } = [];
 
     /// <summary>The names of the uploads that earlier runs saw, but that the current download no longer contains.</summary>

@@ -22,7 +22,7 @@ internal sealed record PastAttempt(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether <see cref="Attempt"/> really comes from the log.</summary>
     public bool IsLogged { get; private init; }
 
-    /// <summary>Whether the work was never graded, or its result is outdated (see <see cref="EarlierResult"/>).</summary>
+    /// <summary>Whether the work was never graded, or a later release or suite has made its result outdated.</summary>
     public bool LacksCurrentResult { get; private init; }
 
     /// <summary>The name in messages and <c>decisions.csv</c>: <c>lab.zip~3f2a91c</c>, or <c>ana~3f2a91c</c> for a commit.</summary>
@@ -36,8 +36,9 @@ internal sealed record PastAttempt(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether the work may be worth points, as far as can be told without its sources.</summary>
     public bool MayHavePoints => NeedsGrade || Result?.Tests.Any(test => test.Verdict == TestVerdict.Passed) == true;
 
-    // Unlogged work was graded only while searching for a better version, so nothing is lost if it isn't graded again. A result with a
-    // Refusal means that the work couldn't be run, for example because it didn't compile.
+    // Whether the work would have to be graded before it can count. There are two exceptions:
+    // - Unlogged work was graded only while searching for a better version, so nothing is lost if it isn't graded again.
+    // - A result with a Refusal shows that the work couldn't be run, for example because it didn't compile.
     private bool NeedsGrade => IsLogged && LacksCurrentResult && Result?.Refusal is null;
 
     /// <summary>Pairs a submission's logged attempts with their results, by the hash of the sources.</summary>
@@ -66,8 +67,8 @@ internal sealed record PastAttempt(LoggedAttempt Attempt, LabResult? Result)
     public bool MayBeSameAttemptAs(SubmittedVersion version) => !IsLogged || Attempt.MayBeSameAttemptAs(version);
 
     /// <summary>Returns a placeholder for sources that are lost.</summary>
-    /// <remarks>Without a refusal in the placeholder, the stored result is used as it is. If the work would have to be graded first, the
-    /// placeholder has a refusal that explains why that is impossible.</remarks>
+    /// <remarks>Normally the stored result then stands in for a new one. But if the work would have to be graded first, the placeholder
+    /// gets a <c>Refusal</c>: a message that marks the sources as unreadable, and says why.</remarks>
     /// <param name="isChosen">Whether the instructor has chosen this work to count. Only then is an outdated result accepted.</param>
     public InspectedSources WithoutSources(bool isChosen)
     {

@@ -6,6 +6,7 @@ namespace Labs.Grader.Classes;
 /// <summary>Writes the part of a student's report that states the final score, and explains how the course's rules led to it.</summary>
 /// <remarks>All members of a team read the same report. So it must not reveal, even by its wording, whether one member has an adjustment or
 /// an excuse. For a team, use only <see cref="GradedSubmission.TeamGrade"/>, never a member's own grade.</remarks>
+/// <param name="result">The result of the version that counts. Its score is before the late penalty and any adjustments.</param>
 internal sealed class ScoreExplanation(CourseRules rules, GradedSubmission graded, LabResult result)
 {
     // Null if it is not settled who the authors are.
@@ -16,6 +17,7 @@ internal sealed class ScoreExplanation(CourseRules rules, GradedSubmission grade
     {
         get
         {
+            // A question is something that the instructor must decide before the points count.
             if (graded.Question is not null || _grade?.State == GradeState.Unresolved)
                 return "no final score yet";
 
@@ -34,11 +36,13 @@ internal sealed class ScoreExplanation(CourseRules rules, GradedSubmission grade
         // A question of the kind Content means that the submission can't be opened, which this sentence would not describe.
         if (graded.Question is { Kind: not QuestionKind.Content })
             yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor still has to confirm whose work this is, which version counts, or how late it is.";
+        // Arithmetic is the sum with the facts behind it, as in "24 = 30 - 6 (2 days late)".
         if (_grade is { Score: not null, Facts.Count: > 0 }) yield return $"{_grade.Recipient.Name}: {_grade.Arithmetic}.";
         if (graded.TeamGrade is not null)
             yield return "This is the team's score. A team's report never shows changes for a single member, so look up your own score in the course's gradebook.";
         if (result.Commit is { } id) yield return $"The commit that was graded is {id[..Math.Min(12, id.Length)]}.";
         if (rules.Deadline is not null) yield return rules.Deadline.ToString();
+        // One sentence for each scenario whose points the instructor has changed.
         foreach (string sentence in rules.Rubric.Explain(result)) yield return sentence;
         if (result.Framework != Release.Current)
             yield return $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";

@@ -8,10 +8,14 @@ namespace Labs.Grader.Classes;
 /// <para>Each clause is a <see cref="ScoreFact"/>, such as "the branch fix has later work". The gradebook and the student's report show the
 /// facts beside the score. A fact that carries one of the <see cref="ReviewReasons"/> also puts the student on the instructor's list "Check
 /// before you upload", under the first matching heading in <see cref="ReviewReasons.All"/>.</para>
-/// <para>To add a reason, add it to <see cref="ReviewReasons"/> and to <see cref="ReviewReasons.All"/>. Create its fact in this class, in
-/// <see cref="Lateness"/> if it is about a time, or in <see cref="VersionText"/> if it is about other versions. Then add a case to
-/// <c>CourseRulesTests</c>, make the generator of <c>TruthTests</c> produce the situation, and document the reason in
-/// <c>grader/reference/classes.md</c>.</para>
+/// <para>To add a reason:</para>
+/// <list type="number">
+/// <item>Add it to <see cref="ReviewReasons"/> and to <see cref="ReviewReasons.All"/>.</item>
+/// <item>Create its fact here, in <see cref="Lateness"/> if it is about a time, or in <see cref="VersionText"/> if it is about other
+/// versions.</item>
+/// <item>Add a case to <c>CourseRulesTests</c>, and make the generator of <c>TruthTests</c> produce the situation.</item>
+/// <item>Document it in <c>grader/reference/classes.md</c>.</item>
+/// </list>
 /// </remarks>
 internal static class ScoreFacts
 {
@@ -27,6 +31,8 @@ internal static class ScoreFacts
             yield return fact;
 
         var counted = work.Counted.LoadSources();
+
+        // Labels names every version in the download, even an empty or ignored one.
         if (submission.Labels.Count > 1)
             yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", ReviewReasons.Version);
 
@@ -53,23 +59,27 @@ internal static class ScoreFacts
         if (row.IsIncomplete)
             yield return new(IncompleteGrade.Describe(row.Result!.HiddenPoints));
 
-        // Even before grading, it is certain that an unchanged skeleton, or a clone without this lab's sources, earns nothing.
+        // Even before grading, it is certain that unchanged starter code, or a clone without this lab's sources, earns nothing.
         bool getsNothing = row.Result is null
             ? row.CountedVersion.IsUnchanged || row.CountedVersion.IsCloneWithoutLab
             : row.Result.Score == 0;
+
+        // StateOf names a state that explains the whole result, such as "not started". The name is empty for an ordinary result.
         if (getsNothing)
-            yield return new(StatusNotes.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario",
-                ReviewReasons.NoPoints);
+            yield return new(
+                StatusNotes.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", ReviewReasons.NoPoints);
     }
 
     // The facts that can differ between teammates: why the submission counts for this student, and what other work the student has.
     private static IEnumerable<ScoreFact> OfStudent(GradedSubmission row, RosterStudent student, Authorship authorship)
     {
         string name = row.Submission.Name;
+        // A claim is the reason why the submission counts for a student. Each of its authors has one winning claim.
         var kind = authorship.WinningClaimsOf(row.Submission).First(claim => claim.Member.Login == student.Login).Kind;
 
         // The student gets a team's points as a co-author (Shared), as an author's teammate, or because the instructor assigned the
-        // submission to several students (Decided). CopiesOf includes the submission itself, hence Skip(1).
+        // submission to several students (Decided).
+        // CopiesOf lists the submission itself, and then its teammates' submissions with identical sources.
         if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
             yield return new($"the points of {name}{SourceOfTeam(kind, student)}", ReviewReasons.Team);
         else if (authorship.CopiesOf(row.Submission).Skip(1).Any())
@@ -78,6 +88,7 @@ internal static class ScoreFacts
         foreach (string other in authorship.OtherSubmissionsOf(student).Except([name]))
             yield return new($"{name} counts, and {other} doesn't", ReviewReasons.Version);
 
+        // Rows lists the student's rows in the roster and the platform's grade file. Place is a row's file and line.
         foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsUnsubmitted))
             yield return new($"it is only a draft in Moodle ({draft.Place})", ReviewReasons.Version);
     }

@@ -28,7 +28,7 @@ internal record InspectedSources
     /// <summary>Whether there are certainly no sources. An unreadable archive, by contrast, is refused but may contain work.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>Whether the attempt has several folders with sources, which may be copies.</summary>
+    /// <summary>Whether the files that were handed in together (an attempt) have several folders with sources, perhaps copies.</summary>
     public bool HasSeveralFolders { get; init; }
 
     /// <summary>Whether all files are still those of the skeleton, the starter code that students are given.</summary>

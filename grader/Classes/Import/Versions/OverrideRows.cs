@@ -5,9 +5,11 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Such a time is called an <i>override</i>. This record only collects the times, each null if its row has none.
 /// <see cref="TimeOverride"/> decides which of them applies, and also considers the rows for Git commits.</para>
-/// <para>Most rows name what they are about. But the row for the whole submission, such as <c>ana</c>, names none of the student's
-/// attempts. It is given to only one attempt, so that a later upload doesn't inherit the time. <see cref="OverrideTargetFinder"/> traces
-/// that attempt through the records of earlier runs.</para>
+/// <para>A student may upload several times. Each <i>attempt</i> holds one <i>version</i> for each folder with sources. The
+/// <i>download</i>, the platform's export of the class, may lack attempts that an earlier run saw.</para>
+/// <para>Most rows name a particular upload or folder. But the row for the whole submission, such as <c>ana</c>, names no attempt. Its time
+/// goes to only one attempt, the <i>recipient</i>, so that a later upload doesn't inherit the time. <see cref="OverrideTargetFinder"/>
+/// traces that attempt through the records of earlier runs.</para>
 /// </remarks>
 internal sealed record OverrideRows
 {
@@ -23,10 +25,10 @@ internal sealed record OverrideRows
     /// <summary>How certain it is that <see cref="OfSubmission"/> is meant for this attempt.</summary>
     public OverrideScope ScopeOfSubmission { get; init; }
 
-    /// <summary>The time in the row for the version's label, such as <c>lab.zip/old</c>.</summary>
+    /// <summary>The time in the row for the version's folder (its label), such as <c>lab.zip/old</c>.</summary>
     public Moment? OfFolder { get; init; }
 
-    /// <summary>The first time in the rows for the attempt's files and folders, such as <c>lab.zip</c>.</summary>
+    /// <summary>The time in the row for an uploaded file or folder, such as <c>lab.zip</c>. Of several, the first is used.</summary>
     public Moment? OfEntry { get; init; }
 
     /// <summary>The time in the row for the whole submission, if it is meant for an attempt that is no longer in the download. It never
@@ -51,6 +53,7 @@ internal sealed record OverrideRows
 
         SubmittedVersion WithRows(SubmittedVersion version)
         {
+            // AttemptsAgo identifies an attempt, so all versions of the recipient attempt get the time.
             bool isRecipient = version.AttemptsAgo == recipient?.AttemptsAgo;
             var rows = new OverrideRows
             {
@@ -65,7 +68,7 @@ internal sealed record OverrideRows
             return version with { OverrideRows = rows };
         }
 
-        // A student's folder may have the same name as the submission, whose row must not reach other attempts in this way.
+        // A student's folder may be called 'ana', like the submission. The row 'ana' must still apply only to the recipient.
         Moment? TimeOfEntry(string name) => name == submission.Name ? null : decisions.TimeOf(name);
     }
 
@@ -73,12 +76,12 @@ internal sealed record OverrideRows
     // no longer in the download. Target is null if the recipient is only presumed.
     private static (SubmittedVersion? Recipient, OverrideTarget? Target) FindRecipient(ClassSubmission submission, ImportSettings settings)
     {
-        // Start by presuming that the row is for the default version, First. But if Canvas marks that version as on time, it needs no
-        // override, so the time must be meant for the latest attempt. (IsLate is null on other platforms.)
+        // Presume that the row is for the default version, which counts unless there is a reason to prefer another. But if Canvas marks
+        // that version as on time, it needs no override, so presume the latest attempt. (IsLate is null on other platforms.)
         bool isDefaultOnTime = settings.Decisions.TimeOf(submission.Name) is not null && submission.DefaultVersion.IsLate == false;
         var presumed = isDefaultOnTime ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.DefaultVersion;
 
-        // A clone that is timed by its commits has no attempts to choose from, and its commits have their own rows.
+        // A Git clone to which the download gives no time is timed by its commits. It has no attempts to choose from.
         if (presumed is { Git: not null, IsTimedByDownload: false }) return (presumed, null);
 
         // The records of earlier runs may point to a different attempt. The finder treats the first hash as the default, and returns null

@@ -11,8 +11,7 @@ internal sealed record RecordedWork(LabResult? LatestResult)
     /// <summary>Whether the version is missing from the current download, and was rebuilt from the records.</summary>
     public bool IsMissingFromDownload { get; init; }
 
-    /// <summary>Whether Canvas, which gives no times, marked the version as late; null if its time is known or it has no such
-    /// mark.</summary>
+    /// <summary>Whether Canvas, which exports no times, marked the work as late; null if its time is known or it has no mark.</summary>
     public bool? IsLate { get; init; }
 
     /// <summary>Whether the instructor has written 'ignore' for the version in <c>decisions.csv</c>.</summary>

@@ -6,11 +6,15 @@ namespace Labs.Grader.Classes;
 /// <summary>One version of a student's work that may be graded, with its sources, its names, and the evidence of when it was handed
 /// in.</summary>
 /// <remarks>
-/// <para>A submission can have several versions, of which one finally counts. They come from three places. <see cref="SubmissionOpener"/>
-/// makes one for each folder with sources in each <i>attempt</i> (the files that were handed in together) in the download of the class.
-/// <see cref="CloneCommits"/> makes one for a Git commit that is not checked out (<see cref="IsCommitNotCheckedOut"/>). And
-/// <see cref="WorkArchive"/> supplies the work that an earlier run saw (<see cref="PastRecord"/>). The facts about the sources are
-/// inherited from <see cref="InspectedSources"/>.</para>
+/// <para>A submission can have several versions, of which one finally counts. They come from three places:</para>
+/// <list type="bullet">
+/// <item>The <i>download</i>, the platform's export of the class. Each <i>attempt</i> (the files that were handed in together) has a
+/// version for each folder with sources.</item>
+/// <item>A Git clone's history (<see cref="IsCommitNotCheckedOut"/>).</item>
+/// <item>The records of earlier runs (<see cref="PastRecord"/>).</item>
+/// </list>
+/// <para>The base record describes the sources: the <c>Hash</c> of their contents, the <c>Sources</c> and <c>Files</c> themselves, or a
+/// <c>Refusal</c> that says why they can't be read.</para>
 /// <para>This record only carries the possible submission times; <see cref="VersionTimes"/> decides between them. An <i>override</i>, a
 /// time that the instructor has entered in <c>decisions.csv</c>, replaces all other evidence (see <see cref="TimeOverride"/>). Without
 /// one, the order of precedence is the roster's time, <see cref="At"/>, a receipt's time, and the commit's date.</para>
@@ -24,8 +28,8 @@ internal sealed record SubmittedVersion : InspectedSources
     public SubmittedVersion(string label, UserPath path, InspectedSources? found = null)
         : base(found ?? new InspectedSources()) => (Label, Path) = (label, path);
 
-    // Names. A typical version has the label 'lab.zip', the hash '3f2a91c...', and the lasting name 'lab.zip~3f2a91c'. Its ResultKey is
-    // the hash, and so is its Fingerprint unless it is a commit.
+    // Names. A typical version has the Label 'lab.zip', the Hash '3f2a91c...', and the LabelWithHash 'lab.zip~3f2a91c'. Its ResultKey is
+    // the hash, and so is its Fingerprint unless the sources are committed to a Git clone.
 
     /// <summary>The name in messages and in <c>decisions.csv</c>: <c>lab.zip</c>, or <c>lab.zip/old</c> if the attempt has several
     /// versions.</summary>
@@ -41,6 +45,7 @@ internal sealed record SubmittedVersion : InspectedSources
 
     /// <summary>Identifies the sources in <see cref="VersionRounds"/>, the record of what earlier runs saw. Unlike the hash, a commit's
     /// fingerprint is known without reading its files.</summary>
+    /// <remarks>A <c>Snapshot</c> is the group of commits that have exactly these sources; it is null if they are not committed.</remarks>
     public string Fingerprint => Git?.Value.Snapshot?.Fingerprint ?? ResultKey;
 
     // Where the version comes from.
@@ -113,7 +118,7 @@ internal sealed record SubmittedVersion : InspectedSources
     {
         if (result.SubmissionHash == Hash) return true;
 
-        // Only those old releases need a second look, and they never graded a commit that was not checked out.
+        // The rest recognizes results of those old releases, which graded only the sources that were checked out.
         if (IsCommitNotCheckedOut || result.Framework == Release.Current) return false;
         return LacksHash(result) || (Refusal is null && SourceHash.FormerHashesOf(Files).Contains(result.SubmissionHash));
     }

@@ -7,9 +7,10 @@ namespace Labs.Grader.Classes;
 /// <remarks>The sources were read into memory earlier, and the files may have changed since, for example through a <c>git pull</c>. The old
 /// sources must then not be given the new commit and its time.</remarks>
 /// <param name="entry">The student's folder or archive.</param>
-/// <param name="version">The sources that were read from it.</param>
-/// <param name="copies">The prefix of the paths to which other commits are copied for grading.</param>
-internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, ImportSettings settings, UserPath copies)
+/// <param name="version">The sources that were read from it. An entry with several folders of sources has several versions.</param>
+/// <param name="commitCopyPrefix">The start of the paths to which other commits are copied for grading, such as <c>.../ana</c> for
+/// <c>.../ana~3f2a91c</c>.</param>
+internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, ImportSettings settings, UserPath commitCopyPrefix)
 {
     // The clone's path within the entry: empty if the entry itself is the clone, and null if there is no clone. Some tools put each clone
     // inside a folder with the student's name, so any folder that contains all graded files qualifies, the outermost first.
@@ -22,10 +23,11 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
 
     private string Folder => Path.Join(entry.Path.Full, _cloneRoot);
 
-    // The graded paths, relative to the clone.
+    // The paths of the graded files, relative to the clone. Only commits that change these files affect the submission time.
     private GradedPaths Paths => version.Paths.RelativeTo(_cloneRoot ?? "");
 
-    /// <inheritdoc cref="SubmittedVersion.CheckIfChanged"/>
+    /// <summary>Reads the entry again, and returns true if none of its versions has these sources any more.</summary>
+    /// <remarks>The hash is empty if the sources were never read. The inspector is null only in tests.</remarks>
     public bool HasChanged() => settings.Inspector is { } inspector && version.Hash.Length > 0
         && !inspector.Inspect(entry.Name, entry.OpenOnDisk).Any(now => now.Hash == version.Hash);
 
@@ -35,11 +37,14 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
         var state = Clone.ReadHeadState(Folder, Paths, version.Files);
         // Check after running Git, so that a change while Git was running is noticed, too.
         if (HasChanged()) return CloneState.Changed;
+
+        // History is null if Git can't read the clone.
         if (state.History is null || settings.Inspector is not { } inspector) return state;
 
-        // A commit has the same name in decisions.csv as its copy has on the disk, such as 'ana~3f2a91c'.
-        var decisions = new CommitDecisions(cloneName: Path.GetFileName(copies), state.History, settings.Decisions);
-        var commits = new CloneCommits(state.History, decisions, copies, commit => Read(commit, inspector));
+        // Attach the instructor's rows of decisions.csv to the commits, and let other commits be read on demand. A commit has the same name
+        // in decisions.csv as its copy has on the disk, such as 'ana~3f2a91c'.
+        var decisions = new CommitDecisions(cloneName: Path.GetFileName(commitCopyPrefix), state.History, settings.Decisions);
+        var commits = new CloneCommits(state.History, decisions, commitCopyPrefix, commit => Read(commit, inspector));
         return decisions.AddTo(state) with { Commits = commits };
     }
 
@@ -48,10 +53,12 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
     private InspectedSources Read(GitCommit commit, SourceInspector inspector)
     {
         settings.Cancel.ThrowIfCancellationRequested();
+        // Clone.Read sets up Git for the callback, and returns "unread" if Git is missing or fails.
         return Clone.Read(Folder, unread: new InspectedSources { Refusal = "Git can't read it" }, git =>
         {
             SourceEntry[] files = [.. new CommitFiles(git, Paths, inspector.Skeleton).ListFiles(commit).Select(WithPathInEntry)];
             var versions = inspector.Inspect(entry.Name, () => HandedInFiles.Of(entry.Name, files));
+            // Place is a version's folder within the entry. Inspect always returns at least one version, the likeliest first.
             return versions.FirstOrDefault(one => one.Place == version.Place) ?? versions[0];
         });
     }
