@@ -2,8 +2,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>What the instructor has decided about one name in <c>decisions.csv</c>, the file for answering the grader's
 /// questions.</summary>
-/// <remarks>For example, the row <c>final-version,ana,</c> says that the submission 'final-version' is Ana's. A name may have several rows,
-/// because the grader adds a new row when it asks again. <see cref="MergeWith"/> combines these rows into one decision.</remarks>
+/// <remarks>For example, the row <c>final-version,ana,</c> says that the submission 'final-version' is Ana's. Such a decision, which makes
+/// the named work count, is a <i>choice</i>. A name may have several rows, because the grader adds a new row when it asks again.
+/// <see cref="MergeWith"/> combines these rows into one decision.</remarks>
 /// <param name="Place">The file and the line of the first row, for messages.</param>
 /// <param name="Submission">The column <c>submission</c>: the name of a submission, of a file or folder in the download, or of one version
 /// of a submission, such as a commit.</param>
@@ -20,6 +21,7 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     public int Round { get; init; }
 
     /// <summary>Whether a question was answered with just a time: some row has a time and a question, but no student cell.</summary>
+    /// <remarks>The grader asked for such a time, so it doesn't question whether the time fits the submission.</remarks>
     public bool AnswersWithTime { get; init; }
 
     /// <summary>Whether the student cell says 'ignore', so that the named work is not graded.</summary>

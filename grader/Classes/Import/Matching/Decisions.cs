@@ -15,10 +15,10 @@ namespace Labs.Grader.Classes;
 /// template,ignore,,
 /// bob,,2026-10-17 09:30,
 /// </code>
-/// <para><c>submission</c> is the name that the row is about: a submission, a file or folder in the class's download, or one version of a
+/// <para><c>submission</c> names what the row is about: a submission, a file or folder in the class's download, or one version of a
 /// submission, such as an attempt or a commit. <c>student</c> names the students who get the points, or says 'counts' to select this work,
-/// or 'ignore' to leave it out. The first two kinds of answer are called <i>choices</i>. <c>submitted</c> overrides the submission time.
-/// <c>question</c> says why the grader added the row.</para>
+/// or 'ignore' to leave it out. A row that names students or says 'counts' is a <i>choice</i>. <c>submitted</c> overrides the submission
+/// time. <c>question</c> says why the grader added the row.</para>
 /// <para>The file is edited by hand, so two rules apply. A row that the instructor has filled in is never changed. And an answer that would
 /// be overlooked, such as a time in the wrong column, is an error.</para>
 /// </remarks>
@@ -36,7 +36,7 @@ internal sealed class Decisions
     private Decisions(NamedColumns columns) => _columns = columns;
 
     /// <summary>Stands for a file that is missing or empty. <see cref="ToCsv"/> recognizes this instance by reference.</summary>
-    public static Decisions None { get; } = new(new NamedColumns(new Table([], Form: ""), new TableRow(1, Header)));
+    public static Decisions None { get; } = new(new NamedColumns(new Table([], Form: ""), new TableRow(Line: 1, Header)));
 
     /// <summary>The instructor's decisions. Several rows with the same name are merged into one.</summary>
     public IEnumerable<Decision> All => _decisionsByName.Values;
@@ -46,7 +46,8 @@ internal sealed class Decisions
         NameList.SentenceIfAny($"These times in {FileName} are read as follows", _ambiguousTimes.Distinct());
 
     /// <summary>Reads the decisions in a results folder; returns <see cref="None"/> if the file is missing or empty.</summary>
-    /// <param name="seen">The record that dates each decision (<see cref="Decision.Round"/>); null to treat all as equally old.</param>
+    /// <param name="seen">The record of earlier runs, which gives each decision its <see cref="Decision.Round"/>: a number that is higher
+    /// if the decision was made after more work had arrived. Pass null to treat all decisions as equally old.</param>
     /// <param name="deadline">The lab's deadline, which helps to tell day from month in an ambiguous date; null if there is none.</param>
     /// <exception cref="InputException">A required column is missing, a time is invalid or misplaced, or two rows contradict each
     /// other.</exception>
@@ -69,6 +70,8 @@ internal sealed class Decisions
         if (table.Rows.FirstOrDefault(row => !row.IsBlank) is not { } first) return None;
         var columns = NamedColumns.Find(table, head => head.IndexOf("submission") is not null && head.IndexOf("student") is not null)
             ?? throw new InputException($"{path}, line {first.Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
+
+        // This throws if content would be overlooked, such as a row above the header, or a second column with the same heading.
         TableValidator.Check(path.Shown, columns, Header);
         var decisions = new Decisions(columns);
         var dateOrder = dateOrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
@@ -82,12 +85,12 @@ internal sealed class Decisions
         ? null
         : submission.Names.Select(DecisionFor).FirstOrDefault(decision => decision is { NamesStudents: true });
 
-    /// <summary>Returns the latest choice that selects a submission as a whole, over its students' other submissions; null if there is
+    /// <summary>Returns the latest choice that prefers a submission to the other submissions of its students; null if there is
     /// none.</summary>
     public Decision? ChoiceOfWhole(ClassSubmission submission)
     {
-        // With a single version, 'counts' beside any of the submission's names selects the submission. With several versions, 'counts'
-        // beside a version only picks among these versions.
+        // Names has the submission's own name, and those of its files and versions. Labels has one label for each version. With a single
+        // version, 'counts' beside any of the names selects the submission. With several, 'counts' beside a version only picks among them.
         bool hasSeveralVersions = submission.Labels.Count > 1;
         var names = hasSeveralVersions ? [submission.Name] : submission.Names;
         return names.Select(ChoiceOf).Append(AboutStudentsOf(submission)).OfType<Decision>().MaxBy(decision => decision.Round);
@@ -115,7 +118,7 @@ internal sealed class Decisions
         bool fileExists = this != None;
         if (fileExists && body == Write(_columns.Rows)) return null;
 
-        // The byte order mark tells Excel the encoding.
+        // Keep any title above the header. The byte order mark tells Excel the encoding.
         var aboveHeader = table.Rows.Where(row => row.Line < header.Line);
         return Encoding.UTF8.GetBytes("\uFEFF" + Write(aboveHeader.Append(header)) + body);
 
@@ -132,8 +135,10 @@ internal sealed class Decisions
         return row.Cells.Where((_, column) => column != nameColumn && column != questionColumn).Any(cell => cell.Trim().Length > 0);
     }
 
-    // Each name gets at most one new row, which shows the first question that needs it. A name that already has a filled-in row gets
-    // another only if the question deliberately asks again, or asks for a cell that the existing decision leaves empty.
+    // A question lists the names that need a row for the answer (DecisionRowNames). Each name gets at most one new row, which shows the
+    // first of its questions. A name that already has a filled-in row gets another only in two cases:
+    // - The question is deliberately asked again, for example because newer work has arrived.
+    // - The question asks for a cell that the existing decision leaves empty.
     private IEnumerable<IEnumerable<string>> RowsToAdd(IEnumerable<OpenQuestion> questions, List<TableRow> filledIn)
     {
         var namesWithRow = filledIn.Select(row => _columns.UnescapedCell(row, "submission")).ToHashSet();
@@ -154,7 +159,7 @@ internal sealed class Decisions
     }
 
     // Follows the file's own header, because the instructor may have reordered the columns, or deleted the column 'question'.
-    // CsvFile.EscapeFormula keeps a spreadsheet from reading a cell as a formula.
+    // EscapeFormula adds an apostrophe to a cell that a spreadsheet would read as a formula, and UnescapedCell removes it on reading.
     private IEnumerable<string> CellsOfNewRow(string name, string problem)
     {
         var (_, header) = _columns;
@@ -186,9 +191,10 @@ internal sealed class Decisions
         _decisionsByName[name] = decision with { Round = seen.RoundOf(decision) };
     }
 
-    // Checks a row that has no time in the column 'submitted'. Other columns may hold remarks, which are ignored. But a cell is more likely
-    // a misplaced answer in two cases: it is a time or a number, and the row has no student cell; or it is a time, and the table has no
-    // column 'submitted'.
+    // Checks a row that has no time in the column 'submitted'. Other columns may hold remarks, which are ignored. But a cell there is
+    // refused as a misplaced answer in two cases:
+    // - The row's student cell is empty, and the cell is a time or a number.
+    // - The table has no column 'submitted', and the cell is a time.
     private void RefuseMisplacedTime(TableRow row, string place, bool hasStudentCell)
     {
         if (hasStudentCell && _columns.IndexOf("submitted") is not null) return;
@@ -203,6 +209,7 @@ internal sealed class Decisions
     private Moment ReadTime(string time, DateOrder dateOrder, string place)
     {
         var at = InputException.WrapFormatErrors($"{place}: ", () => Moment.Parse(time, dateOrder));
+        // Without a date order, TryParse returns null for an ambiguous date.
         bool needsDateOrder = Moment.TryParse(time) is null;
         if (needsDateOrder) _ambiguousTimes.Add($"'{time}' as {at}");
         return at;

@@ -18,21 +18,23 @@ internal sealed class GroupJudge
     public GroupJudge(Roster roster)
     {
         _roster = roster;
-        var sizes = roster.Members.Where(member => member.Group.Length > 0).CountBy(member => NameText.Slug(member.Group)).ToList();
-        _mostAreNumbered = sizes.Count(group => HasNumber(group.Key)) * 2 > sizes.Count;
-        int medianSize = sizes.Select(group => group.Value).Order().ElementAtOrDefault((sizes.Count - 1) / 2);
+        // The slug is a normalized name, so that 'Team 7' and 'team_7' are one group.
+        var sizesByGroup = roster.Members.Where(member => member.Group.Length > 0).CountBy(member => NameText.Slug(member.Group)).ToList();
+        _mostAreNumbered = sizesByGroup.Count(group => HasNumber(group.Key)) * 2 > sizesByGroup.Count;
+        int medianSize = sizesByGroup.Select(group => group.Value).Order().ElementAtOrDefault((sizesByGroup.Count - 1) / 2);
         _acceptedSizeMax = Math.Clamp(2 * medianSize, AlwaysAcceptedSize, TeamSizeMax);
     }
 
     /// <summary>Returns the reason to doubt that a group is a team, as a clause for a message; null if there is no doubt.</summary>
+    /// <param name="name">The name of a group on the roster.</param>
     public string? DoubtAbout(string name)
     {
-        // Doubt names such as 'not in a team yet' and 'Tuesday lab'. But a word such as 'group' outweighs a word that suggests a tutorial,
-        // so 'Lab group 3' is accepted.
+        // MayMeanNoTeam spots names such as 'not in a team yet', and SoundsLikeTutorial names such as 'Tuesday lab'. IsGroupName finds a
+        // word such as 'group', which outweighs the word 'lab', so 'Lab group 3' is accepted.
         if (RosterWords.MayMeanNoTeam(name) || (RosterWords.SoundsLikeTutorial(name) && !NameText.IsGroupName(name)))
             return "its name doesn't look like a team's";
 
-        // Several sections may each have their own 'Team 1', so take the largest of these teams, and not their sum.
+        // Several sections of the course may each have their own 'Team 1'. TeamsCalled lists these teams separately.
         int size = _roster.TeamsCalled(name).Max(team => team.Count);
         if (size > _acceptedSizeMax)
             return $"it has {size} students";

@@ -1,22 +1,24 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Identifies the author of a submission whose name is not on the roster as a whole, but has parts that are, such as '4006831_Ana
-/// Rivera_final'.</summary>
+/// <summary>Identifies the author of a submission from a name such as '4006831_Ana Rivera_final', which matches the roster only in
+/// parts.</summary>
 /// <remarks>
-/// <para>A <i>part</i> is a run of consecutive words that the roster knows as an id, a student's name or a group's name. A part can match
-/// by accident: 'raft-li-wei' need not be from the student with the login 'wei'. So a match is certain only if all parts fit the same
-/// student, <see cref="PlatformRulesOut"/> has no objection, and one of these holds:</para>
+/// <para>The name is usually that of a folder, but may also come from a learning platform such as Canvas. A <i>part</i> is a run of
+/// consecutive words that the roster knows as an id, a student's name or a group's name. A part can match by accident: 'raft-li-wei' need
+/// not be from the student with the login 'wei'. So a match is certain only if all parts fit the same student,
+/// <see cref="PlatformRulesOut"/> has no objection, and one of these holds:</para>
 /// <list type="bullet">
 /// <item>The name begins with the student's e-mail address.</item>
 /// <item>The name contains the student's number, and no other person's name.</item>
 /// <item>The name contains the student's name together with an id or a group.</item>
 /// </list>
-/// <para>Any weaker match is returned with a doubt, so that the instructor is asked.</para>
+/// <para>Any weaker match has a <c>Doubt</c>, a reason that makes the grader ask the instructor instead of giving points.</para>
 /// </remarks>
-/// <param name="submissions">All submissions of the class, which show the words that are too common to be an author's name.</param>
+/// <param name="submissions">All submissions of the class. A word that most of their names share is unlikely to name an author.</param>
 internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions)
 {
-    // Words that students add to a folder's name, in English, German and Chinese. They must not be mistaken for a person's name.
+    // Words that students add to a folder's name, in English, German and Chinese. They must not be mistaken for a person's name. Keep them
+    // in lowercase, because NameText.Words returns lowercase words.
     private static readonly string[] Fillers =
         "lab labs assignment project hw homework submission solution final version new copy code src abgabe aufgabe 实验 作业 實驗 作業".Split(' ');
 
@@ -30,6 +32,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     /// <summary>Returns the students to whom the parts of an author's name point; the match is empty if the roster knows no part.</summary>
     public PersonMatch<RosterStudent> Find(Person author)
     {
+        // The label is the author's name, or an id if there is no name.
         var parts = FindKnownParts(author.Label);
         RosterStudent[] mentioned = [.. parts.SelectMany(part => part.Students).Distinct()];
         var fittingAll = Array.FindAll(mentioned, student => parts.TrueForAll(part => part.Fits(student)));
@@ -41,10 +44,11 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     }
 
     // Returns the parts from left to right. A part inside a longer part is dropped: in 'lab-2-d-bo', the login 'd-bo' hides the login 'bo'.
-    // Short numbers, such as this '2', could mean anything, and are skipped.
+    // Numbers with fewer than five digits, such as this '2', could mean anything, and are skipped.
     private List<Part> FindKnownParts(string name)
     {
         var parts = (
+            // WordRanges lists every run of consecutive words: 'raft', 'raft-ana' and 'ana' in 'raft-ana'.
             from place in NameText.WordRanges(name)
             let text = name[place]
             where !NameText.IsShortNumber(text) && roster.Knows(text)
@@ -54,16 +58,18 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         return parts.FindAll(part => !parts.Exists(part.IsInside));
     }
 
-    // Applies the stricter rules for an author whose name and ids come from a learning platform, and not from a folder's name.
+    // Whether a match is ruled out by the stricter rules for an author whose name and ids come from a learning platform.
     private static bool PlatformRulesOut(Person author, List<Part> parts, RosterStudent student)
     {
         // Students add words to a folder's name, but a platform adds none. So the parts must cover the whole of a name from a platform.
+        // Only a folder's name yields an untyped id, which may be a login, a number or any other kind of id.
         bool isFolderName = author.HasUntypedId;
         if (!isFolderName
             && string.Concat(parts.Select(part => NameText.LettersAndDigits(part.Text))) != NameText.LettersAndDigits(author.Label))
             return true;
 
-        // This search runs only if no id has matched. So if the roster has the student's id on this platform, it differs from the author's.
+        // This search runs only after the author's ids have matched nobody. So if the roster has an id from the same platform for this
+        // student, the two ids differ, and the author is somebody else.
         return author.Ids.Any(id => id.IsOfPlatform && student.Person.IdOf(id.Kind) is not null);
     }
 
@@ -72,33 +78,34 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     private PersonMatch<RosterStudent>? MatchByEvidence(string name, List<Part> parts, RosterStudent student)
     {
         if (parts[0].IsAddressAtStart)
-            return new([student], "e-mail address");
+            return new([student], MatchedBy: "e-mail address");
 
         bool hasNumber = parts.Exists(part => part.Text.All(char.IsAsciiDigit));
-        bool hasNameAndId = parts.Exists(part => parts.Exists(part.IsConfirmedBy));
+        bool hasNameAndId = parts.Exists(earlier => parts.Exists(earlier.IsConfirmedBy));
         if (!hasNumber && !hasNameAndId)
             return null;
 
         // A single mistyped digit can give another student's number, so the words beside a number must not be somebody else's name.
         bool nameDiffers = !parts.Exists(part => part.IsName) && HasOtherName(name, student);
-        return new([student], parts.Count > 1 ? "id and name" : "student number")
+        return new([student], MatchedBy: parts.Count > 1 ? "id and name" : "student number")
         {
             Doubt = nameDiffers ? "the student number matches, but the name differs" : null,
         };
     }
 
-    // Whether the text seems to name somebody other than the student. Sharing only a word is not enough to be the same person: '4006831_Eve
-    // Rivera' does not name Ana Rivera.
+    // Whether the text seems to name somebody other than the student.
     private bool HasOtherName(string text, RosterStudent student)
     {
         string[] words = Array.FindAll(NameText.Words(text), word => MayBeName(word, student));
-        var likeness = PersonNames.Compare(string.Join(' ', words), student.Person.Name);
+        var similarity = PersonNames.Compare(string.Join(' ', words), student.Person.Name);
+
+        // Different means that the names share no word. Partly means that they share only some: 'Eve Rivera' is not Ana Rivera.
         if (words is not [var only])
-            return likeness is NameSimilarity.Different or NameSimilarity.Partly;
+            return similarity is NameSimilarity.Different or NameSimilarity.Partly;
 
         // A single ASCII word may be anything, so it counts as a name only if it occurs in some name on the roster. A single word in
         // another script, such as Chinese, can be a full name.
-        return likeness == NameSimilarity.Different && (!char.IsAscii(only[0]) || roster.Index.HasWord(only));
+        return similarity == NameSimilarity.Different && (!char.IsAscii(only[0]) || roster.Index.HasWord(only));
     }
 
     private bool MayBeName(string word, RosterStudent student)
@@ -107,6 +114,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         if (isStudentsId || word.Any(char.IsDigit) || IsFiller(word))
             return false;
 
+        // A common word is probably the course's or the lab's name, unless it occurs in a student's name.
         return !_commonWords.Value.Contains(word) || roster.Index.HasWord(word);
     }
 

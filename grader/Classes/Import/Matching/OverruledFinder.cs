@@ -6,8 +6,10 @@ namespace Labs.Grader.Classes;
 /// <para>For example, Ana has the repositories 'raft-ana' and 'raft-ana-1'. If the instructor writes 'counts' or her login beside
 /// 'raft-ana-1' in <c>decisions.csv</c>, that choice <i>overrules</i> 'raft-ana'. A shared submission stays as long as any of its authors
 /// has no such choice.</para>
-/// <para>Old rows remain in that file, so a student may have several choices. They are dated by their <i>round</i>, a counter that goes up
-/// with each run that finds new work (see <see cref="VersionRounds"/>).</para>
+/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student (its <c>Member</c>). A claim of the kind <c>Decided</c>
+/// comes from a choice, and a <c>Guess</c> from weak evidence, such as a similar name.</para>
+/// <para>Old rows remain in <c>decisions.csv</c>, so a student may have several choices. They are dated by their <i>round</i>, a counter
+/// that goes up with each run that finds new work (see <see cref="VersionRounds"/>).</para>
 /// </remarks>
 internal sealed class OverruledFinder
 {
@@ -36,7 +38,9 @@ internal sealed class OverruledFinder
             return null;
 
         var chosen = _chosenByLogin[claims[0].Member.Login].First();
-        return new OverruledSubmission(submission, chosen, _decisions.ChoiceOfWhole(chosen)!, StudentsTimedBy(submission, chosen));
+        // A submission has Decided claims only if there is a choice for it, so ChoiceOfWhole finds one.
+        return new OverruledSubmission(
+            submission, chosen, _decisions.ChoiceOfWhole(chosen)!, StudentsWhoseTimesAreOverruled(submission, chosen));
     }
 
     private bool IsOverruled(Claim claim) => _chosenByLogin[claim.Member.Login].Any(chosen => claim.Kind switch
@@ -48,17 +52,19 @@ internal sealed class OverruledFinder
         _ => true,
     });
 
-    // Both submissions have been chosen for the same student. A 'counts' from a later round replaces the earlier choice. But writing one
-    // login beside two submissions may be a slip, so both stay, and raise a question, until a second row confirms the later choice.
+    // Both submissions have been chosen for the same student. The later choice replaces the earlier only if it is clearly deliberate
+    // (RejectsOtherWork): it says 'counts', or a second row confirms it. The same login beside two submissions may just be a slip, so both
+    // submissions then stay, and raise a question.
     private bool ReplacesChoice(ClassSubmission chosen, ClassSubmission earlier) =>
         ChoiceRoundOf(chosen) > ChoiceRoundOf(earlier) && _decisions.ChoiceOfWhole(chosen) is { RejectsOtherWork: true };
 
     // Rounds begin at 1, so the 0 for a submission without a choice is older than any choice.
     private int ChoiceRoundOf(ClassSubmission submission) => _decisions.ChoiceOfWhole(submission)?.Round ?? 0;
 
-    // A roster may list a submission time for each student, without saying which upload it belongs to. If an author of the chosen
-    // submission has a time, the times of those who wrote only the overruled submission must refer to the overruled upload.
-    private RosterStudent[] StudentsTimedBy(ClassSubmission overruled, ClassSubmission chosen) =>
+    // A roster may list one submission time for each student (ListedTime), without saying which upload it belongs to. Suppose that Ana's
+    // upload overrules that of her teammate Bo, and that Ana has a time. Bo's time must then refer to his own upload, so Bo is returned. If
+    // no author of the chosen submission has a time, nobody is returned.
+    private RosterStudent[] StudentsWhoseTimesAreOverruled(ClassSubmission overruled, ClassSubmission chosen) =>
         AuthorsOf(chosen).Any(author => author.ListedTime() is not null) ? [.. AuthorsOf(overruled).Except(AuthorsOf(chosen))] : [];
 
     private IEnumerable<RosterStudent> AuthorsOf(ClassSubmission submission) =>

@@ -2,12 +2,18 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Lets a submission count for its authors' teammates too, so that only one member of a team needs to submit.</summary>
 /// <remarks>
-/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student. The students whom a submission itself names have
-/// <i>direct</i> claims, and this class adds claims for the other members of their groups on the roster.</para>
-/// <para>For example, Bo submits, and the roster has Bo and Cleo in 'Team 7'. Cleo then gets a certain claim on Bo's submission. But a
-/// group may also be a tutorial whose members work alone. So if <see cref="GroupJudge"/> doubts the group, or if she and Bo are in
-/// different sections although most teams stay within one, her claim can only raise a question for the instructor. With <c>--teams no</c>,
-/// she gets no claim.</para>
+/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student (its <c>Member</c>). The students whom a submission
+/// itself names have <i>direct</i> claims, and this class adds claims for the other members of their groups on the roster. A <i>group</i>
+/// may be a <i>team</i>, which submits together, or a tutorial, whose members work alone.</para>
+/// <para>For example, Bo submits, and the roster has Bo and Cleo in 'Team 7'. Cleo's claim on Bo's submission is of one of these
+/// kinds:</para>
+/// <list type="bullet">
+/// <item><c>Teammate</c> normally, or <c>Decided</c> if the instructor has written 'counts' beside the submission. Both can give
+/// points.</item>
+/// <item><c>DoubtfulTeammate</c> if the group may not be a team, or <c>Guess</c> if Bo is only guessed to be the author. Both can only
+/// raise a question for the instructor.</item>
+/// </list>
+/// <para>With <c>--teams no</c>, Cleo gets no claim.</para>
 /// </remarks>
 /// <param name="directClaimsBySubmission">The direct claims, by the submission's name.</param>
 /// <param name="hasTeams">The value of <c>--teams</c>, or null if it isn't given. With null, groups count as teams here, but <c>labs
@@ -51,12 +57,12 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
             $"the roster has no teams for {NameList.JoinShortened(submissions)}, whose members may include "
                 + NameList.JoinShortened(withoutGroup.Select(member => member.Label)),
             $"name the teams in a column 'team' of the roster; or, in {Decisions.FileName}, write the logins of all members beside each submission",
-            submissions,
-            withoutGroup);
+            DecisionRowNames: submissions,
+            Members: withoutGroup);
     }
 
-    // If the instructor has assigned a submission to several students, that list of authors is taken to be complete. The other members of a
-    // doubtful group then get no claim, and so raise no question.
+    // If the instructor has assigned a submission to several students, which gives each a direct Decided claim, that list of authors is
+    // taken to be complete. The other members of a doubtful group then get no claim, and so raise no question.
     private IEnumerable<Claim> ClaimsOfSubmission(IEnumerable<Claim> directClaims)
     {
         bool areAllAuthorsDecided = directClaims.Count(claim => claim.Kind == ClaimKind.Decided) > 1;
@@ -72,13 +78,14 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         if (claim.IsOfNamedGroup) return [WeakenIfGroupIsNoTeam(claim)];
         if (group.Count < 2 || hasTeams == false) return [claim];
 
-        // The group includes the author, who deliberately gets a teammate's claim too. That claim's HasOneScore makes the author's own
-        // submission compete with those of the other members, instead of taking precedence.
-        string? doubt = _judge.DoubtAbout(claim.Member.Group);
-        return group.Select(mate => ClaimOfTeammate(mate, claim, doubt)).Prepend(claim);
+        // The group includes the author, who deliberately gets a teammate's claim too. A student's own submission normally beats a
+        // teammate's. But that claim's HasOneScore says that the team needs a single score, so the members' submissions all compete.
+        string? doubtAboutGroup = _judge.DoubtAbout(claim.Member.Group);
+        return group.Select(mate => ClaimOfTeammate(mate, claim, doubtAboutGroup)).Prepend(claim);
     }
 
-    // A teammate's claim is never more certain than the author's. "doubtAboutGroup" is null if the group looks like a team.
+    // A teammate's claim is never more certain than the author's. "doubtAboutGroup" says why the group's name or size is unusual for a
+    // team, and is null if they aren't.
     private Claim ClaimOfTeammate(RosterStudent mate, Claim direct, string? doubtAboutGroup)
     {
         var (submission, author) = (direct.Submission, direct.Member);
@@ -90,7 +97,8 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
         if (AreSeparatedBySections(mate, author))
         {
-            // The two may still be one team, and so need a single score, unless each section has its own team of this name.
+            // The two may still be one team, and so need a single score. But if each section has its own team of this name, TeamsCalled
+            // returns several.
             return new(submission, mate, ClaimKind.DoubtfulTeammate)
             {
                 Doubt = $"{UnclearTeam(author.Group)}: {SeveralSections}",
@@ -98,7 +106,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
             };
         }
 
-        // If the instructor has written 'counts' beside the submission, that choice applies to the whole team.
+        // IsChosen means that the instructor has written 'counts' beside the submission. That choice applies to the whole team.
         return new(submission, mate, direct.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate)
         {
             MatchedBy = $"teammate of {author.Login}",
@@ -106,7 +114,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         };
     }
 
-    // Different sections are a reason for doubt only if most teams of this class stay within one section.
+    // Different sections of the course are a reason for doubt only if most teams stay within one section (HasTeamsBySection).
     private bool AreSeparatedBySections(RosterStudent mate, RosterStudent author)
     {
         bool sectionsDiffer = mate.Section.Length > 0 && author.Section.Length > 0 && mate.Section != author.Section;
@@ -128,9 +136,10 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
     private static string UnclearTeam(string groupName) => $"it is not clear whether {groupName} is a team";
 
-    // Lists the submissions that have a single author without a group, but may still be a team's work. That is so if the submission has a
-    // name such as 'team_2' (and the author's login doesn't), or if the lab is done in teams but the roster lists none at all. Downloads
-    // from the platform Moodle are exempt, because Moodle repeats a group's files for each member.
+    // Lists the submissions that have a single author without a group, but may still be a team's work. There are two signs of that:
+    // - The lab is done in teams, but the roster lists none at all.
+    // - The submission has a name such as 'team_2', and the author's login doesn't.
+    // Authors with an id from the learning platform Moodle are exempt, because Moodle repeats a group's files for each member.
     private IEnumerable<string> SubmissionsOfUnlistedTeams()
     {
         if (hasTeams == false) return [];

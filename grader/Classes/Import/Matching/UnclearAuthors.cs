@@ -2,13 +2,20 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Turns the cases in which matching could not pair students with submissions into questions for the instructor.</summary>
 /// <remarks>
-/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student, and <see cref="ClassClaims"/> has already weighed each
-/// student's claims in a <see cref="ClaimContest"/>. This class asks about three things, in this order: students with competing claims or
-/// only an uncertain claim, submissions that count for nobody, and students without any claim. The order matters, because the last step
-/// depends on the first two, and because each student and each submission is linked only to the first question about it.</para>
-/// <para>A submission is <i>held back</i> if a question of the first two kinds names it, and it counts for nobody yet. A held-back
-/// submission is <i>unmatched</i> if it may contain work, but has no certain author. For example, the folder 'Ana María Rivera' is
-/// unmatched if it is only guessed to be Ana Rivera's, and so is 'final-version', which names no student at all.</para>
+/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student. It is <i>direct</i> if the submission itself names the
+/// student, and not just a teammate. Each student's claims have already been narrowed down to <i>finalists</i> in a
+/// <see cref="ClaimContest"/>. A lone finalist that is certain is the <i>winner</i>, and gives points. This class asks, in this order,
+/// about:</para>
+/// <list type="number">
+/// <item>students who have finalists, but no winner;</item>
+/// <item>submissions that are nobody's finalist;</item>
+/// <item>students without any claim.</item>
+/// </list>
+/// <para>Keep that order: step 3 depends on the others, and each student and submission is linked only to the first question about
+/// it.</para>
+/// <para>A submission is <i>held back</i> if step 1 or 2 asks about it, and it counts for nobody yet. A held-back submission is
+/// <i>unmatched</i> if it may contain work, but has no certain author. Examples are a folder 'Ana María Rivera' that is only guessed to be
+/// Ana Rivera's, and 'final-version', which names no student at all.</para>
 /// </remarks>
 internal sealed class UnclearAuthors
 {
@@ -52,18 +59,18 @@ internal sealed class UnclearAuthors
     /// <summary>The students for whom no submission counts yet, each with the first question about the student, if any.</summary>
     public IReadOnlyList<(RosterStudent Member, OpenQuestion? Question)> StudentsWithoutWork { get; }
 
-    // Returns the submissions that are neither dropped nor a finalist in any contest, so that they neither count for a student nor appear
-    // in a question about a student.
+    // Returns the submissions that are no student's finalist, except for those that ClassClaims has already dropped, for example because
+    // the instructor has chosen another submission.
     private List<ClassSubmission> UnusedAmong(IEnumerable<ClassSubmission> submissions)
     {
         var finalists = _claims.Contests.SelectMany(contest => contest.Finalists).Select(claim => claim.Submission.Name);
         return [.. submissions.ExceptBy(finalists.Concat(_claims.Dropped.Keys), submission => submission.Name)];
     }
 
-    // Without a roster, it is normal that a submission matches no student. The submission then counts under its own name, and raises a
-    // question only if the import had a doubt about it, such as an ambiguous file name.
     private void DropOrAskAbout(ClassSubmission unused, bool hasRoster)
     {
+        // A submission without work has no sources, or only the starter code. Otherwise ask, except that without a roster it is normal to
+        // match no student. The submission then counts under its own name, unless it has a Doubt, such as an ambiguous file name.
         if (!unused.MayHaveWork && HasCertainAuthor(unused))
             _needless[unused.Name] = "it contains no work, and the student or the team has another submission";
         else if (hasRoster || unused.Doubt is not null)
@@ -73,6 +80,7 @@ internal sealed class UnclearAuthors
     private void AskAndHoldBack(OpenQuestion question)
     {
         _questions.Add(question);
+        // DecisionRowNames lists the submissions that the question is about.
         foreach (string submission in question.DecisionRowNames.Where(name => !_claims.WinnersBySubmission.Contains(name)))
             _heldBack.TryAdd(submission, question);
     }
@@ -94,6 +102,7 @@ internal sealed class UnclearAuthors
     private List<(RosterStudent Member, OpenQuestion? Question)> ListStudentsWithoutWork(List<RosterStudent> absent)
     {
         List<(RosterStudent Member, OpenQuestion? Question)> students = [];
+        // A question's Members are the students whose scores wait for the answer.
         foreach (var question in _questions)
             students.AddRange((question.Members ?? []).Select(member => (member, (OpenQuestion?)question)));
         students.AddRange(absent.Select(member => (member, (OpenQuestion?)null)));

@@ -9,8 +9,9 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Such a choice in <c>decisions.csv</c>, called an <i>answer</i> here, must not silently discard work that arrives later. So
 /// versions and answers are dated by a counter, the <i>round</i>, which goes up with each run that finds new versions. An answer covers
-/// only the versions up to its own round. A new answer gets the last recorded round, and not that of the run which first reads it, because
-/// the instructor may answer, then download new work, and only then run the grader again.</para>
+/// only the versions up to its own round.</para>
+/// <para>A new answer gets the last recorded round, and not the round of the run that first reads it. The instructor may have answered,
+/// then downloaded new work, and only then run the grader again.</para>
 /// <para>The file has two kinds of row:</para>
 /// <code>
 /// round,submission,versions,answer,rows
@@ -18,9 +19,9 @@ namespace Labs.Grader.Classes;
 /// 2,ana,c2b7e6104f5d,,
 /// 1,,,ana~3f2a91c,1
 /// </code>
-/// <para>In a row for new work, <c>versions</c> lists a short hash of each version of the <c>submission</c> that first appeared in that
-/// <c>round</c>. In a row for an answer, <c>answer</c> names the chosen work, <c>round</c> is the answer's round, and <c>rows</c> counts
-/// the rows of <c>decisions.csv</c> that make this choice. Here, Ana's third version is newer than the choice of her commit 3f2a91c.</para>
+/// <para>In a row for new work, <c>versions</c> lists a short hash of each version that first appeared in that round. In a row for an
+/// answer, <c>answer</c> names the chosen work, and <c>rows</c> counts the rows of <c>decisions.csv</c> that make this choice. Here, Ana's
+/// third version is newer than the choice of her commit 3f2a91c.</para>
 /// <para>An instance describes earlier runs only, and never changes. Versions that it doesn't know belong to the next round.</para>
 /// </remarks>
 internal sealed class VersionRounds
@@ -103,6 +104,7 @@ internal sealed class VersionRounds
         var versions = new Dictionary<(string Submission, string Key), int>(_roundsByVersion);
         foreach (var submission in submissions)
         {
+            // For a Git clone, ListFingerprints also lists the fingerprint of each commit.
             foreach (string fingerprint in submission.Versions.SelectMany(version => version.ListFingerprints()))
                 versions.TryAdd((submission.Name.Trim(), KeyOf(fingerprint)), _lastRound + 1);
         }
@@ -115,11 +117,11 @@ internal sealed class VersionRounds
             from answer in decisions.All
             where answer.IsChoice
             select new[] { $"{RoundOf(answer)}", "", "", answer.Submission, $"{answer.ChoiceRows}" };
-        // The byte order mark tells Excel the encoding.
+        // The byte order mark tells Excel the encoding. EscapeFormula keeps it from reading a name as a formula; UnescapedCell undoes that.
         return "\uFEFF" + CsvFile.Write(versionRows.Concat(answerRows).Prepend(Header).Select(row => row.Select(CsvFile.EscapeFormula)));
     }
 
     // Hashes a fingerprint, which may be any text, into a short key that fits into a list separated by spaces. The keys are stored, so
     // changing this function would make all recorded versions look new.
-    private static string KeyOf(string fingerprint) => SourceHash.Of([SourceFile.OfText("", fingerprint)])[..KeyLength];
+    private static string KeyOf(string fingerprint) => SourceHash.Of([SourceFile.OfText(path: "", fingerprint)])[..KeyLength];
 }

@@ -15,8 +15,9 @@ namespace Labs.Grader.Classes;
 /// receipt adds the student's full name, and the time once more, possibly with a time zone.</para>
 /// </remarks>
 internal sealed partial record BlackboardPlatform()
-    : Platform("blackboard", "a download from Blackboard", "Lab 2_arivera_attempt_2026-10-15-21-10-05_lab.zip")
+    : Platform(Name: "blackboard", Title: "a download from Blackboard", Example: "Lab 2_arivera_attempt_2026-10-15-21-10-05_lab.zip")
 {
+    // A larger receipt is treated as empty.
     private const int ReceiptBytesMax = 64 * 1024;
 
     private static readonly string[] AttemptWords = ["attempt", "versuch", "poging", "intento", "tentative", "tentativa", "尝试", "嘗試"];
@@ -24,24 +25,27 @@ internal sealed partial record BlackboardPlatform()
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        var matches = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups))
+        var matches = entries.Select(entry => (Entry: entry, EntryName().Match(entry.Name).Groups))
             .Where(name => name.Groups[0].Success).ToList();
         if (matches.Count == 0) yield break;
-        // Both tables are keyed by the head. A user has one receipt for each attempt, and any of them shows the author.
+
+        // A receipt has no student's file name after the time, and is neither a container (a folder or an archive) nor a symbolic link. A
+        // user has one receipt for each attempt, and any of them shows the author. Both tables are keyed by the head.
         var receipts = matches.Where(name => !name.Groups["file"].Success && name.Entry is { IsContainer: false, IsLink: false })
             .ToLookup(name => name.Groups["head"].Value, name => (Time: name.Groups["time"].Value, Lines: FirstLinesOf(name.Entry)));
         var authors = receipts.ToDictionary(ofHead => ofHead.Key, ofHead => AuthorIn(ofHead.First().Lines[0], ofHead.Key));
         string title = TitleOf(
-            [.. matches.Select(name => name.Groups["head"].Value).Distinct()],
-            authors.Select(receipt => receipt.Value is var (_, user) ? receipt.Key[..^user.Length] : null),
+            heads: [.. matches.Select(name => name.Groups["head"].Value).Distinct()],
+            titlesFromReceipts: authors.Select(receipt => receipt.Value is var (_, user) ? receipt.Key[..^user.Length] : null),
             settings.Roster);
         foreach (var (entry, parts) in matches)
         {
             string user = parts["head"].Value[title.Length..];
             string author = authors.GetValueOrDefault(parts["head"].Value)?.Name ?? "";
-            var receiptLines = receipts[parts["head"].Value].Where(one => one.Time == parts["time"].Value).SelectMany(one => one.Lines);
+            var receiptLines = receipts[parts["head"].Value]
+                .Where(receipt => receipt.Time == parts["time"].Value).SelectMany(receipt => receipt.Lines);
             bool hasFile = parts["file"].Success;
-            yield return new Upload(entry, user, [new Person(author, [new(IdKind.Login, user)])])
+            yield return new Upload(entry, Submission: user, Authors: [new Person(author, [new(IdKind.Login, user)])])
             {
                 FileName = hasFile ? parts["file"].Value : null,
                 At = Moment.TryParse(parts["time"].Value),
@@ -53,10 +57,10 @@ internal sealed partial record BlackboardPlatform()
 
     /// <inheritdoc/>
     protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
-        entries.Count(entry => Form().Match(entry.Name) is { Success: true } match && IsTypicalOfBlackboard(match));
+        entries.Count(entry => EntryName().Match(entry.Name) is { Success: true } match && IsTypicalOfBlackboard(match));
 
-    // Blackboard translates the word 'attempt', and AttemptWords has only some languages. But a receipt, whose name ends in '.txt' right
-    // after the time, identifies Blackboard in any language.
+    // Whether a name is evidence that the download is from Blackboard. A student's file is evidence if it has the word 'attempt' in one of
+    // the languages of AttemptWords. A receipt, whose name ends in '.txt' right after the time, is evidence in any language.
     private static bool IsTypicalOfBlackboard(Match name) => !name.Groups["file"].Success
         ? name.Value.EndsWith(".txt", StringComparison.Ordinal)
         : AttemptWords.Contains(NameText.LettersAndDigits(name.Groups["word"].Value));
@@ -72,8 +76,8 @@ internal sealed partial record BlackboardPlatform()
                     && heads.All(head => head.Length > title.Length && head.StartsWith(title, StringComparison.Ordinal))),
         ];
 
-        // A receipt states the user name, and so settles the title. Otherwise take the candidate that leaves the most user names that the
-        // roster knows. The sort is stable, so the longest candidate wins a tie.
+        // A receipt states the user name, so the rest of its head is the title. Without a receipt, take the candidate that leaves the most
+        // user names that the roster knows. The sort is stable, so the longest candidate wins a tie.
         return titlesFromReceipts.FirstOrDefault(titles.Contains)
             ?? titles.OrderBy(title => heads.Count(head => roster.Knows(head[title.Length..]))).LastOrDefault()
             ?? "";
@@ -103,5 +107,5 @@ internal sealed partial record BlackboardPlatform()
         @"^(?<head>.+?_.+?)_(?<word>[\p{L} ]+)_(?<time>[0-9]{4}(-[0-9]{2}){5})(_(?<file>.+)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Form();
+    private static partial Regex EntryName();
 }

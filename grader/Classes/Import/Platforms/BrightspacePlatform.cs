@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// Rivera - Oct 15, 2026 1024 PM - lab.zip</c> consists of the author's id, the assignment's id, the author, the time, and, for a student's
 /// file, its original name. The format of the time depends on the language, so it may be unreadable.</remarks>
 internal sealed partial record BrightspacePlatform()
-    : Platform("brightspace", "a download from Brightspace", "1101-5501 - Ana Rivera - Oct 15, 2026 1024 PM")
+    : Platform(Name: "brightspace", Title: "a download from Brightspace", Example: "1101-5501 - Ana Rivera - Oct 15, 2026 1024 PM")
 {
     private const string Separator = " - ";
 
@@ -19,7 +19,7 @@ internal sealed partial record BrightspacePlatform()
     {
         foreach (var entry in entries)
         {
-            if (Form().Match(entry.Name) is not { Success: true, Groups: var parts }) continue;
+            if (EntryName().Match(entry.Name) is not { Success: true, Groups: var parts }) continue;
             string[] who = parts["who"].Value.Split(Separator);
             bool hasFile = parts["file"].Success;
             // If a file's name ends with the time, the pattern has captured the file's extension as part of the time.
@@ -30,7 +30,7 @@ internal sealed partial record BrightspacePlatform()
             // roster knows the group, and otherwise only the member.
             string name = who[..^1].Any(settings.Roster.Knows) ? parts["who"].Value : who[^1];
             string id = parts["id"].Value;
-            yield return new Upload(entry, $"{who[0]}_{id}", [new Person(name, [new(IdKind.Brightspace, id)])])
+            yield return new Upload(entry, Submission: $"{who[0]}_{id}", Authors: [new Person(name, [new(IdKind.Brightspace, id)])])
             {
                 // Uploads with the same key are attempts of one submission. An attempt with an unreadable time can't be put in order, so
                 // its time goes into the key. That makes it a separate submission, and the instructor chooses which counts.
@@ -44,7 +44,7 @@ internal sealed partial record BrightspacePlatform()
 
     /// <inheritdoc/>
     protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
-        entries.Count(entry => Form().IsMatch(entry.Name));
+        entries.Count(entry => EntryName().IsMatch(entry.Name));
 
     // Finds the hour and the minute that follow the year at the end of a time, such as '1024' in 'Oct 15, 2026 1024 PM'. They may also be
     // written as '10_24' or '10 24'.
@@ -55,12 +55,14 @@ internal sealed partial record BrightspacePlatform()
     private static partial Regex TimeAtEnd();
 
     // Matches 'ID-ASSIGNMENT - WHO - TIME', optionally followed by ' - FILE'. WHO and FILE may themselves contain ' - ', so TIME is
-    // recognized by its content: it is a piece without ' - ' that has a year 20xx, and at least eight digits in all (the lookahead). Four
-    // of these are the year's, and the others give the day and the time of day.
+    // recognized by its content. The group "time" demands, in this order:
+    // - at least eight digits (the lookahead), four for the year and four for the day and the time of day;
+    // - a year 20xx that is not part of a longer number.
+    // Each '(?! - )' keeps the group from reaching past a separator.
     [GeneratedRegex(
         "^(?<id>[0-9]+)-(?<assignment>[0-9]+) ?- (?<who>.+?) - "
         + "(?<time>(?=(((?! - )[^0-9])*[0-9]){8})((?! - ).)*(?<![0-9])20[0-9]{2}(?![0-9])((?! - ).)*)( - (?<file>.+))?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Form();
+    private static partial Regex EntryName();
 }

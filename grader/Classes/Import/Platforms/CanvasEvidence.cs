@@ -4,9 +4,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Detects whether a class's download is from the learning platform Canvas, or only has file names of a similar shape.</summary>
 /// <remarks>
-/// <para>Canvas writes <c>AUTHOR_ID_NUMBER_FILE</c>, as in <c>riveraana_11_2210_lab.zip</c>, where 11 is the user's id and 2210 is the
-/// file's id. But a name that a student has chosen, such as <c>alice_2026_10_15.zip</c>, fits that pattern too, and reading it as Canvas's
-/// would yield false ids.</para>
+/// <para>Canvas writes <c>AUTHOR_ID_NUMBER_FILE</c>, as in <c>riveraana_11_2210_lab.zip</c>. Once parsed, 'riveraana' is the <c>Author</c>,
+/// 11 the <c>AuthorId</c> (the user's id), and 2210 the <c>Number</c> (the file's id). But a name that a student has chosen, such as
+/// <c>alice_2026_10_15.zip</c>, fits that pattern too, and reading it as Canvas's would yield false ids.</para>
 /// <para>So a download counts as Canvas's only if the other folders and archives don't outnumber the names that fit. In addition, either
 /// one name must have a feature that is specific to Canvas, or the names must not look as if people had chosen them.</para>
 /// </remarks>
@@ -21,17 +21,22 @@ internal static partial class CanvasEvidence
     {
         var files = (
             from entry in entries
-            let readings = CanvasFileName.PossibleParses(entry.Name)
-            where readings.Count > 0
-            select new ParsedEntry(entry, readings[0], HasOneReading: readings.Count == 1)).ToList();
+            let parses = CanvasFileName.PossibleParses(entry.Name)
+            where parses.Count > 0
+            select new ParsedEntry(entry, parses[0], HasOneReading: parses.Count == 1)).ToList();
+
+        // A container is a folder or an archive.
         int otherSubmissions = entries.Except(files.Select(file => file.Entry)).Count(entry => entry.IsContainer);
         if (files.Count == 0 || files.Count < otherSubmissions) return 0;
 
         return files.Exists(HasFeatureOfCanvas) || !LookHandNamed(files, roster) ? files.Count : 0;
     }
 
-    // These features occur in Canvas's downloads, but not in a folder of students' archives: a C# file outside any archive, a submitted
-    // text or link (whose Number is 0), a late mark, or an anonymous name (whose Author is empty).
+    // These features occur in Canvas's downloads, but not in a folder of students' archives:
+    // - a C# file outside any archive (IsCode, for an entry that is no container);
+    // - a submitted text or link, whose Number is 0;
+    // - the mark 'LATE' in the name;
+    // - an anonymous name, whose Author is empty.
     private static bool HasFeatureOfCanvas(ParsedEntry file)
     {
         bool isLooseWork = !file.Entry.IsContainer && (file.Name.Number == 0 || ClassEntry.IsCode(file.Entry.Name));
@@ -40,7 +45,7 @@ internal static partial class CanvasEvidence
 
     private static bool LookHandNamed(List<ParsedEntry> files, Roster roster)
     {
-        // Names that can be parsed in two ways have no definite user id, so they are no evidence here.
+        // A name such as 'team_1_123_456_lab.zip' may be from user 1 or user 123, so it is no evidence here.
         var users = files.Where(file => file.HasOneReading).GroupBy(file => file.Name.AuthorId, file => file.Name).ToList();
 
         // A real user has one name, but 'alice_2026_10_15.zip' and 'bob_2026_10_16.zip' would both be from user 2026.
@@ -59,12 +64,12 @@ internal static partial class CanvasEvidence
     }
 
     // Canvas writes the student's name and two ids of its own. If a date, a student number or a login stands in their place, Canvas did not
-    // write the name.
+    // write the name. HasOwnId tests whether a text is a student number or a login on the roster.
     private static bool IsNamedByHand(CanvasFileName name, Roster roster)
     {
         if (Date().IsMatch($"{name.Number}") || roster.HasOwnId($"{name.Number}")) return true;
 
-        // Clearing the name makes the roster match by the Canvas id alone.
+        // Person holds the author's name and Canvas id. Clearing the name makes the roster match by that id alone.
         bool isKnownCanvasId = roster.Index.Find(name.Person with { Name = "" }).Candidates.Count > 0;
         if (isKnownCanvasId) return false;
         if (roster.HasOwnId(name.AuthorId)) return true;

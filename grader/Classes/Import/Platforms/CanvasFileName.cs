@@ -27,24 +27,23 @@ internal sealed partial record CanvasFileName(string Name, string Author, string
     /// <summary>The author, to look up in the roster. An anonymous author has an id that no gradebook contains.</summary>
     public Person Person => new(Author, [new(IdKind.Canvas, AuthorId)]) { IsFamilyFirst = true };
 
-    /// <summary>Returns the possible parses (<i>readings</i>) of a name, the most likely first; none if it doesn't have Canvas's
-    /// form.</summary>
+    /// <summary>Returns the possible parses of a name, the most likely first; none if it doesn't have Canvas's form.</summary>
     /// <remarks>A group's name may end in a number, and a file's name may begin with a number. So <c>team_1_123_456_lab.zip</c> is either
     /// <c>456_lab.zip</c> from 'team' with the id 1, or <c>lab.zip</c> from 'team_1' with the id 123. There are never more than two
-    /// readings, because Canvas removes other numbers between underscores from the author's name.</remarks>
+    /// parses, because Canvas removes other numbers between underscores from the author's name.</remarks>
     public static IReadOnlyList<CanvasFileName> PossibleParses(string name)
     {
-        if (Of(name, Form().Match(name)) is not { } first) return [];
-        // The second reading must differ only by moving the first reading's id into the author's name. An anonymous name or a late mark
-        // already shows where the id is.
+        if (FromMatch(name, Form().Match(name)) is not { } first) return [];
+        // The second parse must differ only by moving the first parse's id into the author's name. An anonymous name or a late mark already
+        // shows where the id is.
         return first.Author.Length > 0 && !first.IsLate
-            && Of(name, AuthorEndingInNumber().Match(name)) is { } second
+            && FromMatch(name, AuthorEndingInNumber().Match(name)) is { } second
             && second.Author == first.Submission
             ? [first, second]
             : [first];
     }
 
-    private static CanvasFileName? Of(string name, Match match)
+    private static CanvasFileName? FromMatch(string name, Match match)
     {
         if (!match.Success) return null;
         // A text or a link has no file id, which leaves the number at 0.
@@ -53,14 +52,14 @@ internal sealed partial record CanvasFileName(string Name, string Author, string
             name, match.Groups["who"].Value, match.Groups["id"].Value, number, match.Groups["late"].Success, match.Groups["name"].Value);
     }
 
-    // The first reading: an anonymous name, or else the shortest author's name that an id and a valid ending can follow.
+    // The first parse: an anonymous name, or else the shortest author's name that an id and a valid ending can follow.
     [GeneratedRegex(
         "^(((?<late>late)_)?anon_(?<id>[^_]+)|(?<who>.*?)_((?<late>late)_)?(?<id>[0-9]+))" + Ending,
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Form();
 
-    // The second reading, in which the author's name ends in a number, as 'team_1' does.
+    // The second parse, in which the author's name ends in a number, as 'team_1' does.
     [GeneratedRegex("^(?<who>.+?_[0-9]+)_(?<id>[0-9]+)" + Ending, Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AuthorEndingInNumber();
 }

@@ -61,7 +61,7 @@ internal static class GradescopeMetadata
         {
             if (key == "submitters" && parser.TryConsume<SequenceStart>(out _))
             {
-                while (!parser.TryConsume<SequenceEnd>(out _)) authors.Add(Author(Texts(parser)));
+                while (!parser.TryConsume<SequenceEnd>(out _)) authors.Add(AuthorFrom(Texts(parser)));
             }
             else if (key == "created_at")
             {
@@ -79,7 +79,7 @@ internal static class GradescopeMetadata
         return (authors, at);
     }
 
-    private static Person Author(ILookup<string, string> fields) => new(
+    private static Person AuthorFrom(ILookup<string, string> fields) => new(
         fields["name"].FirstOrDefault(""),
         [new(IdKind.Email, fields["email"].FirstOrDefault("")), new(IdKind.Number, fields["sid"].FirstOrDefault(""))]);
 
@@ -96,7 +96,7 @@ internal static class GradescopeMetadata
         while (!parser.TryConsume<MappingEnd>(out _)) yield return Text(parser).TrimStart(':');
     }
 
-    // Reads a mapping of scalars. The lookup tolerates repeated and missing keys.
+    // Reads a mapping of scalars. The lookup tolerates repeated and missing keys. Keys is lazy, so keys and values are read in turn.
     private static ILookup<string, string> Texts(Parser parser) => Keys(parser).ToLookup(key => key, _ => Text(parser));
 
     // Returns a scalar's text, or "" for YAML's null and for a value that is not a scalar.

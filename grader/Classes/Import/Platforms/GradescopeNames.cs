@@ -7,6 +7,8 @@ namespace Labs.Grader.Classes;
 /// Gradescope gives each upload a new folder, such as <c>submission_7</c>, and may list a team's members in a different order.</para>
 /// <para>A submission therefore reuses the name that earlier runs recorded for its authors. If there is none, it is named after its first
 /// author's e-mail address. The whole address is used, because two students' addresses may differ only in the domain.</para>
+/// <para>A results folder from a release before 1.19.0 has <i>short names</i>, which are reused too. A short name is the address up to the
+/// '@', numbered as in 'ana (1 of 2)' if several submissions share that part.</para>
 /// </remarks>
 internal sealed class GradescopeNames(ImportSettings settings)
 {
@@ -14,38 +16,40 @@ internal sealed class GradescopeNames(ImportSettings settings)
 
     // Every name in use, including those that appear only in the instructor's decisions.csv.
     private readonly ILookup<string, EarlierName> _byName = settings.EarlierNames
-        .Concat(settings.Decisions.All.Select(decision => new EarlierName(decision.Submission))).ToLookup(one => one.Submission, AnyCase);
+        .Concat(settings.Decisions.All.Select(decision => new EarlierName(decision.Submission)))
+        .ToLookup(earlier => earlier.Submission, AnyCase);
 
     // The earlier names of each student; a higher index is more recent. Only Gradescope's own folders are included, so that an upload can't
     // take over the name of a folder that the instructor added to an export by hand.
     private readonly ILookup<string, (int Index, EarlierName Item)> _byLogin = settings.EarlierNames.Index()
-        .Where(one => one.Item.Label.StartsWith("submission_", StringComparison.Ordinal)).ToLookup(one => one.Item.Login, AnyCase);
+        .Where(earlier => earlier.Item.Label.StartsWith("submission_", StringComparison.Ordinal))
+        .ToLookup(earlier => earlier.Item.Login, AnyCase);
 
     // The earlier names by Gradescope's folder. The labels 'submission_7/old' and 'submission_7.zip' both have the key 'submission_7'.
-    private readonly ILookup<string, EarlierName> _byFolder = settings.EarlierNames.ToLookup(one => one.Label.Split('/', '.')[0]);
+    private readonly ILookup<string, EarlierName> _byFolder = settings.EarlierNames.ToLookup(earlier => earlier.Label.Split('/', '.')[0]);
 
     /// <summary>Maps each folder of an export to the name of its submission.</summary>
     public Dictionary<string, string> NamesByFolder(IReadOnlyList<(string Folder, IReadOnlyList<Person> Authors)> export)
     {
-        // First, reuse earlier names. The short name is how releases before 1.19.0 named a submission: the address up to the '@', numbered
-        // as in 'ana (1 of 2)' if several submissions share that part.
+        // First, reuse earlier names.
         var proposals =
-            from sameLocalPart in export.GroupBy(one => AddressOf(one).Split('@')[0], AnyCase)
-            from one in sameLocalPart.Index()
+            from sameLocalPart in export.GroupBy(submission => AddressOf(submission).Split('@')[0], AnyCase)
+            from numbered in sameLocalPart.Index()
             let shortName = sameLocalPart.Count() == 1
                 ? sameLocalPart.Key
-                : $"{sameLocalPart.Key} ({one.Index + 1} of {sameLocalPart.Count()})"
-            let name = EarlierNameOf(one.Item.Folder, one.Item.Authors, shortName)
+                : $"{sameLocalPart.Key} ({numbered.Index + 1} of {sameLocalPart.Count()})"
+            let name = EarlierNameOf(numbered.Item.Folder, numbered.Item.Authors, shortName)
             where name is not null
-            // If a team has split, several folders propose the same name, and the first one gets it. So put the member whom it is named
-            // after first (false sorts before true).
-            orderby !AnyCase.Equals(name, shortName) && !AddressesOf(one.Item.Authors).Contains(name, AnyCase)
-            select (one.Item.Folder, Name: name);
+            // If a team has split, several folders propose the same name, and DistinctBy gives it to the first. So begin with the folder of
+            // the member whose address or short name it is (false sorts before true).
+            orderby !AnyCase.Equals(name, shortName) && !AddressesOf(numbered.Item.Authors).Contains(name, AnyCase)
+            select (numbered.Item.Folder, Name: name);
         var names = proposals.DistinctBy(proposal => proposal.Name, AnyCase).ToDictionary();
 
         // Then name the other submissions after their first author, or after their folder if that author's name has just been reused.
         var taken = names.Values.ToHashSet(AnyCase);
-        foreach (var one in export) names.TryAdd(one.Folder, taken.Contains(AddressOf(one)) ? one.Folder : AddressOf(one));
+        foreach (var submission in export)
+            names.TryAdd(submission.Folder, taken.Contains(AddressOf(submission)) ? submission.Folder : AddressOf(submission));
         return names;
     }
 
@@ -53,25 +57,27 @@ internal sealed class GradescopeNames(ImportSettings settings)
     private static IEnumerable<string> AddressesOf(IEnumerable<Person> authors) =>
         authors.Select(author => author.IdOf(IdKind.Email) ?? author.Name).Where(address => address.Length > 0);
 
-    private static string AddressOf((string Folder, IReadOnlyList<Person> Authors) one) =>
-        AddressesOf(one.Authors).FirstOrDefault(one.Folder);
+    private static string AddressOf((string Folder, IReadOnlyList<Person> Authors) submission) =>
+        AddressesOf(submission.Authors).FirstOrDefault(submission.Folder);
 
     // Returns the name that earlier runs used for this folder or its authors, or null if the submission is new.
     private string? EarlierNameOf(string folder, IReadOnlyList<Person> authors, string shortName)
     {
+        // Collect every id that earlier runs may have recorded for the authors: their logins on the roster, and their addresses.
         var students = authors.Select(author => settings.Roster.Index.Find(author)).Where(match => match.IsCertain);
         string[] ids = [.. students.Select(match => match.Candidates[0].Login), .. AddressesOf(authors)];
 
         // A short name is ambiguous: 'ana' may have been another Ana's submission. Don't reuse it if it has counted for a different
-        // student, unless the instructor has said in decisions.csv whose it is.
+        // student, unless the instructor has said in decisions.csv whose it is. A recorded login shows a different student only if it is an
+        // address, or is on the roster.
         bool isAssignedByInstructor = settings.Decisions.ChoiceOf(shortName) is { NamesStudents: true };
-        bool belongedToOthers = !isAssignedByInstructor && _byName[shortName].Select(one => one.Login).Except(["", .. ids], AnyCase)
+        bool belongedToOthers = !isAssignedByInstructor && _byName[shortName].Select(name => name.Login).Except(["", .. ids], AnyCase)
             .Any(login => login.Contains('@', StringComparison.Ordinal) || settings.Roster.Knows(login));
 
         // In order of preference: the name of this very folder, the name that any of the authors had most recently, a name that is an
         // author's address, and the short name.
         var earlier = _byFolder[folder].LastOrDefault()
-            ?? ids.SelectMany(id => _byLogin[id]).OrderBy(one => one.Index).Select(one => one.Item).LastOrDefault()
+            ?? ids.SelectMany(id => _byLogin[id]).OrderBy(name => name.Index).Select(name => name.Item).LastOrDefault()
             ?? AddressesOf(authors).SelectMany(address => _byName[address]).FirstOrDefault()
             ?? (belongedToOthers ? null : _byName[shortName].FirstOrDefault());
         return earlier?.Submission;

@@ -4,7 +4,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>The folders are only numbered, as in <c>submission_7</c>. Their authors and submission times are in an index file, which
 /// <see cref="GradescopeMetadata"/> parses. The numbers change with each upload, so <see cref="GradescopeNames"/> chooses stable
 /// names.</remarks>
-internal sealed record GradescopePlatform() : Platform("gradescope", "an export from Gradescope", GradescopeMetadata.FileName)
+internal sealed record GradescopePlatform()
+    : Platform(Name: "gradescope", Title: "an export from Gradescope", Example: GradescopeMetadata.FileName)
 {
     /// <inheritdoc/>
     public override string IndexName => GradescopeMetadata.FileName;
@@ -19,9 +20,10 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
         var entriesByFolder = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.NameWithoutArchiveEnding);
         foreach (var (folder, authors, at) in listed)
         {
-            // If the index lists a folder that the export lacks, an empty placeholder stands in for it, so that the instructor is asked.
-            var placeholder = new ClassEntry(folder, folder, IsFolder: true, Files: []);
-            var upload = new Upload(placeholder, names[folder], authors.Count > 0 ? authors : [Person.FromNameOrId(folder)])
+            // The upload is a template, whose placeholder is replaced by each real file or folder below. If the export lacks the listed
+            // folder, the placeholder stays, and the Doubt makes the grader ask the instructor.
+            var placeholder = new ClassEntry(Name: folder, Path: folder, IsFolder: true, Files: []);
+            var upload = new Upload(placeholder, Submission: names[folder], authors.Count > 0 ? authors : [Person.FromNameOrId(folder)])
             {
                 Key = folder,
                 At = at,

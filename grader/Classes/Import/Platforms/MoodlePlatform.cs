@@ -11,17 +11,19 @@ namespace Labs.Grader.Classes;
 /// <para>For a group, Moodle 3 repeats the files for each member and puts the group's name first, as in <c>Team 1-Cy Fox_504</c>. Later
 /// versions include the files once, under the group's name and number.</para>
 /// </remarks>
-internal sealed partial record MoodlePlatform() : Platform("moodle", "a download from Moodle", "Ana Rivera_501_assignsubmission_file")
+internal sealed partial record MoodlePlatform()
+    : Platform(Name: "moodle", Title: "a download from Moodle", Example: "Ana Rivera_501_assignsubmission_file")
 {
     /// <summary>Whether a file or folder name has the form that Moodle uses in its downloads.</summary>
-    public static bool IsEntry(string name) => Form().IsMatch(name);
+    public static bool IsEntry(string name) => EntryName().IsMatch(name);
 
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups))
+        var names = entries.Select(entry => (Entry: entry, EntryName().Match(entry.Name).Groups))
             .Where(name => name.Groups[0].Success).ToList();
         string[] authors = [.. names.DistinctBy(name => name.Groups["key"].Value).Select(name => name.Groups["who"].Value)];
+        // If several authors all have the same name, that name identifies nobody.
         bool haveOneNameForAll = authors.Length > 2 && authors.Distinct().Count() == 1;
         // A hyphen may just be part of a student's name. Assume Moodle 3's group prefixes only if every name has a hyphen, and at least two
         // names begin with the same prefix.
@@ -31,17 +33,19 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
         {
             string who = parts["who"].Value, file = parts["file"].Value;
             bool isLooseFile = file.Length > 0 && !entry.IsFolder;
-            // With anonymous grading, Moodle writes 'Participant' instead of the name, so only the number identifies the student. A name
-            // that all authors share is no more useful.
+            // With anonymous grading, Moodle writes 'Participant', in the course's language, instead of the name. An empty name leaves only
+            // the number to identify the student.
             string name = haveOneNameForAll || MoodleParticipant.IsWord(who.Split('-')[^1])
                 ? ""
                 : haveGroupPrefixes ? WithoutGroupPrefix(who, settings.Roster) : who;
-            // A group's number may coincide with some student's participant number, so it must not be used as an id.
+            // "who" is a group if the roster has a group of that name, and no such student. A group's number may coincide with some
+            // student's participant number, so it must not be used as an id.
             bool isGroup = settings.Roster.MembersOfGroup(who).Count > 0
-                && settings.Roster.Index.Find(new Person(who, [])).Candidates.Count == 0;
+                && settings.Roster.Index.Find(new Person(who, Ids: [])).Candidates.Count == 0;
             var author = new Person(name, isGroup ? [] : [new(IdKind.Moodle, parts["id"].Value)]);
-            yield return new Upload(entry, file.Length > 0 ? parts["folder"].Value : entry.NameWithoutArchiveEnding, [author])
+            yield return new Upload(entry, Submission: file.Length > 0 ? parts["folder"].Value : entry.NameWithoutArchiveEnding, [author])
             {
+                // Uploads with the same key form one submission.
                 Key = parts["key"].Value,
                 FileName = isLooseFile ? file : null,
                 NonWorkDescription = parts["plugin"].Value is "onlinetext" or "comments" ? "a text that was typed in Moodle" : null,
@@ -58,12 +62,16 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
     private static string WithoutGroupPrefix(string who, Roster roster) =>
         Enumerable.Range(1, who.Length - 1).Where(at => who[at - 1] == '-').Select(at => who[at..]).FirstOrDefault(roster.Knows) ?? who;
 
-    // In 'Ana Rivera_501_assignsubmission_file_lab.zip', 'who' is 'Ana Rivera', 'id' is '501', 'plugin' (the kind of submission) is 'file',
-    // and 'file' is 'lab.zip'. The id is optional because Moodle's default group has no number. The name may also end after the plugin, or
-    // in an extension such as '.zip'.
+    // The groups for 'Ana Rivera_501_assignsubmission_file_lab.zip' are:
+    // - who: 'Ana Rivera'
+    // - id: '501'. It is optional, because Moodle's default group has no number.
+    // - key: 'Ana Rivera_501'
+    // - plugin, the kind of submission: 'file'
+    // - folder: everything up to the end of the plugin
+    // - file: 'lab.zip'. Instead, the name may end after the plugin, or in an extension such as '.zip'.
     [GeneratedRegex(
         @"^(?<folder>(?<key>(?<who>.*?)(_(?<id>[0-9]+))?)_+assignsubmission_(?<plugin>[a-z0-9]+))(_(?<file>.*)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Form();
+    private static partial Regex EntryName();
 }

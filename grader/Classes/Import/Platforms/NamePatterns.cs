@@ -8,20 +8,23 @@ namespace Labs.Grader.Classes;
 /// <para>A single name proves little: <c>raft-li-wei</c> may be Li Wei's folder, but it also ends in another student's login, <c>wei</c>.
 /// So every name is split in all possible ways into a prefix, an author that the roster knows, and a suffix. The prefix and suffix together
 /// are a <i>pattern</i>, and each pattern is judged by how many different authors it finds in the whole class.</para>
-/// <para>A pattern that mentions the lab, such as <c>raft-</c> or <c>-lab2</c>, is accepted unless a shorter pattern finds more authors.
-/// Any other pattern must find several authors, and no shorter pattern may find any. It must also find more authors than there are folders
-/// named after just their author. Those folders have the empty pattern, which never counts as a shorter one.</para>
+/// <para>A pattern is <i>shorter</i> than another if it leaves more of the name to the author, as 'raft-' does beside 'raft-li-'. The empty
+/// pattern, of a folder that is named after just its author, never counts as shorter. A pattern is accepted in two cases:</para>
+/// <list type="bullet">
+/// <item>It mentions the lab, as <c>raft-</c> and <c>-lab2</c> do, and no shorter pattern finds more authors.</item>
+/// <item>It finds at least two authors, and more than the empty pattern does, and no shorter pattern finds any.</item>
+/// </list>
 /// </remarks>
 internal sealed partial class NamePatterns
 {
-    // The pattern of a folder that is named after just its author.
-    private static readonly Pattern Whole = new("", "");
+    private static readonly Pattern EmptyPattern = new(Prefix: "", Suffix: "");
 
     private readonly Dictionary<string, Split[]> _splitsByName;
     private readonly HashSet<Pattern> _accepted = [];
     private readonly string _lab;
 
     /// <summary>Learns the patterns from the folder names of a whole class.</summary>
+    /// <param name="lab">The lab's name, such as 'raft'.</param>
     public NamePatterns(IReadOnlyList<string> names, Roster roster, string lab)
     {
         _lab = NameText.Slug(lab);
@@ -34,10 +37,11 @@ internal sealed partial class NamePatterns
             // A pattern that is too long cuts into the authors' names. In a class with Li Wei and Li Na, 'raft-li-' could find the logins
             // 'wei' and 'na' of two other students. The shorter 'raft-' finds authors, too, which exposes the mistake.
             int[] shorterCounts =
-                [.. pattern.Shorter().Where(other => other != Whole).Where(authorCounts.ContainsKey).Select(one => authorCounts[one])];
+                [.. pattern.Shorter().Where(other => other != EmptyPattern).Where(authorCounts.ContainsKey)
+                    .Select(other => authorCounts[other])];
             bool isAccepted = MentionsLab(pattern)
                 ? shorterCounts.All(shorter => shorter <= count)
-                : shorterCounts.Length == 0 && count > Math.Max(1, authorCounts.GetValueOrDefault(Whole));
+                : shorterCounts.Length == 0 && count > Math.Max(1, authorCounts.GetValueOrDefault(EmptyPattern));
             if (isAccepted) _accepted.Add(pattern);
         }
     }
@@ -55,13 +59,13 @@ internal sealed partial class NamePatterns
     // Lists every run of words in the name that the roster knows as a student or a group. A short number can't identify a student (it may
     // be the lab's number), so it only counts as the name of a group.
     private static IEnumerable<Split> SplitsOf(string name, Roster roster) => roster.Knows(name)
-        ? [new Split(Whole, name)]
+        ? [new Split(EmptyPattern, name)]
         : NameText.WordRanges(name)
             .Where(part => NameText.IsShortNumber(name[part]) ? roster.MembersOfGroup(name[part]).Count > 0 : roster.Knows(name[part]))
             .Select(part => new Split(new Pattern(NameText.Slug(name[..part.Start]), NameText.Slug(name[part.End..])), name[part]));
 
-    // Whether the prefix ends in the lab's name, and the suffix is nothing but the lab's name. Either may also be empty, and a generic name
-    // such as 'lab2' will do.
+    // Whether the prefix is empty or ends in the lab's name, and the suffix is empty or nothing but the lab's name. A generic name such as
+    // 'lab2' will do for the lab's name.
     private bool MentionsLab(Pattern pattern) =>
         (pattern.Prefix.Length == 0 || EndsInLab(pattern.Prefix))
         && (pattern.Suffix.Length == 0 || pattern.Suffix == _lab || NumberedLab().Match(pattern.Suffix) is { Success: true, Index: 0 });

@@ -33,6 +33,8 @@ internal abstract record Platform(string Name, string Title, string Example)
     {
         var (best, count) = All.Select(platform => (platform, Count: platform.CountRecognized(entries, settings))).MaxBy(one => one.Count);
         if (count > 0) return best;
+
+        // An entry has Files only if it is inside an archive, so this counts the clones on the disk.
         int clones = entries.Count(entry => entry is { IsFolder: true, Files: null } && Path.Exists(Path.Combine(entry.Path, ".git")));
         return clones * 2 > entries.Count(entry => entry.IsContainer) ? Git : Folders;
     }

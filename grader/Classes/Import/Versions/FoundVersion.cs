@@ -18,18 +18,21 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
     /// <summary>Whether the attempt is a single folder or archive on the disk, and so can be read in place without a copy.</summary>
     public bool IsOnDisk => IsOneContainerOnDisk(Uploads);
 
-    /// <summary>Opens an attempt and lists its versions, starting with the default one, which other commands would read.</summary>
+    /// <summary>Opens an attempt and lists its versions, starting with the default: the sources that a grader command picks when it is
+    /// given the whole upload.</summary>
     /// <remarks>The list is never empty. An attempt that can't be read yields one version whose <see cref="InspectedSources.Refusal"/> says
     /// why.</remarks>
     /// <param name="inspector">Finds and hashes the sources. Tests pass null to judge an attempt by its file names alone.</param>
     public static IEnumerable<FoundVersion> FindIn(string submission, Upload[] attempt, int attemptsAgo, SourceInspector? inspector)
     {
         var versions = Inspect(submission, attempt, inspector);
+        // The labels begin with the name of the first folder, archive or C# file.
         var mainUpload = attempt.FirstOrDefault(upload => upload.Entry.IsContainer || ClassEntry.IsCode(upload.Entry.Name)) ?? attempt[0];
         return versions.Select((version, index) =>
             new FoundVersion(LabelOf(mainUpload.Entry.Name, versions, index), attempt, attemptsAgo, version, index));
     }
 
+    // A container is a folder or an archive. IsInArchive means that it is still inside the archive of the class's download.
     private static bool IsOneContainerOnDisk(Upload[] attempt) => attempt is [{ Entry: { IsInArchive: false, IsContainer: true } }];
 
     // An attempt's only version is named after the upload, as in 'lab.zip'. If there are several, the folder is added: 'lab.zip/old'.
@@ -45,14 +48,19 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
 
     private static IReadOnlyList<SourceVersion> Inspect(string submission, Upload[] attempt, SourceInspector? inspector)
     {
-        // An aside is an upload that isn't work, such as a receipt or a text that was typed into the platform.
+        // An upload with a NonWorkDescription is no work, but a receipt, or a text that was typed into the learning platform. Each refusal
+        // below is a placeholder version for the whole attempt, which the empty Place stands for.
         if (attempt.All(upload => upload.NonWorkDescription is not null))
-            return [new(Place: "") { Refusal = $"the submission has only {attempt[0].NonWorkDescription}; submit a zip archive",
-                IsEmpty = true }];
+            return [new(Place: "")
+            {
+                Refusal = $"the submission has only {attempt[0].NonWorkDescription}; submit a zip archive",
+                IsEmpty = true
+            }];
         if (attempt.All(upload => upload.Entry.IsLink))
             return [new(Place: "") { Refusal = LinkRefusal }];
 
-        // Null means that the attempt can be read in place.
+        // Null means that the attempt can be read in place. Nothing is copied yet: RefusalOf only checks that the files can be copied, and
+        // Unpacker.Open shows them as if they had been.
         var filesToCopy = IsOneContainerOnDisk(attempt) ? null : Unpacker.FilesOf(attempt);
         if (Unpacker.RefusalOf(submission, filesToCopy ?? []) is { } refusal)
             return [new(Place: "") { Refusal = refusal }];
