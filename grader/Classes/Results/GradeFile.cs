@@ -11,13 +11,16 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>An import overwrites real grades. So this class refuses to continue if the assignment's column is unclear, and enters a score only
 /// if the student's row is certain. Every other student keeps the exported value, and messages say why.</para>
-/// <para><see cref="GradeSheet"/> knows each platform's format. The copy has only the columns that the platform needs, typically those that
-/// identify a student and the assignment's column.</para>
+/// <para><see cref="Read"/> parses the export and chooses the column. After the grading, <see cref="Fill"/> builds the copy in memory;
+/// nothing here writes to the disk. The copy has all students, but only the columns that the platform needs, typically the ids and the
+/// assignment's column. <see cref="GradeSheet"/> knows each platform's format.</para>
 /// </remarks>
 internal sealed partial class GradeFile
 {
+    // Says which columns have the students' names and ids.
     private readonly RosterColumns _studentColumns;
-    private readonly GradeColumn _column;
+
+    private readonly GradeColumn _scoreColumn;
 
     // The assignment's maximum on the platform. It is null if the file gives none above 0, and then scores are not scaled.
     private readonly decimal? _maxPoints;
@@ -26,7 +29,7 @@ internal sealed partial class GradeFile
 
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
-        (Sheet, _studentColumns, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
+        (Sheet, _studentColumns, _scoreColumn) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
         _maxPoints = column.PointsPossible.Length == 0 ? null : PointsText.TryParse(column.PointsPossible) switch
         {
             null => throw new InputException(
@@ -34,7 +37,7 @@ internal sealed partial class GradeFile
             > 0 and var points => points,
             _ => null,
         };
-        // A student of several sections may have several rows.
+        // A student of several sections may have several rows. Group the rows by Ids[0], which is the most reliable id.
         _students =
         [
             .. sheet.Columns.Rows.Where(sheet.IsStudent)
@@ -50,7 +53,7 @@ internal sealed partial class GradeFile
     public string Plan => $"{Name} will get the scores in its column '{Heading}'; --grade-column chooses another.";
 
     /// <summary>The heading of the column that gets the scores.</summary>
-    public string Heading => PlainText.Line(_column.Heading);
+    public string Heading => PlainText.Line(_scoreColumn.Heading);
 
     /// <summary>The file's content.</summary>
     public GradeSheet Sheet { get; }
@@ -58,6 +61,7 @@ internal sealed partial class GradeFile
     /// <summary>A warning if only some parts of the lab are graded, and the column may be meant for other parts; otherwise empty.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
+    // Finds students by id or name. A match IsCertain if exactly one student fits without a doubt, and that student is Candidates[0].
     private PersonIndex<Enrolled> Index => field ??= new(_students, student => student.Person);
 
     // The file name of the filled copy, such as 'canvas.csv'.
@@ -75,9 +79,11 @@ internal sealed partial class GradeFile
         var sheet = GradeSheet.Recognize(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
-        var chosen = Choose(path, sheet, labs, column);
+        var chosen = ChooseColumn(path, sheet, labs, column);
+        // Throws if the column takes some other kind of grade than points.
         sheet.Check(path.Shown, chosen);
-        // Moodle exports a worksheet for a single assignment, so by exporting it, the instructor has already chosen the column.
+        // A course may grade the lab's parts (A, B, ...) separately, so a column that was found by the lab's name may be for other parts.
+        // That can't happen with Moodle, where the instructor exports a worksheet for one particular assignment.
         bool mayBeForOtherParts = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet;
         string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
             + "other work. Confirm it or choose another with --grade-column.";
@@ -92,26 +98,29 @@ internal sealed partial class GradeFile
     }
 
     /// <summary>Makes the copy with the scores entered, scaled to the assignment's maximum on the platform.</summary>
-    /// <param name="teams">The members of each team, to warn if Canvas would give one member's score to the others; null for no
-    /// teams.</param>
+    /// <remarks>A score is entered only if it matches one student with certainty, no other score matches that student, and the student's
+    /// cell may be overwritten. The result's notes and problems name everybody else.</remarks>
+    /// <param name="teams">The members of each team, for a warning about Canvas's group assignments; null for no teams.</param>
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
         var found = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
         var scoresByStudent = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Candidates[0], one => one.Score);
-        // A cell is locked if it must not be overwritten, for example because the student is excused. The key null means not locked.
-        var studentsByLockReason = scoresByStudent.ToLookup(own => Sheet.ReasonNotToOverwrite(own.Key.Rows[0], _column), own => own.Key);
+        // The key says why a cell must not be overwritten, as in "Excused in Canvas". The key is null for cells that may be written.
+        var studentsByLockReason =
+            scoresByStudent.ToLookup(own => Sheet.ReasonNotToOverwrite(own.Key.Rows[0], _scoreColumn), own => own.Key);
         var entered = studentsByLockReason[null].Where(student => scoresByStudent[student].Count() == 1)
             .ToDictionary(student => student, student => Scaled(scoresByStudent[student].Single()));
         var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _maxPoints).ToList();
         foreach (var student in capped) entered[student] = _maxPoints!.Value;
+        // SentenceIfAny yields the sentence "text: Ana; Ben.", or nothing if there are no names.
         string[] notes =
         [
             $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{DescribeScaling(scores)}.",
-            .. Sheet is CanvasSheet ? UnequalTeams(teams ?? [], entered) : [],
+            .. Sheet is CanvasSheet ? WarnAboutUnequalTeams(teams ?? [], entered) : [],
             .. NameList.SentenceIfAny(
                 $"Scores in {Sheet.Platform} that were replaced",
-                entered.Where(one => PointsText.TryParse(OldScore(one.Key)) is { } old && old != one.Value)
-                    .Select(one => $"{one.Key.Person.Label} {OldScore(one.Key)} -> {PointsText.Format(one.Value)}")),
+                entered.Where(one => PointsText.TryParse(ExportedScore(one.Key)) is { } old && old != one.Value)
+                    .Select(one => $"{one.Key.Person.Label} {ExportedScore(one.Key)} -> {PointsText.Format(one.Value)}")),
             .. NameList.SentenceIfAny(
                 $"{Sheet.Platform} accepts no score above the maximum, so these students got the maximum",
                 capped.Select(student => student.Person.Label)),
@@ -121,7 +130,7 @@ internal sealed partial class GradeFile
             .. NameList.SentenceIfAny(
                 "No final score, so the old entry was kept",
                 _students.Where(student =>
-                    !scoresByStudent.Contains(student) && Sheet.ReasonNotToOverwrite(student.Rows[0], _column) is null)
+                    !scoresByStudent.Contains(student) && Sheet.ReasonNotToOverwrite(student.Rows[0], _scoreColumn) is null)
                     .Select(student => student.Person.Label)),
         ];
         string[] problems =
@@ -139,9 +148,10 @@ internal sealed partial class GradeFile
         return new FilledGradeFile(Name, Write(entered), notes, problems);
     }
 
-    private static GradeColumn Choose(UserPath path, GradeSheet sheet, LabNames labs, string? chosen)
+    private static GradeColumn ChooseColumn(UserPath path, GradeSheet sheet, LabNames labs, string? chosen)
     {
         if (sheet.Assignments.Count == 0) throw new InputException($"{path} has no column for points; create the assignment, then export the file again");
+        // The candidates are the assignments that --grade-column names, or else those with exactly the lab's name.
         var found = sheet.AssignmentsFor(labs, chosen);
         if (found is [var only]) return only;
 
@@ -152,9 +162,9 @@ internal sealed partial class GradeFile
             : $"{problem} '{chosen.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
     }
 
-    // In a group assignment, Canvas gives an imported score to the whole group, so warn about teams whose cells differ. That includes a
-    // member without a final score, who keeps the old cell: a teammate's score would replace that, too.
-    private IEnumerable<string> UnequalTeams(IEnumerable<Person[]> teams, Dictionary<Enrolled, decimal> entered)
+    // In a group assignment, Canvas gives an imported score to the whole group. So warn about each team whose cells in the copy differ. A
+    // member who gets no score from us counts with the exported cell, because a teammate's score would replace that cell, too.
+    private IEnumerable<string> WarnAboutUnequalTeams(IEnumerable<Person[]> teams, Dictionary<Enrolled, decimal> entered)
     {
         var unequal =
             from team in teams
@@ -169,12 +179,12 @@ internal sealed partial class GradeFile
         string CellOf(Enrolled student)
         {
             if (entered.TryGetValue(student, out decimal points)) return PointsText.Format(points);
-            if (PointsText.TryParse(OldScore(student)) is { } old) return PointsText.Format(old);
-            return OldScore(student).Length > 0 ? OldScore(student) : "no score";
+            if (PointsText.TryParse(ExportedScore(student)) is { } old) return PointsText.Format(old);
+            return ExportedScore(student).Length > 0 ? ExportedScore(student) : "no score";
         }
     }
 
-    private string OldScore(Enrolled student) => student.Rows[0][_column.Index].Trim();
+    private string ExportedScore(Enrolled student) => student.Rows[0][_scoreColumn.Index].Trim();
 
     private decimal Scaled(FinalScore score) =>
         PointsText.Round(_maxPoints is { } possible && score.MaxScore > 0 ? score.Score * possible / score.MaxScore : score.Score);
@@ -189,41 +199,44 @@ internal sealed partial class GradeFile
             : $", of {max} points; the assignment has no points in {Sheet.Platform}";
     }
 
+    // Returns the bytes of the copy, as a CSV file.
     private byte[] Write(Dictionary<Enrolled, decimal> entered)
     {
-        int[] keptColumns = [.. Sheet.ColumnsToImport(_column)];
+        int[] keptColumns = [.. Sheet.ColumnsToImport(_scoreColumn)];
         int[] nameColumns =
             [.. _studentColumns[RosterField.Name], .. _studentColumns[RosterField.FirstName], .. _studentColumns[RosterField.LastName]];
 
         // Platforms parse numbers in the instructor's locale, so copy the decimal mark from a number in the export.
-        var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.PointsPossible);
+        var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_scoreColumn.Index)).Prepend(_scoreColumn.PointsPossible);
         char decimalMark = numbers.FirstOrDefault(cell => DecimalNumber().IsMatch(cell)) is { } sample
             ? sample.Last(letter => letter is '.' or ',')
             : '.';
 
-        // Use CRLF, unless the export is a text file without any. A workbook has no source text.
+        // Use LF if the export is a text file without any CRLF. Otherwise use CRLF, also for an Excel workbook, whose Source is null.
         string lineEnd = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
 
-        // A platform recognizes some headings only in its exact spelling. Canvas also needs its second row, which has the maximum points.
+        // The header comes first. A platform recognizes some headings only in the spelling of ExactNames, however the export spelled them.
         var lines = new List<string[]>();
-        Append(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
+        AddLine(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
             ?? Sheet.Columns.HeaderRow[column].Trim());
-        if (Sheet.SecondRow is { } second) Append(column => second[column]);
+        // Canvas also needs the export's second row, which has the maximum points.
+        if (Sheet.SecondRow is { } second) AddLine(column => second[column]);
         foreach (var (student, row) in _students.SelectMany(student => student.Rows, (student, row) => (student, row)))
         {
             string score = entered.TryGetValue(student, out decimal points)
                 ? PointsText.Format(points).Replace('.', decimalMark)
-                : row[_column.Index];
-            // CsvFile.EscapeFormula escapes a name that a spreadsheet would treat as a formula.
-            Append(column =>
-                column == _column.Index ? score : nameColumns.Contains(column) ? CsvFile.EscapeFormula(row[column]) : row[column].Trim());
+                : row[_scoreColumn.Index];
+            // EscapeFormula puts an apostrophe before a name that a spreadsheet would run as a formula.
+            AddLine(column => column == _scoreColumn.Index ? score
+                : nameColumns.Contains(column) ? CsvFile.EscapeFormula(row[column]) : row[column].Trim());
         }
 
         // Canvas can't read a quotation mark right after a byte order mark, so quote only the cells that need it.
         return Encoding.UTF8.GetBytes(
             (Sheet.HasByteOrderMark ? "\uFEFF" : "") + CsvFile.WriteMinimallyQuoted(lines, Sheet.Separator, lineEnd));
 
-        void Append(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
+        // Adds a line to the copy. 'cell' gives the text for a column's index in the export.
+        void AddLine(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
     }
 
     // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator.

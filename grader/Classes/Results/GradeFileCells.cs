@@ -6,9 +6,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Extracts the cells that can affect a score from a grade file (the table of grades from the learning platform), so that a
 /// relevant change to the file can be told from a harmless one.</summary>
 /// <remarks>
-/// <para>A batch's gradebook is out of date once an input changes. But the grade file is exported again before each upload, with new scores
-/// and perhaps new students, so comparing the whole file would raise false alarms. Instead, <see cref="BatchInputs"/> stores a hash for
-/// each relevant column, and one more to detect relevant columns that appear later.</para>
+/// <para>A <i>batch</i> grades one lab for the whole class, and its scores are out of date once an input changes. The grade file is an
+/// input, because it may have deadline extensions, teams and excuses. But it is exported again before each upload, with new scores and
+/// perhaps new students, so comparing the whole file would raise false alarms. Instead, <see cref="BatchInputs"/> stores a hash for each
+/// relevant column in <c>inputs.csv</c>, and one more hash to detect relevant columns that appear later.</para>
 /// <para>This class supplies the lines to hash: one for each non-empty cell, made of the student's ids and the cell's text, as in
 /// "ana|1234|2 days". The hashes are kept in results folders, so any change to these lines would make existing results look out of
 /// date.</para>
@@ -21,8 +22,10 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     /// <summary>What release 1.18.0 wrote instead of <see cref="OtherColumns"/>. Its hash covers fewer columns.</summary>
     public const string FormerOtherColumns = "*";
 
-    // How the columns would be interpreted if the instructor gave no options.
+    // Which column holds which field (login, team, extension, ...) if the instructor gives no options. Its Used columns are those that have
+    // a field. Its Unknown columns have none, and aren't known to be harmless either.
     private readonly RosterColumns _defaultColumns = RosterColumns.Of(sheet, new RosterOptions());
+
     private readonly TableRow[] _studentRows = [.. sheet.Columns.Rows.Where(sheet.IsStudent)];
 
     private IEnumerable<int> All => Enumerable.Range(0, sheet.Columns.HeaderRow.Cells.Count);
@@ -35,8 +38,9 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     public IEnumerable<string> HeadingsIgnoredBy(RosterColumns batch) =>
         HeadingsOf(RelevantColumnsOf(_defaultColumns).Where(column => column != batch.Assignment)).Except(HeadingsReadBy(batch));
 
-    /// <summary>Returns the lines to hash for the column that gets the scores. Only excuses count, because each upload changes the
-    /// scores.</summary>
+    /// <summary>Returns the lines to hash for the column that gets the scores.</summary>
+    /// <remarks>Each upload changes the scores, so only excuses count: marks such as 'EX', which say that a student needn't do the
+    /// lab.</remarks>
     /// <param name="isFormer">Whether to reproduce the lines of release 1.18.0, which treated N/A ("not assigned") like any other
     /// excuse.</param>
     public IEnumerable<string> Excuses(string heading, bool isFormer) => LinesToHash(ColumnsNamed(heading), (row, column) =>
@@ -45,12 +49,13 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     /// <summary>Returns the lines to hash for the columns with a given heading.</summary>
     public IEnumerable<string> LinesOfColumn(string heading) => LinesToHash(ColumnsNamed(heading), TextOf);
 
-    /// <summary>Returns the lines to hash for all relevant columns other than the given ones. This detects a column that is added later,
-    /// such as a new column of extensions.</summary>
+    /// <summary>Returns the lines to hash for all relevant columns except the given ones, to detect a newly added column.</summary>
+    /// <param name="headings">The headings that are stored for this file. If <see cref="FormerOtherColumns"/> is among them, the rules of
+    /// release 1.18.0 apply.</param>
     public IEnumerable<string> LinesOfOtherColumns(IReadOnlyList<string> headings)
     {
         bool isFormer = headings.Contains(FormerOtherColumns);
-        // Release 1.18.0 hashed an unknown column only if it was not an assignment and its heading suggested extensions.
+        // Release 1.18.0 skipped an unknown column if it took scores, or if its heading didn't suggest extensions.
         var formerlySkipped = _defaultColumns.Unknown
             .Where(column => isFormer && (column.IsAssignment || !RosterWords.SuggestsExtension(column.Heading)));
         return LinesToHash(
@@ -59,9 +64,13 @@ internal sealed class GradeFileCells(GradeSheet sheet)
             TextOf);
     }
 
-    // Lists the columns that can affect a score. That includes the unknown columns, which might hold anything. Students join and leave a
-    // course during the term, so names, ids and sections are left out unless an option names their columns. Sections do count if there are
-    // groups, because two sections may each have their own 'Team 1'.
+    // Lists the columns that can affect a score:
+    // - Those with a team, a role (staff are not graded), an extension (ExtraDays) or a submission time.
+    // - Those of any field whose column the instructor has named in an option.
+    // - The sections, if there are teams, because two sections may each have their own 'Team 1'.
+    // - Moodle's status and due date, which can grant an extension.
+    // - The unknown columns, which might hold anything.
+    // Names and ids are otherwise left out, because students join and leave a course during the term.
     private static IEnumerable<int> RelevantColumnsOf(RosterColumns columns)
     {
         List<RosterField> fields = [RosterField.Group, RosterField.Role, RosterField.ExtraDays, RosterField.Submitted];
@@ -80,13 +89,14 @@ internal sealed class GradeFileCells(GradeSheet sheet)
             .Select(cell => $"{IdsIn(cell.Row)}|{cell.Text}")
             .Order(StringComparer.Ordinal);
 
-    // Parts of Moodle's status text change by themselves, such as "Graded", so only its remarks on extensions and lateness are kept.
+    // Returns the text to hash for a cell. That is the whole text, except in Moodle's status column. Parts of a status change without
+    // affecting a score, such as "Graded", so LastingRemarksIn keeps only the remarks on extensions and lateness.
     private string TextOf(TableRow row, int column)
     {
         bool isStatus = sheet.StatusColumns.Contains(column) && !_defaultColumns.Used.Contains(column);
         if (!isStatus) return row[column].Trim();
 
-        var student = new RosterRow("", row, _defaultColumns);
+        var student = new RosterRow(path: "", row, _defaultColumns);
         return string.Join('|', student.Status.LastingRemarksIn(column, hasSubmissionTime: student[RosterField.Submitted].Length > 0));
     }
 
@@ -95,7 +105,7 @@ internal sealed class GradeFileCells(GradeSheet sheet)
 
     private IEnumerable<int> ColumnsNamed(string heading) => All.Where(column => HeadingOf(column) == heading);
 
-    // In inputs.csv, an empty heading stands for a whole file, so it is as unusable for a real column as the pseudo-headings are.
+    // Leaves out the headings that are reserved in inputs.csv: the two pseudo-headings, and the empty one, which stands for a whole file.
     private IEnumerable<string> HeadingsOf(IEnumerable<int> columns) =>
         columns.Order().Select(HeadingOf).Except(["", OtherColumns, FormerOtherColumns]);
 

@@ -3,8 +3,8 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>Formats <c>gradebook.csv</c>, the table of a class's results for one lab, with one line for each student.</summary>
-/// <remarks>Instructors' scripts and <c>labs course</c> read this file, so existing columns must keep their names and order. Add a new
-/// column at the end, and describe it in <c>grader/reference/classes.md</c>.</remarks>
+/// <remarks>Instructors' scripts read this file, and so does <c>labs course</c>, which adds up the labs of a term. So existing columns must
+/// keep their names and order. Add a new column at the end, and describe it in <c>grader/reference/classes.md</c>.</remarks>
 internal static class Gradebook
 {
     /// <summary>Returns the text of the file. The members of a team each get a line, which repeats the result of their
@@ -13,7 +13,7 @@ internal static class Gradebook
     public static string ToCsv(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<StudentGrade> others)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
-        // Null gives an empty cell.
+        // A line's Result is the scenarios' outcome, which a team shares. Its Grade is one student's final score. Null is an empty cell.
         (string Name, Func<Line, object?> Cell)[] columns =
         [
             ("student", line => line.Row?.Submission.Name),
@@ -27,10 +27,12 @@ internal static class Gradebook
             ("failed_scenarios", line => line.Result is { Refusal: null } run ? run.Tests.Count(test => test.NeedsWork) : null),
             ("note", line => line.Row is null ? StatusNotes.Describe(line.Grade!) : StatusNotes.Describe(line.Row)),
             ("submission_hash", line => line.Result?.SubmissionHash),
+            // The seed from which the trials' seeds are derived, or only an id of those seeds if they come from the instructor's secret.
             ("seed_set", line => line.Result is null ? null : Hex.Format(line.Result.BaseSeed)),
             ("suite_hash", line => line.Result?.SuiteHash),
             ("framework", line => line.Result?.Framework),
             ("final_score", line => line.Grade?.Score is { } score ? PointsText.Format(score) : null),
+            // Empty instead of 0 if the submission time (At) is unknown.
             ("days_late", line => line.Row?.Lateness.At is null ? null : line.Row.Lateness.Days),
             ("handed_in", line => line.Row?.Lateness.At is { } at ? Moment.Format(at) : null),
             ("commit", line => line.Result?.Commit),
@@ -44,16 +46,21 @@ internal static class Gradebook
             ("section", line => line.Member?.Section),
             ("group", line => line.Member?.Group),
             ("adjustments", line => string.Join("; ", line.Grade?.Recipient.Adjustments ?? [])),
-            // Shared late days can be spent on any lab, so only 'labs course' spends them. It needs the scores with 1, 2, ... days.
+            // A course may give each student a budget of late days, shared by all labs. Only 'labs course' sees all labs and can spend
+            // them, so it needs this lab's scores with 1, 2, ... such days.
             ("with_late_days", line => string.Join(" | ", line.Grade?.WithLateDays.Select(PointsText.Format) ?? [])),
             ("course_release", line => line.Result?.CourseRelease),
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
+            // For example "24 = 30 - 6 (2 days late)".
             ("arithmetic", line => line.Grade?.Arithmetic),
+            // The points of hidden scenarios that were not graded, because this copy of the lab lacks them. They are not in max_score.
             ("missing_points", line => line.Result?.HiddenPoints),
+            // A score that the instructor has set by hand. An excuse is also a ScoreOverride, but has no points.
             ("set_score", line => line.Grade?.Recipient.ScoreOverride is { Excuses: false } set ? PointsText.Format(set.Points) : null),
-            // A question for the instructor that matters only if the student spends at least this many shared late days.
+            // open_question is a question for the instructor that matters only if the student spends at least open_late_days late days.
             ("open_late_days", line => line.Grade?.OpenLateDays?.Days),
             ("open_question", line => line.Grade?.OpenLateDays?.Question is { } open ? $"{open.Problem}. To decide, {open.Fix}." : null),
+            // The most points that other graded work of the student would get, if that beats the work that counts.
             ("better_score", line => line.Grade?.BetterPoints is { } better ? PointsText.Format(better) : null),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
@@ -68,8 +75,10 @@ internal static class Gradebook
     {
         public LabResult? Result => Row?.Result;
 
+        // The student's entry in the roster; null without a roster.
         public RosterStudent? Member => Grade?.Recipient.Member;
 
+        // The name and all known ids, which are available even without a roster.
         public Person? Person => Grade?.Recipient.Person;
     }
 }

@@ -8,9 +8,11 @@ namespace Labs.Grader.Classes;
 /// <summary>Builds <c>matching.csv</c>, in which the instructor can check that each submission was matched with the right students, and
 /// that nothing was lost.</summary>
 /// <remarks>
-/// <para>The table accounts for both inputs of a class. It has a row for each <i>entry</i> (a file or folder at the top of the download
-/// from the learning platform), and for each row of the roster. This class only reports: <see cref="Authorship"/> has already done the
-/// matching.</para>
+/// <para>A class has two inputs: the download of all submissions from the learning platform, and the roster. The table has a row for each
+/// <i>entry</i> (a file or folder at the top of the download), and for each row of the roster. A submission may consist of several entries,
+/// such as a student's repeated uploads.</para>
+/// <para>This class only reports, and changes no score. <see cref="Authorship"/> has already done the matching: a student's <i>winning
+/// claim</i> names the submission whose points the student gets, and the evidence for that.</para>
 /// </remarks>
 internal sealed class MatchingTable
 {
@@ -30,18 +32,18 @@ internal sealed class MatchingTable
     public MatchingTable(ClassImport import, IReadOnlyList<GradedSubmission> rows)
     {
         var authorship = import.Authorship;
-        // These rows are only templates, which are copied for each of a submission's entries and students.
+        // One row for each submission, as a template that is copied for each of its entries and students.
         var rowsBySubmission = rows.ToDictionary(row => row.Submission.Name, row => RowOfSubmission(row, authorship));
         var submittedEntries = rows
             .SelectMany(row => row.Submission.Entries, (row, entry) => RowOfEntry(entry, row, rowsBySubmission[row.Submission.Name]))
             .Concat(
-                // Submissions that are not graded at all, usually because another submission counts for their students.
+                // Replaced has the submissions that are not graded at all, each with the reason, usually that another submission counts.
                 from submission in import.Listing.Submissions
                 where authorship.Replaced.ContainsKey(submission.Name)
                 from entry in submission.Entries
                 select new MatchingRow(OfDownload, entry, MatchingOutcome.Replaced) { Note = authorship.Replaced[submission.Name] });
+        // LeftOut has what the import has skipped, such as hidden files.
         var leftOutEntries = import.Listing.LeftOut.Select(entry => RowOfLeftOut(OfDownload, entry));
-        // A winning claim links a student to the submission whose points the student gets.
         var claims = import.Submissions.SelectMany(authorship.WinningClaimsOf).ToDictionary(claim => claim.Member.Login);
         var questionsByLogin = authorship.StudentsWithoutWork
             .ToDictionary(student => student.Member.Login, student => student.Question);
@@ -54,8 +56,12 @@ internal sealed class MatchingTable
             .. roster.LeftOut.Select(row => RowOfLeftOut(OfRoster, row)),
         ];
 
-        // The caller fills in the source and the item. A matched student's row is routine, because the entry's row says the same. A student
-        // who is not enrolled usually comes from the platform's grade file, which may cover other classes too.
+        // The caller fills in the source and the item, which are empty here. The cases are, in order:
+        // 1. The student has a submission. The row is routine, because the entry's row says the same.
+        // 2. No submission counts for the student, but the instructor is being asked about that.
+        // 3. The student is excused from the lab.
+        // 4. The student is on the roster, and has handed in nothing.
+        // 5. The student is only in the platform's table of grades, which may cover other classes too.
         MatchingRow RowOfStudent(RosterStudent member) =>
             claims.TryGetValue(member.Login, out var claim)
                 ? rowsBySubmission[claim.Submission.Name] with { By = claim.MatchedBy, IsRoutine = true }
@@ -69,7 +75,7 @@ internal sealed class MatchingTable
     public IReadOnlyList<MatchingRow> Rows { get; }
 
     /// <summary>Returns the table as a CSV file, with a byte order mark that tells Excel the encoding.</summary>
-    /// <param name="facts">Sentences about how the class was read, which come last.</param>
+    /// <param name="facts">Sentences about how the inputs were read. They become the last rows, with the source "settings".</param>
     public byte[] Write(IEnumerable<string> facts)
     {
         string[] header = ["source", "item", "outcome", "submission", "students", "matched_by", "handed_in", "note"];
@@ -90,6 +96,7 @@ internal sealed class MatchingTable
                where !row.IsRoutine
                select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], Plain),
         ];
+        // GetCellWidth counts terminal columns, of which a Chinese character takes two.
         int[] widths =
             [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= ColumnWidthMax).Max())];
         var totals = Rows.GroupBy(row => row.Source)
@@ -111,8 +118,10 @@ internal sealed class MatchingTable
             IsRoutine = item is { IsRoutine: true, Outcome: MatchingOutcome.Ignored },
         };
 
-    // A submission may have several versions, such as repeated uploads, of which one counts. An entry of that version gets the submission's
-    // row, 'counted'. Any other entry is shown as replaced, unless the instructor is being asked about one of its versions.
+    // A submission may have several versions, such as repeated uploads, of which one counts. There are three cases:
+    // - The entry belongs to the version that counts. It gets the submission's row, 'counted'.
+    // - An open question asks the instructor about one of the entry's versions. The entry gets that row too, with a note and its own time.
+    // - Any other entry is shown as replaced.
     private static MatchingRow RowOfEntry(string entry, GradedSubmission graded, MatchingRow counted)
     {
         if (graded.CountedVersion.Entries.Contains(entry)) return counted with { Item = entry };
@@ -120,6 +129,7 @@ internal sealed class MatchingTable
         var row = graded.Question is { } question && versions.Exists(version => question.DecisionRowNames.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
             : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.CountedVersion.Label} counts" };
+        // A time that the instructor has entered for the upload takes precedence over the download's time.
         return row with { Item = entry, Time = $"{TimeOverride.OfUpload(versions[0]) ?? versions[0].At}" };
     }
 
@@ -129,17 +139,20 @@ internal sealed class MatchingTable
         var claims = authorship.WinningClaimsOf(submission).ToList();
         string?[] notes =
         [
+            // The Question is what the instructor must decide before the points count.
             graded.Question?.Problem,
-            // A question about the content already says why the submission can't be opened.
+            // The Refusal says why the sources can't be read. A question about the content already says that.
             graded.Question?.Kind == QuestionKind.Content ? null : counted.Refusal,
+            // Unchanged files are still the starter code.
             counted.IsUnchanged && graded.Question is null ? "the files are unchanged" : null,
             graded.Lateness.Days > 0 ? $"{Count(graded.Lateness.Days, "day")} late" : null,
+            // For a Git clone, a remark about work that is not graded, or about an unknown time.
             counted.Git?.Value.Note,
         ];
         return new MatchingRow(OfDownload, "", graded.Question is null ? MatchingOutcome.Graded : MatchingOutcome.Unresolved)
         {
             Submission = submission.Name,
-            // No claim and no question about the author, as in a class without a roster: the submission's name stands for the student.
+            // If there is no claim and the author is not in question, as in a class without a roster, show the submission's name.
             Students = claims.Count == 0 && graded.Question?.Kind != QuestionKind.Author
                 ? submission.Name
                 : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),

@@ -14,14 +14,16 @@ internal static partial class MoodleFeedback
     {
         bool isMoodle =
             rows.SelectMany(row => row.Submission.DefaultVersion.Uploads).Any(upload => MoodlePlatform.IsEntry(upload.Entry.Name));
+        // With nobody left out, NamesExcept lists all students of a submission.
         return rows.Where(row => isMoodle && !Accepted().IsMatch(row.Submission.Name))
-            .SelectMany(row => row.NamesExcept([]));
+            .SelectMany(row => row.NamesExcept(leftOut: []));
     }
 
     /// <summary>Whether Moodle might deliver a submission's feedback to somebody who doesn't get its points.</summary>
     /// <remarks>Moodle delivers to the account that uploaded the work, even if the submission counts for another student.</remarks>
     public static bool MayReachOthers(GradedSubmission row, Roster roster)
     {
+        // The recipients are the students who get the points. The Authors are the uploaders, as the download names them.
         var recipients = row.Grades.Select(grade => grade.Recipient).ToList();
         return Accepted().IsMatch(row.Submission.Name) && !row.Submission.Authors.All(IsRecipient);
 
@@ -37,8 +39,8 @@ internal static partial class MoodleFeedback
         }
     }
 
-    // Moodle splits the name at its underscores. The second to fourth parts must be the participant's number, 'assignsubmission', and the
-    // kind of submission, such as 'file'.
+    // Matches the folder names that Moodle accepts. Moodle splits a name at its underscores. The second to fourth parts must be the
+    // participant's number, 'assignsubmission', and the kind of submission, such as 'file'.
     [GeneratedRegex("^[^_]*_[0-9]+_assignsubmission_[a-z0-9]+(_|$)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Accepted();
 }

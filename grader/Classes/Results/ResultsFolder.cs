@@ -11,19 +11,22 @@ namespace Labs.Grader.Classes;
 /// <para>The folder holds the settings of the batch, a <see cref="SubmissionFolder"/> for each submission, and the files for the
 /// instructor, such as the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/> and web pages.
 /// <see cref="ResultsLayout"/> defines the names.</para>
-/// <para>A batch may be killed at any moment and then resumes from this folder, so this class must write every file atomically: to a
-/// temporary file that is then renamed. Several machines may each grade a <i>shard</i> of the class into the same folder at the same time.
-/// And later releases must still be able to read the folder.</para>
+/// <para>Three rules apply to any change:
+/// - A batch may be killed at any moment, and then resumes from this folder. So write every file atomically, to a temporary file that is
+///   then renamed.
+/// - Several machines may each grade a <i>shard</i> (a part of the class) into the same folder at the same time. A file that more than one
+///   of them may write needs <see cref="WriteShared"/>.
+/// - Later releases must still be able to read the folder.</para>
 /// </remarks>
 internal sealed class ResultsFolder(UserPath path)
 {
-    private IReadOnlyList<BatchSettings>? _batches;
+    private IReadOnlyList<BatchSettings>? _cachedSettingsHistory;
 
     public UserPath Folder => path;
 
     public ResultsLayout Layout { get; } = new(path);
 
-    /// <summary>The batch's lock on the folder, which is taken at the latest by the first write; null outside a batch.</summary>
+    /// <summary>Keeps other commands out of the folder while a batch runs; null outside a batch.</summary>
     public ResultsLock? Lock { get; init; }
 
     /// <summary>Whether the folder already has the results of a batch.</summary>
@@ -31,22 +34,26 @@ internal sealed class ResultsFolder(UserPath path)
 
     /// <summary>The settings of the batch: one entry for each release and each version of the suite that has run it.</summary>
     /// <exception cref="InputException">The file with the settings is damaged.</exception>
-    public IReadOnlyList<BatchSettings> SettingsHistory => _batches ?? (HasBatch ? _batches = ReadBatches() : []);
+    public IReadOnlyList<BatchSettings> SettingsHistory =>
+        _cachedSettingsHistory ?? (HasBatch ? _cachedSettingsHistory = ReadSettingsHistory() : []);
 
     /// <summary>Creates the folder and records the settings of a new batch, or checks that the folder's existing batch may be
     /// resumed.</summary>
-    /// <param name="settings">The settings of a new batch, as one line.</param>
+    /// <remarks>This doesn't compare the settings with those of an existing batch; see <see cref="SettingsHistory"/>.</remarks>
+    /// <param name="settings">The first line of a new batch's settings file, as <see cref="BatchSettings"/> formats it.</param>
     /// <exception cref="InputException">The folder has unrelated files, or has a batch although <paramref name="resume"/> is
     /// false.</exception>
     public void Open(string settings, bool resume)
     {
         // List the folder before testing HasBatch. In the other order, another shard could write the settings in between, and they would
-        // look like an unrelated file. The folder still counts as empty with temporary files, hidden files (the macOS Finder adds one to
-        // each folder it shows), and the files that a dry run or the instructor may put there early.
+        // look like an unrelated file.
+        // The folder still counts as empty with temporary files, with hidden files (the macOS Finder adds one to each folder it shows), and
+        // with the files that a dry run or the instructor may put there before the grading.
         bool isEmpty = InputException.WrapFileErrors($"{path} can't be written", () => Directory.CreateDirectory(path)
             .EnumerateFileSystemInfos().Select(entry => entry.Name)
             .All(name => ResultsLayout.IsTemporaryFile(name) || name.StartsWith('.') || ResultsLayout.IsAllowedBeforeGrading(name)));
-        // A subfolder for copies of sources that the grader didn't create belongs to somebody else.
+        // A batch copies students' sources into a subfolder. If a subfolder of that name exists without the grader's list of its copies, it
+        // is somebody else's, and must not be written to.
         isEmpty &= !Layout.HasUnlistedCopies;
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
@@ -54,7 +61,7 @@ internal sealed class ResultsFolder(UserPath path)
         if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
     }
 
-    /// <summary>Throws if one of the <see cref="ResultsLayout.IrreplaceableFiles"/>, the tables that can't be regenerated, has lost its
+    /// <summary>Throws if a <i>record</i>, a table that no run can regenerate (such as the instructor's decisions), has lost its
     /// content.</summary>
     /// <remarks>A power failure can leave a file empty or filled with zero bytes. Labs always writes at least a header, so such a file is
     /// damaged.</remarks>
@@ -94,7 +101,7 @@ internal sealed class ResultsFolder(UserPath path)
     {
         Write(ResultsLayout.PathOf(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), temporarySuffix: null);
         // The file may have been the settings file.
-        _batches = null;
+        _cachedSettingsHistory = null;
     }
 
     /// <summary>Reads the gradebook of the last complete run; returns null if there is none.</summary>
@@ -115,7 +122,7 @@ internal sealed class ResultsFolder(UserPath path)
         foreach (string temporaryFile in Directory.EnumerateFiles(path, $"*{AtomicFile.TempExtension}")) File.Delete(temporaryFile);
     }
 
-    private BatchSettings[] ReadBatches()
+    private BatchSettings[] ReadSettingsHistory()
     {
         var file = path.Combine(ResultsLayout.SettingsFile);
         var lines = InputFile.ReadText(file).Split('\n').Where(line => line.Trim().Length > 0).Select(BatchSettings.Parse).ToList();
@@ -127,7 +134,9 @@ internal sealed class ResultsFolder(UserPath path)
     // A null suffix gives the temporary file a random name.
     private void Write(UserPath file, Action<Stream> write, string? temporarySuffix)
     {
+        // Takes the lock if it isn't held yet. This throws if another command is using the folder.
         Lock?.BeginWriting();
+        // RunFileChange turns an I/O error into a message that says how to resume. Replace writes the temporary file and renames it.
         ResultsLayout.RunFileChange(
             $"{file} can't be written",
             () => OutputFile.Replace(file, temporaryFile => WriteContent(temporaryFile, file, write), temporarySuffix));

@@ -8,9 +8,10 @@ namespace Labs.Grader.Classes;
 /// trials.</summary>
 /// <remarks>
 /// <para>A submission may have several <i>versions</i>, such as uploads or commits, which may all be graded before one is chosen. The
-/// result of such a version is stored in <c>candidate-HASH.json</c>, after the hash of its sources. The result that counts is in
-/// <c>result.json</c>.</para>
-/// <para>A regrade must not destroy an earlier grade, so a result is backed up before it is overwritten.</para>
+/// result of such a version is stored in <c>candidate-HASH.json</c>, where HASH is the start of the hash of its sources. The result that
+/// counts is in <c>result.json</c>. Sources that can't be opened have an empty hash.</para>
+/// <para>A regrade must not destroy an earlier grade, so a result is backed up before it is overwritten. A batch may be killed at any
+/// moment, so files are written through <see cref="ResultsFolder"/>, which replaces them atomically.</para>
 /// </remarks>
 internal sealed class SubmissionFolder(ResultsFolder results, string name)
 {
@@ -32,7 +33,8 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     public LabResult? ReadResult(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(ResultFileNameOf(version));
 
     /// <summary>Reads all results, including the backups. A current file comes before its own backups.</summary>
-    /// <remarks>Damaged files are skipped. They are reported only when a grade needs them, by <see cref="ReadResult()"/>.</remarks>
+    /// <remarks>The descending sort gives that order, because '.' sorts after '-'. Damaged files are skipped. They are reported only when a
+    /// grade needs them, by <see cref="ReadResult()"/>.</remarks>
     public IEnumerable<LabResult> ReadAllResults() => Directory.Exists(Folder)
         ? Directory.GetFiles(Folder, "result*.json").Concat(Directory.GetFiles(Folder, "candidate-*.json"))
             .OrderDescending(StringComparer.Ordinal).Select(file => Read(Path.GetFileName(file), skipIfDamaged: true)).OfType<LabResult>()
@@ -79,9 +81,10 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     // Copies a result to a name with the release that graded it: result.json becomes result-1.5.0.json, then result-1.5.0-2.json, etc.
     private void BackUp(string file)
     {
-        // An empty hash means that the submission couldn't be opened. Each run tries again, so backups would pile up, and such a result has
-        // no verdicts to lose.
+        // Make no backup if this release (Framework) couldn't open the submission. Each run tries to open it again, so backups would pile
+        // up, and such a result has no verdicts to lose.
         if (Read(file) is not { } old || (old.SubmissionHash.Length == 0 && old.Framework == Release.Current)) return;
+        // Only a well-formed version, such as 1.5.0, goes into the file name.
         string release = Release.IsVersion(old.Framework) ? old.Framework : "unknown";
         string stem = $"{Path.GetFileNameWithoutExtension(file)}-{release}";
         string copy = $"{stem}.json";

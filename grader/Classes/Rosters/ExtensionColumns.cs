@@ -14,8 +14,8 @@ internal sealed class ExtensionColumns
     /// <summary>Starts with the given first level, and adds the wider levels to which an empty cell falls back.</summary>
     /// <param name="firstLevel">The columns that the instructor has named, or else those with the narrowest scope; empty if there are no
     /// extensions.</param>
-    /// <param name="matches">All columns that match a known heading for extensions, each with that known heading, the preferred heading
-    /// first.</param>
+    /// <param name="matches">All columns of extensions, of any scope. Each comes with the known heading that it matches: 'extension' for
+    /// 'Extension (raft)', for example. Known headings have an order of preference, and the array is in that order.</param>
     public ExtensionColumns(TableRow header, RosterOptions options, int[] firstLevel, (string Heading, int Column)[] matches)
     {
         _header = header;

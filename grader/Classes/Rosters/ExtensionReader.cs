@@ -2,8 +2,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Reads the deadline extensions that a roster grants to each student.</summary>
 /// <remarks>
-/// <para>An extension is a duration or a new deadline. It comes from the <see cref="ExtensionColumns"/>, or from the status text in
-/// Moodle's worksheet, as in 'Extension granted until: ...'.</para>
+/// <para>An extension is a duration or a new deadline. It comes from the status text in Moodle's worksheet, as in 'Extension granted until:
+/// ...', or from the columns of <see cref="RosterField.ExtraDays"/>. There may be several such columns, the most specific first: if a
+/// student's cell in 'Extension (raft)' is empty, the cell in 'Extension' applies.</para>
 /// <para>Overlooking an extension would cost a student points, so an extension that can't be parsed is reported. In the most specific
 /// extension column, it is an error. In a more general column or in Moodle's status, it may be a mere remark, so it is returned as
 /// <i>unread</i>, and the instructor can be asked about it.</para>
@@ -17,6 +18,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     public RowExtensions Read(RosterRow row, string login)
     {
         var inColumns = ReadExtensionColumns(row, login);
+        // UnreadRemarks are the parts of Moodle's status that may grant an extension, but have no usable date. TryParse adds a best guess.
         var unreadInStatus = row.Status.UnreadRemarks().Select(remark => new UnreadCell<Extension>(
             Extension.TryParse(remark), $"{row.Place} has '{remark}', which can't be read", MoodleStatus.LanguageAdvice));
         return new([.. row.Status.Extensions(), .. inColumns.Granted], [.. inColumns.Unread, .. unreadInStatus]);
@@ -26,8 +28,8 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     public bool IsUnit(RosterRow row, int column) => columns[RosterField.ExtraDays].Any(extension =>
         columns.UnitColumnsOf(extension).Contains(column) && UnitIn(row, column, followsNumber: false) is not null);
 
-    // The columns are in order of precedence, and the first non-empty cell decides. So an empty cell falls back to the next column, but '0'
-    // or 'none' doesn't. A question mark counts as non-empty, because it may be an extension of unknown length.
+    // The first non-empty cell decides. So an empty cell falls back to the next column, but '0' or 'none' doesn't: for those, HasValue is
+    // false, and the student has no extension. A question mark counts as non-empty, because it may be an extension of unknown length.
     private RowExtensions ReadExtensionColumns(RosterRow row, string login)
     {
         int[] filled = Array.FindAll(columns[RosterField.ExtraDays], column => row.TextOrQuestionMarkIn(column).Length > 0);
@@ -38,17 +40,20 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         }
         catch (FormatException error) when (columns.Extensions.Levels[0].Contains(first))
         {
+            // Levels[0] has the most specific columns.
             throw row.CreateError($"the extension of {login} can't be read: {error.Message}");
         }
         catch (FormatException)
         {
-            // The cell is in a fallback column. A general column may contain remarks, which matter only if the student is late.
+            // The cell is in a more general column, which may contain remarks. They matter only if the student is late. Forms is the advice
+            // on how to write an extension.
             string fix = $"{Extension.Forms}; or write 0 in the column {columns.Heading(columns[RosterField.ExtraDays][0])}";
-            return new(Granted: [], Unread: [new(null, row.Describe(first), fix)]);
+            return new(Granted: [], Unread: [new(Value: null, row.Describe(first), fix)]);
         }
     }
 
-    // Returns null for a duration of zero, such as '0 days'.
+    // Returns null for a duration of zero, such as '0 days'. The column's heading supplies what the cell lacks: the unit of a bare number,
+    // or the time zone of a new deadline (Until). Throws a FormatException if the cell is invalid or ambiguous.
     private Extension? Parse(RosterRow row, int column)
     {
         var extension = Extension.Parse(TextWithUnit(row, column), columns.Header[column], dateOrder);
@@ -60,6 +65,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     private string TextWithUnit(RosterRow row, int column)
     {
         string text = row.TextOrQuestionMarkIn(column);
+        // Only a bare number goes on. Read gives null for a text that is not a duration, such as a date.
         if (WrittenDuration.Read(text) is not { Unit: null }) return text;
         string? unit = columns.UnitColumnsOf(column)
             .Select(unitColumn => UnitIn(row, unitColumn, followsNumber: unitColumn == column + 1))
@@ -75,14 +81,16 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         bool hasUnitHeading = RosterWords.IsOfUnits(columns.Header[column]);
         if (TimeUnit.Of(letters) is not null)
         {
-            // A known unit is accepted in any column, except that a single letter such as 'D' under an unrelated heading may mean anything.
+            // The cell is a known unit. Accept it, unless it is a single letter under an unrelated heading, where 'D' may mean anything.
             bool hasOtherHeading = !hasUnitHeading && columns.Header[column].Trim().Length > 0;
             return letters.Length == 1 && hasOtherHeading ? null : letters;
         }
 
-        // The text is not a known unit. Under a heading such as 'Unit', return it anyway if it looks like one, so that the parser rejects
-        // it instead of assuming days. It looks like a unit if it mentions time, as 'months' and 'working days' do, or if it is a single
-        // word right after the number, such as the Italian 'ore'. Other text is ignored, because 'Unit' may also mean a course.
+        // The cell is not a known unit. If it looks like a unit and its heading is like 'Unit', return it anyway, so that the parser
+        // rejects it instead of assuming days. Two kinds of text look like a unit:
+        // - Text that mentions time, such as 'months' or 'working days'.
+        // - A single word right after the number, such as the Italian 'ore'.
+        // Other text is ignored, because 'Unit' may also mean a course.
         bool mentionsTimeUnit = ExtensionHeading.NamesOtherTimeUnit(cell)
             || NameText.Words(cell).Any(word => TimeUnit.Of(word) is not null);
         bool looksLikeUnit = mentionsTimeUnit || (followsNumber && cell.All(char.IsLetter));

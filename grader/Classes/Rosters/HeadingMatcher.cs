@@ -20,6 +20,7 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed partial class HeadingMatcher
 {
+    // The sets of fields that the variants may match. ExtraDays is a deadline extension, and Submitted is the submission time.
     private static readonly RosterField[] AllFields = Enum.GetValues<RosterField>();
     private static readonly RosterField[] TimeFields = [RosterField.ExtraDays, RosterField.Submitted];
     private static readonly RosterField[] NonTimeFields = [.. AllFields.Except(TimeFields)];
@@ -31,15 +32,16 @@ internal sealed partial class HeadingMatcher
     private readonly ILookup<string, Variant> _variantsByLetters;
 
     /// <summary>Prepares to match the headings of the given columns. Other columns never match.</summary>
-    /// <param name="labs">The course's labs, and which lab and parts are being graded.</param>
+    /// <param name="labs">The course's labs, and which one is being graded. A course may grade only some parts (A, B, ...) of a lab at a
+    /// time.</param>
     public HeadingMatcher(TableRow header, IEnumerable<int> columns, LabNames labs)
     {
         _labs = labs;
         _variantsByLetters = columns.SelectMany(column => VariantsOf(column, header[column])).ToLookup(variant => variant.Letters);
     }
 
-    /// <summary>How well a heading matches, the best first. <c>Shortened</c> is for a variant other than the whole heading, if the heading
-    /// doesn't name the graded lab.</summary>
+    /// <summary>How well a heading matches, the best first.</summary>
+    /// <remarks>While part B of 'raft' is graded, examples are 'Team (raft B)', 'Team (raft)', 'Team' and 'Team (optional)'.</remarks>
     private enum Rank
     {
         NamesGradedParts,
@@ -53,14 +55,19 @@ internal sealed partial class HeadingMatcher
         .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Groups["short"].Value))?.Value ?? "";
 
     /// <summary>Whether a heading certainly belongs to another lab, or to parts of this lab that are not being graded.</summary>
-    /// <remarks>That is certain only if removing the other work's name leaves nothing, or the known heading of a field that may differ
-    /// between labs. While 'kv-raft' is graded, 'Extension (raft)' qualifies, but 'Extension (Raft KV)' doesn't, because it may mean either
-    /// lab.</remarks>
+    /// <remarks>
+    /// <para>The heading must name only other work. And once that name is removed, either nothing may be left, or the known heading of a
+    /// field that may differ between labs.</para>
+    /// <para>Suppose that the course has the labs 'raft' and 'kv-raft', and 'kv-raft' is graded. 'Extension (raft)' belongs to the other
+    /// lab. 'Extension (Raft KV)' may mean either lab, and the leftover 'KV' makes the result false.</para>
+    /// </remarks>
     public static bool IsOnlyForOtherWork(string heading, LabNames labs)
     {
         if (!labs.MentionsOnlyOtherWork(heading)) return false;
         string rest = labs.WithoutLabs(heading);
-        var matcher = new HeadingMatcher(new TableRow(0, [rest]), columns: [0], labs with { Parts = GradedParts.Unknown });
+        // Match the rest as a header with one column, as if the whole lab were graded. The variant without a remark in parentheses doesn't
+        // count, because it would drop a leftover such as 'KV'.
+        var matcher = new HeadingMatcher(new TableRow(Line: 0, [rest]), columns: [0], labs with { Parts = GradedParts.Unknown });
         return NameText.LettersAndDigits(rest).Length == 0
             || PerLabFields.SelectMany(matcher.VariantsMatching).Any(variant => !variant.DropsRemark);
     }
@@ -84,12 +91,14 @@ internal sealed partial class HeadingMatcher
         RosterWords.Headings[field].SelectMany(known => _variantsByLetters[known])
             .Where(variant => variant.Fields.Contains(field));
 
+    // Returns the four variants, in the order of the table at the top.
     private Variant[] VariantsOf(int column, string heading)
     {
         var rank = RankIfShortened(heading);
         string withoutZone = ZoneIn(heading) is [_, ..] zone ? Typography.Normalize(heading).Replace(zone, " ") : heading;
         string[] withoutLab = NameText.Words(_labs.WithoutGradedLab(withoutZone));
         var withoutUnit = withoutLab.Where(word => !IsUnit(word, heading) && word is not ("in" or "for"));
+        // The second character is the full-width parenthesis of Chinese text.
         string withoutRemark = heading.Split('(', '（')[0];
         return
         [

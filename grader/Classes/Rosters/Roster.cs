@@ -32,8 +32,8 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     public RosterColumns? Columns => Sources is [var only] ? only.Columns : null;
 
     /// <summary>The columns of the grade file that gets the scores; null if there is no such file.</summary>
-    /// <remarks>It is also null if <c>--roster-sheet</c> has chosen a sheet of that file, because the scores may go to another
-    /// sheet.</remarks>
+    /// <remarks>It is also null if <c>--roster-sheet</c> has chosen one sheet of that workbook (<c>Sheet</c> is set), because the scores
+    /// may go to another sheet.</remarks>
     public RosterColumns? GradeFileColumns =>
         Sources.FirstOrDefault(source => source.Columns.Options is { TakesScores: true, Sheet: null })?.Columns;
 
@@ -52,7 +52,8 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Whether any group has several students, so that it matters whether the groups are teams.</summary>
     public bool HasSharedGroups => _groupsByName.Values.Any(group => group.Length > 1);
 
-    /// <summary>Returns the members of a group; empty if there is no such group. Case and punctuation in the name don't matter.</summary>
+    /// <summary>Returns the members of a group; empty if there is no such group.</summary>
+    /// <remarks>Case and punctuation don't matter: 'Team 7' is looked up by its <i>slug</i>, 'team-7', and then as 'team7'.</remarks>
     public IReadOnlyList<RosterStudent> MembersOfGroup(string name) =>
         !HasGroups ? [] : _groupsByName.GetValueOrDefault(NameText.Slug(name))
             ?? _groupsByName.GetValueOrDefault(NameText.LettersAndDigits(name)) ?? [];
@@ -76,8 +77,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     public bool Knows(string text) =>
         members.Count > 0 && (Index.Find(Person.FromNameOrId(text)).Candidates.Count > 0 || MembersOfGroup(text).Count > 0);
 
-    /// <summary>Whether a name stands for a section. If a group has this name, the name must sound like a tutorial's, as 'Monday'
-    /// does.</summary>
+    /// <summary>Whether a name stands for a section.</summary>
+    /// <remarks>Groups are checked first. A group's name stands for a section only if it sounds like a tutorial's, as 'Monday'
+    /// does.</remarks>
     public bool IsSection(string name) => MembersOfGroup(name) is [var first, ..]
         ? RosterWords.SoundsLikeTutorial(first.Group)
         : NameText.Slug(name) is { Length: > 0 } slug && members.Any(member => NameText.Slug(member.Section) == slug);
@@ -89,8 +91,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Returns this roster merged with the ids, submission times and additional students of a platform's grade file.</summary>
     public Roster MergeWith(Roster gradeFile) => members.Count == 0 ? gradeFile : new RosterMerger(this, gradeFile).Merge();
 
-    // Splits each group by section. Teams that span sections tend to break into single students, so at least half of the pieces must have
-    // more than one student. Without sections there are no pieces, and the result is true.
+    // Splits each group by section, and counts the sizes of the pieces. A team within one section stays whole, whereas a team that spans
+    // sections tends to break into single students. So the result is true if at least half of the pieces have several students. It is also
+    // true without sections, because there are no pieces then.
     private static bool AreMostTeamsWithinSections(IReadOnlyList<RosterStudent> members)
     {
         int[] sizes =

@@ -12,18 +12,20 @@ internal static class FailuresPage
     /// <summary>The page's file name in the submission's folder.</summary>
     public const string Name = "failures.html";
 
-    /// <summary>Returns the page's HTML. For each scenario, it shows the first failure of each kind.</summary>
+    /// <summary>Returns the page's HTML, which shows each scenario's first failure of each kind, such as 'safety'.</summary>
     /// <param name="report">The student's report, which supplies the result and the final points.</param>
     /// <param name="pictures">The paths of the pictures of failed trials, by scenario name.</param>
     /// <param name="replay">Builds the replay commands; null if the results folder no longer has the submission's sources.</param>
     public static string Render(StudentReport report, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
     {
         var result = report.Result;
+        // Maps a failure's text (its Reason) to the index of the first scenario that shows it. Tests has one entry for each scenario.
         var firstScenarioByReason = result.Tests.Index()
             .SelectMany(test => ShownFailures(test.Item), (test, failure) => (test.Index, failure.Reason))
             .DistinctBy(failure => failure.Reason).ToDictionary(failure => failure.Reason, failure => failure.Index);
-        return HtmlPage.RenderPage($"{result.Submission}: {report.FinalPoints}", "failures", new
+        return HtmlPage.RenderPage(title: $"{result.Submission}: {report.FinalPoints}", template: "failures", new
         {
+            // The release of Labs that graded the submission.
             Release = result.Framework,
             IsOfOtherRelease = result.Framework != Release.Current,
             // Whether this release would run the same trials from the same seeds as the release that graded the submission.

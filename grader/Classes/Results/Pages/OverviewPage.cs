@@ -13,8 +13,10 @@ namespace Labs.Grader.Classes;
 /// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, CourseRules rules)
 {
+    // Limits on the length of the page.
     private const int SimilarFailuresMax = 50;
     private const int NamesPerFailureMax = 80;
+
     private const int TallestBarPixels = 80;
 
     private readonly GradedSubmission[] _graded = [.. rows.Where(row => row.Result is not null)];
@@ -23,6 +25,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     private readonly LabResult[] _resultsThatRan =
         [.. rows.Select(row => row.Result).OfType<LabResult>().Where(result => result.Refusal is null)];
 
+    // A Result belongs to a submission, which a team may share. A grade is one student's score after late penalty and adjustments.
     private readonly StudentGrade[] _finalGrades =
         [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
 
@@ -32,7 +35,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     /// <summary>Messages at the top, for example that the results are preliminary.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
 
-    /// <inheritdoc cref="Checklist.Notes"/>
+    /// <summary>Remarks for the section "Check before you upload", such as where the scores go.</summary>
     public IReadOnlyList<string> Checks { get; init; } = [];
 
     /// <summary>The reasons why scores are missing from the file for the learning platform, one sentence each.</summary>
@@ -43,17 +46,20 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     {
         var scenarios = ScenarioColumn.Of(_graded.Select(row => row.Result!));
         var similarFailures = SimilarFailures().ToList();
+        // The cases that the instructor must decide before their scores count. Each has a Problem, and advice on settling it (Fix).
         var questions = rules.Questions(rows);
         var model = new
         {
             Unresolved = questions.GroupBy(open => open.Fix).SelectMany(DescribeQuestions).Concat(Problems).ToArray(),
-            // A suggestion for an option that would settle open questions at once.
+            // Suggests '--attempts best' (count each student's best attempt) if that would settle any question; otherwise empty.
             Shortcuts = OpenQuestion.SuggestAttemptsBest(questions).ToArray(),
+            // The unusual scores, for the instructor to review.
             Checklist = new Checklist(rows, others) { Notes = Checks },
             Notices,
             Submissions = rows.Count,
             Run = _resultsThatRan.Length,
             NotRun = _graded.Length - _resultsThatRan.Length,
+            // Submissions without a result because the grader itself failed.
             Failed = rows.Count(row => row.NoResultReason == GradeState.Failed),
             Deadline = rules.Deadline?.ToString() ?? "",
             Parts = Parts(scenarios).ToArray(),
@@ -63,10 +69,11 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Alike = similarFailures.Take(SimilarFailuresMax).ToArray(),
             // Negative if all fit. The template shows only a positive number.
             AlikeLeftOut = similarFailures.Count - SimilarFailuresMax,
+            // The authors of each set of submissions with exactly the same files.
             Identical = _resultsThatRan.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
                 .Select(same => same.Select(result => _authorsBySubmission[result.Submission]).ToArray()).ToArray(),
         };
-        return HtmlPage.RenderPage(lab.Title, "overview", model, "class.js");
+        return HtmlPage.RenderPage(lab.Title, template: "overview", model, script: "class.js");
     }
 
     // Returns a list item for each open question. The advice that they share appears only once, in the last item.
@@ -77,8 +84,8 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             .Append($"{withSameFix.Last().Problem}. To decide{cases}, {withSameFix.Key}.");
     }
 
-    // Returns a table row for each part of the lab, and one for the final scores. A part counts each submission once, before penalties and
-    // adjustments. The final scores count each student.
+    // Returns a row of statistics for each part of the lab (A, B, ...), and one for the final scores. A part's row counts each submission
+    // once, before penalties and adjustments. The final scores count each student. A 'test' is the result of one scenario.
     private IEnumerable<object> Parts(IReadOnlyList<ScenarioColumn> scenarios)
     {
         if (_graded.Length == 0) yield break;
@@ -107,8 +114,8 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
 
     private static decimal MedianOf(decimal[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
-    // Returns the bars of the histogram of final scores. Each is labeled with the lowest percentage that it covers, except the bar for full
-    // points.
+    // Returns the bars of the histogram of final scores: StudentTable.Shares equal ranges, each labeled with its lowest percentage, and a
+    // last bar for full points. A click on a bar filters the table of students by the bar's index, so both use ShareOf.
     private IEnumerable<object> Histogram()
     {
         int[] counts = new int[StudentTable.Shares + 1];
@@ -121,8 +128,9 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         });
     }
 
-    // Finds the failures that several submissions share, the most widespread first. Failures with the same mark (a signature of the cause)
-    // probably come from the same bug. Each student's name links to their first scenario that fails in this way.
+    // Finds the failures that several submissions share, the most widespread first. MarkOf reduces a failure to its kind and the rule that
+    // was broken, without source lines, so equal marks suggest the same bug. Each student's name links to their first scenario with that
+    // mark.
     private IEnumerable<object> SimilarFailures() =>
         from result in _resultsThatRan
         from test in result.Tests.Index()

@@ -6,14 +6,15 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>There is one line for each submission, which a team shares, and one for each student without a submission. Besides the points, a
 /// line has a strip of colored cells, one for each scenario. The cell of a failed scenario links to the <see cref="FailuresPage"/>.</para>
-/// <para><c>overview.liquid</c> reads the properties of the anonymous objects below by name, and <c>class.js</c> filters the lines by some
-/// of their values.</para>
+/// <para><c>overview.liquid</c> reads the properties of the anonymous objects below by name, so the compiler won't notice if a renamed
+/// property breaks the page. The template also compares the strings of a cell's <c>Outcome</c>. In the browser, <c>class.js</c> filters the
+/// lines by <c>Section</c>, <c>State</c>, <c>Share</c> and <c>Fails</c>.</para>
 /// </remarks>
 /// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class StudentTable(
     IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, IReadOnlyList<ScenarioColumn> scenarios)
 {
-    /// <summary>The number of equal ranges into which the histogram divides the scores. Full points get an additional bar.</summary>
+    /// <summary>The number of equal ranges in the overview's histogram of scores, which has one more bar for full points.</summary>
     public const int Shares = 10;
 
     private const int StateFiltersMax = 8;
@@ -38,6 +39,7 @@ internal sealed class StudentTable(
             States = lines.CountBy(line => line.State).Where(state => state.Key.Length > 0)
                 .OrderByDescending(state => state.Value).Take(StateFiltersMax)
                 .Select(state => new { Name = state.Key, Count = state.Value }),
+            // Whether to show the columns for days late, and for the release of Labs (Framework) that graded each submission.
             HasDays = rows.Any(row => row.Lateness.Days > 0),
             HasReleases = rows.Select(row => row.Result?.Framework ?? "").Except([""]).Count() > 1,
         };
@@ -47,18 +49,19 @@ internal sealed class StudentTable(
     {
         var (work, result, folder) = (line.Work, line.Work?.Result, line.Work?.Submission.Name ?? "");
         StudentGrade[] scoredGrades = [.. line.Grades.Where(grade => grade.Score is not null)];
-        // A grade has a Reason if the instructor should check it, for example because of a late penalty.
-        var calculationsToCheck = scoredGrades.Where(grade => grade.ReviewReason is not null)
-            .Select(grade => grade.Arithmetic).Distinct();
+        // For each grade that the instructor should check, the calculation, such as "24 = 30 - 6 (2 days late)".
+        var calculationsToCheck = scoredGrades.Where(grade => grade.ReviewReason is not null).Select(grade => grade.Arithmetic).Distinct();
+        // A 'test' is the submission's result of one scenario. Its index identifies the scenario on the page of failures.
         var testsByName = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
         return new
         {
             line.Name,
             line.State,
             Section = line.Sections.FirstOrDefault(""),
-            // Members of a team can have different scores. The line shows the highest, but matches the histogram bar of each member.
+            // Members of a team can have different scores, and the line shows the highest.
             Points = scoredGrades.Max(grade => grade.Score) is { } score ? PointsText.Format(score) : "",
             Parts = _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}"),
+            // The histogram bar of each member. A click on any of these bars selects the line.
             Share = string.Join(' ', scoredGrades.Select(ShareOf).Distinct()),
             DaysLate = work?.Lateness.Days ?? 0,
             Release = result?.Framework ?? "",
@@ -69,8 +72,9 @@ internal sealed class StudentTable(
                 .Where(column => result?.Refusal is null && testsByName[column.Item.Test.Name].Any(test => test.Item.NeedsWork))
                 .Select(column => column.Index).ToArray(),
             Cells = scenarios.Select(scenario => CellOf(folder, scenario, testsByName[scenario.Test.Name].FirstOrDefault())),
-            // Text such as "not started". Unless it is empty, it is shown instead of the cells.
+            // A state that explains the whole result, such as "not started". Unless it is empty, it is shown instead of the cells.
             Words = work is null ? StatusNotes.Describe(line.Grades[0]) : StatusNotes.StateOf(work).Words,
+            // Describe joins the calculations with any open question and the grader's notes. The state is left out, because Words has it.
             Notes = work is null ? string.Concat(calculationsToCheck) : StatusNotes.Describe(work, state: "", calculationsToCheck),
         };
     }
@@ -96,8 +100,11 @@ internal sealed class StudentTable(
 
         public IEnumerable<string> Sections => Grades.Select(grade => grade.Recipient.Member?.Section ?? "");
 
-        // The name by which the line can be filtered; empty for an ordinary result. A student without a submission may still have a score,
-        // for example one that the instructor has set, but is filed under "no submission".
+        // The name by which the line can be filtered:
+        // - For a submission, "unresolved" if a question for the instructor is open. Otherwise a short name for an unusual result, such as
+        //   "not started", or empty for an ordinary one.
+        // - For a student without a submission, the grade's state, such as "excused". If such a student has a score anyway (Graded), for
+        //   example one that the instructor has set, the name is still "no submission".
         public string State => Work is not null ? Work.Question is null ? StatusNotes.StateOf(Work).Name : GradeState.Unresolved
             : Grades[0].State == GradeState.Graded ? GradeState.NoSubmission : Grades[0].State;
     }
@@ -143,7 +150,8 @@ internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
         int[] numbers = [.. results.Select(NumberIn).Where(number => number > 0).Distinct().Order()];
         return numbers.Length == 0 ? title : $"{title} (Hidden scenario {string.Join(" or ", numbers)})";
 
-        // Counts from 1. Returns 0 if the result has no hidden scenario of this name.
+        // Counts from 1, and returns 0 if the result has no hidden scenario of this name. Like the student's report, it doesn't count
+        // optional scenarios whose code the student hasn't written.
         int NumberIn(LabResult result) =>
             result.WithoutUnwrittenOptional.Tests.Where(test => test.IsHidden).Select(test => test.Name).ToList().IndexOf(name) + 1;
     }
