@@ -27,8 +27,9 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
         var parsedHeading = ExtensionHeading.Read(heading);
         if (WrittenDuration.Read(text) is { } duration) return new(duration.ToTimeSpan(parsedHeading));
 
-        // A spreadsheet may show a date as a serial number such as 46313. But 46313 minutes are only a month, so such a number is refused
-        // if the column counts minutes, or if its unit is unclear and it doesn't ask for a date.
+        // Not a duration, so try a date. A spreadsheet may show a date as a serial number such as 46313, which has too many digits for
+        // WrittenDuration. But 46313 minutes are only a month. So such a number is refused if the column counts minutes, or if the column's
+        // unit is unclear (null) and the heading doesn't ask for a date.
         bool mayBeDuration = text.All(char.IsAsciiDigit) && !parsedHeading.AsksForDate
             && (parsedHeading.Unit is null || parsedHeading.Unit == TimeUnit.Minute);
         // For a text that looks like a date, let Moment.Parse say what exactly is wrong. DayFirst only lets an ambiguous date pass this
@@ -59,6 +60,7 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     public static TimeSpan? SumIn(string text) => Amount().Matches(text)
         .Where(amount => !SecondWords.Contains(amount.Groups["unit"].Value, StringComparer.OrdinalIgnoreCase))
         .Select(amount => WrittenDuration.Read(amount.Value))
+        // An amount with an unknown unit is null here, and adding null makes the whole sum null.
         .Aggregate((TimeSpan?)TimeSpan.Zero, (sum, amount) => sum + amount?.Unit?.Times(amount.Count));
 
     /// <summary>Describes the extension in words that can follow "an extension", such as "of 2 days" or "until 2026-10-18 23:59".</summary>

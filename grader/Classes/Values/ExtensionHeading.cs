@@ -5,9 +5,13 @@ namespace Labs.Grader.Classes;
 /// <summary>Infers from the heading of a roster's column of deadline extensions what a plain number in it means: is '2' two days or two
 /// hours?</summary>
 /// <remarks>
-/// <para>If the heading clearly names exactly one unit, that is the unit: hours under 'Extension (hours)', and days under 'Extra days (week
-/// 2)', where 'week 2' only says which work is meant. If it names no unit, days are assumed, unless the heading suggests something else.
-/// 'Extended until' asks for a date, and under '48h extension' or 'Extension (%)', a number may count other things.</para>
+/// <list type="bullet">
+/// <item>If the heading clearly names exactly one unit, that is the unit: hours under 'Extension (hours)', and days under 'Extra days (week
+/// 2)', where 'week 2' only says which work is meant.</item>
+/// <item>If the heading suggests something else, the unit is unclear. 'Extended until' asks for a date, and under '48h extension' or
+/// 'Extension (%)', a number may count other things.</item>
+/// <item>Otherwise, as under 'Extension', days are assumed.</item>
+/// </list>
 /// <para>A wrong unit would silently change a late penalty. So in any doubt the unit is null, and <see cref="WrittenDuration"/> then
 /// refuses a plain number. <c>SpellingTests</c> has many example headings.</para>
 /// </remarks>
@@ -17,19 +21,21 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 
     // Regex alternatives in several languages. The patterns built from them see the heading after Normalize, so they are in lowercase.
-    private const string OneWeek = "week|wk|w|woche|semaine|semana";
-    private const string OneDay = "day|tag|jour|día";
-    private const string Work = "lab|hw|homework|project|assignment|exercise|part|pa|mp|aufgabe|blatt|teil|tp";
+    private const string SingularWeek = "week|wk|w|woche|semaine|semana";
+    private const string SingularDay = "day|tag|jour|día";
+    private const string WorkNoun = "lab|hw|homework|project|assignment|exercise|part|pa|mp|aufgabe|blatt|teil|tp";
     private const string ExtensionNoun = "extension|verlängerung|prolongation|prórroga|延期";
     private const string OtherTimeUnits = "months?|monaten?|mois|meses|fortnights?|seconds|secs|sekunden|secondes|segundos";
 
     // The shortest name of a unit that is looked for inside other words. Shorter names, such as 'min', occur in too many words.
     private const int InnerWordLengthMin = 4;
 
-    // These names of units have other meanings, too, as in 'this week', 'w/ note' or 'Std extension'. So they count as the unit only in
-    // certain positions, which MentionOf checks.
-    private static readonly string[] UncertainAnywhere = [.. OneWeek.Split('|'), "周", "週", "d"];
-    private static readonly string[] UncertainBeforeWords = ["h", "hr", "std", "min"];
+    // These names of units have other meanings, too, so they count as the unit only in certain positions:
+    // - A very ambiguous name must end a phrase, and must not follow a word other than WordsThatPrecedeUnits. So 'Extra week' and
+    //   'Extension (week)' count, but 'Extension this week' and 'Extension w/ note' don't.
+    // - An ambiguous abbreviation must end a phrase or follow 'in'. So 'Extension [h]' counts, but 'Std extension' doesn't.
+    private static readonly string[] VeryAmbiguousNames = [.. SingularWeek.Split('|'), "周", "週", "d"];
+    private static readonly string[] AmbiguousAbbreviations = ["h", "hr", "std", "min"];
     private static readonly string[] WordsThatPrecedeUnits = [.. ExtensionNoun.Split('|'), "in", "en", "extra"];
 
     /// <summary>Whether the heading names <see cref="Unit"/> explicitly; false if days are merely assumed.</summary>
@@ -89,13 +95,14 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     // either end of the heading. The 'h' is certain in 'extension (h)', but is part of an amount in '48 h extension'.
     private static Mention? MentionOf(string before, string word, string after)
     {
+        // TimeUnit.Of knows the names and abbreviations of minutes, hours, days and weeks, and matches only a whole word.
         if (TimeUnit.Of(word) is not { } unit) return MentionWithin(word);
         if (before.Any(char.IsAsciiDigit)) return new(unit, IsCertain: false) { IsAmount = true };
 
         bool endsPhrase = after is "" or "(" or ")" or "[" or "]" or ",";
         bool isInUnitPosition = !before.Any(char.IsLetter) || WordsThatPrecedeUnits.Contains(before);
-        if (UncertainAnywhere.Contains(word)) return new(unit, IsCertain: endsPhrase && isInUnitPosition);
-        if (UncertainBeforeWords.Contains(word)) return new(unit, IsCertain: endsPhrase || before == "in");
+        if (VeryAmbiguousNames.Contains(word)) return new(unit, IsCertain: endsPhrase && isInUnitPosition);
+        if (AmbiguousAbbreviations.Contains(word)) return new(unit, IsCertain: endsPhrase || before == "in");
 
         // Any other name of a unit is certain, except in 'weeks 3-4', which says which work is meant.
         bool listsWeeks = unit == TimeUnit.Week && after.Any(char.IsAsciiDigit);
@@ -103,14 +110,15 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     }
 
     // Looks for a unit inside a longer word. A compound that ends in a unit's plural, such as 'Zusatzstunden' (extra hours), is certain.
-    // But 'weekly', 'Sprechstunde' (office hour) and 'admins' merely contain a unit.
+    // But 'weekly' and 'Sprechstunde' (office hour) merely contain a unit.
     private static Mention? MentionWithin(string word)
     {
         var inner =
             from unit in TimeUnit.All
             from name in unit.Words
             where name.Length >= InnerWordLengthMin && word.Contains(name, StringComparison.Ordinal)
-            let isPlural = name[^1] is 's' or 'n' && name != "mins" // As in 'admins'.
+            // German plurals such as 'stunden' end in n. 'mins' is excluded because of 'admins'.
+            let isPlural = name[^1] is 's' or 'n' && name != "mins"
             select new Mention(unit, IsCertain: isPlural && word.EndsWith(name, StringComparison.Ordinal));
         return inner.MaxBy(mention => mention.IsCertain);
     }
@@ -134,7 +142,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
 
     // A phrase that numbers the work, as in 'week 2', '3. Woche' or '第3周' (week 3), or that states a limit, as in 'max. 3 days'.
     [GeneratedRegex(
-        $@"\b({OneWeek}|{OneDay}|{Work})[ .:#]*[0-9]+|[0-9]+( (st|nd|rd|th|e|re|ème|ª)|\.) ?({OneWeek}|{OneDay})\b"
+        $@"\b({SingularWeek}|{SingularDay}|{WorkNoun})[ .:#]*[0-9]+|[0-9]+( (st|nd|rd|th|e|re|ème|ª)|\.) ?({SingularWeek}|{SingularDay})\b"
         + @"|第 ?[0-9一二三四五六七八九十]+ [周週天]|\b(max\.?|maximum|up to|at most|bis zu) [0-9]+ (days?|tagen?|jours?|días?)\b",
         Options,
         matchTimeoutMilliseconds: 60_000)]

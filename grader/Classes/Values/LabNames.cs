@@ -15,7 +15,7 @@ internal sealed partial record LabNames(string GradedLab, IReadOnlyList<string> 
     /// <summary>The parts that are graded.</summary>
     public GradedParts Parts { get; init; } = GradedParts.Unknown;
 
-    /// <summary>What is graded, for messages: the lab, or some of its parts.</summary>
+    /// <summary>What is graded, for messages: 'raft' for the whole lab, or else a phrase such as 'part C of raft'.</summary>
     public string Title => Parts.IsWhole ? GradedLab : $"{GradedScope.NameOf(Parts.Graded)} of {GradedLab}";
 
     /// <summary>Whether a heading names the lab that is graded.</summary>
@@ -30,9 +30,10 @@ internal sealed partial record LabNames(string GradedLab, IReadOnlyList<string> 
         : LabsIn(heading).Length > 0;
 
     /// <summary>Removes the name of the graded lab from a heading, and also its parts if they are exactly the graded ones.</summary>
+    /// <remarks>'Extension (raft B)' loses 'raft B' if just part B is graded, and otherwise only 'raft'.</remarks>
     public string WithoutGradedLab(string heading) => MentionsGradedParts(heading)
         ? WithoutLabs(heading)
-        : ReplaceLab(heading, GradedLab, " ");
+        : ReplaceLab(heading, GradedLab, replacement: " ");
 
     /// <summary>Removes the names of all labs from a heading, together with the letters of their parts.</summary>
     public string WithoutLabs(string heading) => PartMention().Replace(ReplaceLabsWithWordPart(heading), " ");
@@ -47,7 +48,7 @@ internal sealed partial record LabNames(string GradedLab, IReadOnlyList<string> 
 
     // Turns 'Extension (raft B)' into 'Extension (part B)', so that one regex finds the letters after a lab's name and after 'part'.
     private string ReplaceLabsWithWordPart(string heading) =>
-        LabsIn(heading).Aggregate(heading, (text, lab) => ReplaceLab(text, lab, "part"));
+        LabsIn(heading).Aggregate(heading, (text, lab) => ReplaceLab(text, lab, replacement: "part"));
 
     // The letters of the graded lab's parts that a heading names, in uppercase.
     private string[] PartsIn(string heading)

@@ -7,8 +7,8 @@ namespace Labs.Grader.Classes;
 /// <summary>A date and time as an instructor or an export wrote it, with or without a time zone, such as <c>2026-10-15 23:59
 /// +02:00</c>.</summary>
 /// <remarks>
-/// <para>This folder has the small values that people write in many ways: times, names and points. Many exports name no time zone, so a
-/// moment keeps just what was written. It becomes an absolute instant only when <see cref="ToInstant"/> is given the course's zone.</para>
+/// <para>Many exports name no time zone, so a moment keeps just what was written. It becomes an absolute instant only when
+/// <see cref="ToInstant"/> is given the course's zone.</para>
 /// <para>A text that could mean two dates must be refused, because a wrong guess could change a late penalty. Only other evidence may
 /// settle the order of day and month (<see cref="InferDateOrder"/>). The rules of named time zones come from NodaTime and not from the
 /// operating system, so they are the same on every machine.</para>
@@ -20,6 +20,8 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     /// <summary>What an error message advises if it is unclear whether a date begins with the day or with the month.</summary>
     public const string SpreadsheetAdvice = "a spreadsheet such as Excel rewrites dates when it saves a file, so use a text editor";
 
+    // How far from the deadline a date may be to count as near it. Swapping day and month moves a date by about a month or more, so a much
+    // larger limit would often accept both orders.
     private const int NearDaysMax = 14;
 
     /// <summary>Whether no time of day was written. <see cref="Clock"/> then has the default, 23:59.</summary>

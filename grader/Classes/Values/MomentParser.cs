@@ -25,7 +25,8 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     private const string AmPmSuffix = @"( ?(?<half>[ap])\.? ?m\b\.?)";
     private const string Uhr = @"( ?Uhr\b)";
 
-    // The text that has not been consumed yet.
+    // The text that has not been consumed yet. Normalize turns special dashes and spaces and full-width characters into ASCII, so the
+    // regexes needn't match those.
     private string _remaining = Typography.Normalize(text);
 
     /// <summary>Returns the order of day and month that a numeric date with the year last reveals, as 17/10/2026 does; otherwise
@@ -35,7 +36,9 @@ internal sealed partial class MomentParser(string text, DateOrder order)
             ? OrderOf(date)
             : DateOrder.Unknown;
 
-    /// <inheritdoc cref="Moment.Parse"/>
+    /// <summary>Parses the text as a date with an optional time of day and zone.</summary>
+    /// <remarks>A date without a time means 23:59. If the text names no zone, the result's zone is null.</remarks>
+    /// <exception cref="FormatException">The text is invalid or ambiguous. The message says which part, and how to fix it.</exception>
     public Moment Parse()
     {
         if (_remaining.Length > LengthMax) throw NoDate();
@@ -52,12 +55,14 @@ internal sealed partial class MomentParser(string text, DateOrder order)
 
         string[] words =
             [.. _remaining.Split([' ', ',', '(', ')', '\n']).Select(word => word.Trim('.')).Where(word => word.Length > 0)];
+        // Whatever is neither a filler (IsLink) nor a weekday must be the zone. PlainText.Line makes it safe to quote in an error message.
         string zoneName = string.Join(' ', words.Where(word => !DateWords.IsLink(word) && DateWords.WeekdaysOf(word) is []));
         var zone = zoneName.Length == 0 ? null : ZoneOf(PlainText.Line(zoneName), clock, hasTime: time is not null);
         CheckWeekdays(words, date);
         return new Moment(clock, zone) { IsDateOnly = time is null };
     }
 
+    // An abbreviation may fit several weekdays in different languages. It is enough if one of them is the date's.
     private static void CheckWeekdays(string[] words, LocalDate date)
     {
         string? wrong = Array.Find(words, word => DateWords.WeekdaysOf(word) is [_, ..] days && !days.Contains(date.DayOfWeek));
@@ -77,14 +82,16 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         if (time.Groups["noon"].Success) return 12 * 3600;
         var (hour, minute, second) = (Number(time, "hour"), Number(time, "minute"), Number(time, "second"));
         // Null means the 24-hour clock.
-        bool? isAfterNoon = time.Groups["half"] is { Success: true } half ? half.Value is "p" or "P" or "下午" or "晚上" or "午後" : null;
-        if (minute > 59 || second > 59 || hour > 24 || (hour == 24 && minute + second > 0) || (hour > 12 && isAfterNoon == false))
+        bool? isPm = time.Groups["half"] is { Success: true } half ? half.Value is "p" or "P" or "下午" or "晚上" or "午後" : null;
+        if (minute > 59 || second > 59 || hour > 24 || (hour == 24 && minute + second > 0) || (hour > 12 && isPm == false))
             throw new FormatException($"'{time.Value.Trim()}' is not a time of day; write one such as 23:59 or 11:59 PM");
+        // 'At night' with an hour from midnight to 4 doesn't say which night is meant.
         if (time.Groups["half"].Value == "晚上" && hour is 12 or < 5)
             throw new FormatException($"'{time.Value.Trim()}' may be in the night before or after that day; write 23:59, or a time such as 00:30");
+        // With these prefixes, a 12 as in '上午12点' may mean noon or midnight. The form with a colon is read like 12:00 AM or PM.
         if (time.Groups["half"].Value is "上午" or "午前" or "午後" && hour == 12 && !time.Value.Contains(':', StringComparison.Ordinal))
             throw new FormatException($"'{time.Value.Trim()}' may be noon or midnight; write 12:00, 00:00 or 23:59");
-        if (isAfterNoon is { } after && hour <= 12) hour = (hour % 12) + (after ? 12 : 0);
+        if (isPm is { } pm && hour <= 12) hour = (hour % 12) + (pm ? 12 : 0);
         return (((hour * 60) + minute) * 60) + second;
     }
 
@@ -104,13 +111,14 @@ internal sealed partial class MomentParser(string text, DateOrder order)
             throw new FormatException("'midnight' may be the start or the end of the day; write 00:00 or 23:59");
         if (!hasTime && name[0] is '+' or '-' && UnclearOffset().IsMatch(Typography.Normalize(text)))
             throw new FormatException($"'{name}' after a date may be days, a time of day or a time zone; write them as in 2026-10-15 23:59 UTC+2");
+        // Throws for an unknown or ambiguous name, and for an abbreviation that is not in force on that date, such as EST in summer.
         return Zones.Find(name, clock);
     }
 
     private LocalDate TakeDate()
     {
         if (Take(YearFirst()) is { } iso) return DateOf(iso, Number(iso, "month"), Number(iso, "day"));
-        foreach (var form in (Regex[])[DayAndName(), NameAndDay()])
+        foreach (var form in (Regex[])[DayThenMonthName(), MonthNameThenDay()])
         {
             if (form.Match(_remaining) is not { Success: true } named || DateWords.MonthOf(named.Groups["name"].Value) is not { } month)
                 continue;
@@ -206,12 +214,12 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         @"(?<![0-9])(?<day>[0-9]{1,2})(st|nd|rd|th|er|\.)?[ -]*(de |of )?(?<name>\p{L}+)((\.?,? *(de )?|-)(?<year>[0-9]{4})|-(?<year>[0-9]{2}))(?![0-9])",
         Options,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex DayAndName();
+    private static partial Regex DayThenMonthName();
 
     // For example, 'Oct. 15, 2026'.
     [GeneratedRegex(
         @"(?<name>\p{L}+)\.? +(?<day>[0-9]{1,2})(st|nd|rd|th)?[, ]+(?<year>[0-9]{4})(?![0-9])", Options, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex NameAndDay();
+    private static partial Regex MonthNameThenDay();
 
     // For example, '17/10/2026' or '15.10.26'. With dashes, the year must have four digits, because '26-10-15' could begin with the year.
     [GeneratedRegex(

@@ -12,9 +12,9 @@ namespace Labs.Grader.Classes;
 internal static partial class NameText
 {
     // The number of word sequences in a name grows quadratically. So WordRanges looks only at the first WordsMax words, and lists only
-    // sequences of up to PartWordsMax words.
+    // sequences of up to WordsPerRangeMax words.
     private const int WordsMax = 24;
-    private const int PartWordsMax = 8;
+    private const int WordsPerRangeMax = 8;
 
     // A number with at least this many digits may be a student number. The pattern of Word() repeats this limit, so change both together.
     private const int LongNumberDigitsMin = 5;
@@ -48,7 +48,7 @@ internal static partial class NameText
     {
         Match[] words = [.. Word().Matches(name).Take(WordsMax)];
         return words.Index().SelectMany(
-            first => words.Skip(first.Index).Take(PartWordsMax), (first, last) => first.Item.Index..(last.Index + last.Length));
+            first => words.Skip(first.Index).Take(WordsPerRangeMax), (first, last) => first.Item.Index..(last.Index + last.Length));
     }
 
     /// <summary>Whether a text is a number that is too short to identify a student, and may be anything, such as a lab's number. An empty

@@ -22,7 +22,7 @@ internal static partial class PointsText
         return decimal.Parse($"{match.Groups["sign"].Value}{whole}.{match.Groups["part"].Value}0", CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Formats a number with a decimal point, and without zeros after it.</summary>
+    /// <summary>Formats a number with a decimal point, and without trailing zeros: 8.5 or 8.</summary>
     public static string Format(decimal points) => points.ToString("0.##", CultureInfo.InvariantCulture);
 
     /// <summary>Rounds to two decimals.</summary>

@@ -41,6 +41,9 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
 
     /// <summary>Returns the duration that the text means under a column's heading. A unit in the text takes precedence over the
     /// heading's.</summary>
+    /// <param name="heading">What the heading says about a plain number. Under 'Extension (hours)', its <c>Unit</c> is hours and
+    /// <c>NamesUnit</c> is true. Under just 'Extension', days are assumed and <c>NamesUnit</c> is false. Under an unclear heading,
+    /// <c>Unit</c> is null.</param>
     /// <exception cref="FormatException">The text is ambiguous under this heading. The message quotes the text and says how to fix
     /// it.</exception>
     public TimeSpan ToTimeSpan(ExtensionHeading heading)
@@ -78,9 +81,9 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
         // 918 is the 18th of September in some countries.
         if (Decimals.Length == 0) return !heading.NamesUnit && IsDayAndMonth(whole / 100, whole % 100);
 
-        // Quarters such as 1.25 are usual durations, except for a large number of days. Other fractions look like a date if they have two
-        // decimals. With one decimal, they do only if the mark is a dot and the heading names no unit.
+        // Multiples of a quarter, such as 1.25, are usual durations, except for a large number of days.
         bool isUsualCount = IsMultipleOfQuarter && (Count < DaysWithFractionMax || unit != TimeUnit.Day);
+        // Two decimals always look like a date (18,10). One decimal does only after a dot (18.9), and only if the heading names no unit.
         bool isWrittenLikeDate = Decimals.Length == 2 || (Number.Contains('.', StringComparison.Ordinal) && !heading.NamesUnit);
         return !isUsualCount && isWrittenLikeDate && IsDayAndMonth(whole, int.Parse(Decimals, CultureInfo.InvariantCulture));
     }

@@ -13,8 +13,8 @@ internal static partial class Zones
     private const string Advice =
         "write a name such as America/New_York, America/Los_Angeles, Europe/Berlin or Asia/Kolkata, or an offset such as +02:00";
 
-    // Each zone with the abbreviations that stand for it. The ambiguous ones below are left out. AoE (Anywhere on Earth) is UTC-12, which
-    // the database calls Etc/GMT+12, with the sign reversed.
+    // Each zone with the abbreviations that stand for it. An abbreviation for daylight saving time must also be listed in Summer. AoE
+    // (Anywhere on Earth) is UTC-12, which the database calls Etc/GMT+12, with the sign reversed.
     private static readonly (string Zone, string[] Names)[] Abbreviations =
     [
         ("America/New_York", ["ET", "EST", "EDT"]), ("America/Chicago", ["CT", "CDT"]), ("America/Denver", ["MT", "MST", "MDT"]),
@@ -75,9 +75,10 @@ internal static partial class Zones
         var zone = DateTimeZoneProviders.Tzdb[id];
         var times = zone.MapLocal(clock);
         bool isSummer = Summer.Any(one => Is(name, one));
+        // An interval is a period with one offset from UTC, and its Savings are nonzero under daylight saving time.
         if (name.Length == 2 || times.EarlyInterval.Savings != Offset.Zero == isSummer) return zone;
-        // The two intervals differ around a change of the clocks. When the clocks go back, 02:30 occurs twice, and '02:30 CET' means the
-        // second occurrence. The zone would resolve to the first, so return a fixed offset.
+        // The early and the late interval differ only around a change of the clocks. When the clocks go back, 02:30 occurs twice, and
+        // '02:30 CET' means the second occurrence. The zone would resolve to the first, so return a fixed offset.
         if (times.LateInterval.Savings != Offset.Zero == isSummer) return DateTimeZone.ForOffset(times.LateInterval.WallOffset);
         throw new FormatException($"'{name}' is not in force on that day, when {id} has {times.EarlyInterval.Name}; write {id}, or the offset that you mean");
     }

@@ -9,7 +9,8 @@ namespace Labs.Grader.Classes;
 /// <para>A typical header is <c>OrgDefinedId,Username,Raft Points Grade &lt;Numeric MaxPoints:30&gt;,End-of-Line Indicator</c>, with rows
 /// such as <c>#0901,#ana,27,#</c>. Ids begin with <c>#</c>, and the last column holds only <c>#</c>. In a file with translated headings,
 /// these marks identify the columns.</para>
-/// <para>The file to import keeps only the ids, the points and the end-of-line column.</para>
+/// <para>The grader reads the export as a roster. It also enters the scores in a copy, which the instructor imports into Brightspace. The
+/// copy keeps only the ids, the lab's points and the end-of-line column.</para>
 /// </remarks>
 internal sealed partial class BrightspaceSheet : GradeSheet
 {
@@ -22,11 +23,12 @@ internal sealed partial class BrightspaceSheet : GradeSheet
     private BrightspaceSheet(NamedColumns columns)
         : base(columns)
     {
+        // IndexOf finds a column by its heading, ignoring case, spaces and punctuation. It returns null if there is no such column.
         int[] allColumns = [.. Enumerable.Range(0, columns.HeaderRow.Cells.Count)];
         (int? Column, IdKind Kind)[] named =
             [(columns.IndexOf("OrgDefinedId"), IdKind.Number), (columns.IndexOf("Username"), IdKind.Login)];
         _ids = [.. named.Where(id => id.Column is not null).Select(id => (id.Column!.Value, id.Kind))];
-        // Either of the first two columns also holds ids if a cell in it is '#' followed by text. The kind of these ids is unknown.
+        // Either of the first two columns also holds ids if a cell in it is '#' followed by text. IdKind.Any marks their kind as unknown.
         _ids = [.. _ids, .. allColumns.Take(2).Except(_ids.Select(id => id.Column))
             .Where(column => columns.Rows.Any(row => row[column].Trim() is ['#', _, ..])).Select(column => (column, IdKind.Any))];
         _endOfLineColumn = columns.IndexOf(EndOfLine)
@@ -35,36 +37,40 @@ internal sealed partial class BrightspaceSheet : GradeSheet
 
     public override string Platform => "Brightspace";
 
-    // One grade item can have several columns (points, weighted grade and symbol) with the same details in angle brackets. In an English
-    // file, only the 'Points Grade' column can be imported. In a translated file, every column that states its maximum points is listed.
+    // The columns that can take scores. One grade item can have several columns (points, weighted grade and symbol) with the same details
+    // in angle brackets, but only 'Points Grade' can be imported. In a translated file we can't tell which column that is, so every column
+    // that states its maximum points is listed.
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
         .. from column in Columns.HeaderRow.Cells.Index()
-           let heading = Assignment().Match(column.Item.Trim())
+           let heading = AssignmentHeading().Match(column.Item.Trim())
            where heading.Groups["english"].Success
                || (heading.Groups["points"].Success && Columns.IndexOf(EndOfLine) is null && !HasEnglishGradeHeading)
-           select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, "", heading.Groups["points"].Value),
+           select new GradeColumn(
+               column.Index, heading.Value, heading.Groups["name"].Value, Id: "", PointsPossible: heading.Groups["points"].Value),
     ];
 
-    // Only the id columns that were found by their '#' need to be reported. The others are recognized by their headings, as in any roster.
+    // Points the roster's reader to the id columns that were found by their '#'. The reader finds the others by their headings.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
         _ids.Where(id => id.Kind == IdKind.Any).Select(id => (RosterField.Id, (int?)id.Column));
 
-    // The columns that can be skipped without asking the instructor. A column whose name suggests extensions is not among them, because the
-    // instructor may keep extensions in a grade item that holds text.
+    // The columns that Brightspace generates, apart from the assignments. The grader may ask the instructor whether an unknown column has
+    // deadline extensions, but never asks about these. A name such as 'Slip days' is excluded from the list, because the instructor may
+    // keep extensions in a grade item that holds text.
     public override IEnumerable<int> OwnColumns =>
         OtherColumns((heading, column) => column == _endOfLineColumn
             || (GeneratedHeading().IsMatch(heading) && !RosterWords.IsAboutExtensions(heading)));
 
+    // The headings that the copy must spell exactly like this.
     public override IReadOnlyList<string> ExactNames => ["OrgDefinedId", "Username", EndOfLine];
 
     private bool HasEnglishGradeHeading =>
         Columns.HeaderRow.Cells.Any(cell => cell.Contains(PointsGrade, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Recognizes the file; null if it is not from Brightspace.</summary>
+    /// <summary>Recognizes the file by its header, which may be below a title; null if it is not from Brightspace or has no ids.</summary>
     public static GradeSheet? Find(Table table) =>
         NamedColumns.Find(table, head => head.IndexOf("OrgDefinedId", EndOfLine) is not null
-            || head.HeaderRow.Cells.Any(cell => Assignment().Match(cell.Trim()).Groups["points"].Success)) is { } columns
+            || head.HeaderRow.Cells.Any(cell => AssignmentHeading().Match(cell.Trim()).Groups["points"].Success)) is { } columns
         && new BrightspaceSheet(columns) is { _ids.Length: > 0 } sheet
             ? sheet
             : null;
@@ -83,7 +89,7 @@ internal sealed partial class BrightspaceSheet : GradeSheet
         $@"^(?<name>.*?)(?<english> {PointsGrade})?\s*(<[^<>:]*:\s*(?<points>[0-9][0-9.,]*)[^<>]*>)?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Assignment();
+    private static partial Regex AssignmentHeading();
 
     // Matches the other headings that Brightspace generates, such as 'Raft Weighted Grade <Numeric MaxPoints:30>' or 'Calculated Final
     // Grade Numerator'. It matches most assignments too, but OtherColumns leaves those out.

@@ -38,7 +38,8 @@ internal sealed partial class CanvasSheet : GradeSheet
     private CanvasSheet(NamedColumns columns)
         : base(columns)
     {
-        // Find the row by its label. If the label was changed, take the first row that has a number and is above all rows with ids.
+        // Find the row by its label. If the label was changed, take the first row that has a number and is above all rows with ids. Indexes
+        // returns the columns with the given headings, in the order of its arguments, and skips any that the file lacks.
         _pointsRow = columns.Rows.FirstOrDefault(IsPointsPossible) ?? columns.Rows
             .TakeWhile(row => Indexes("ID", "SIS User ID", "SIS Login ID").All(column => string.IsNullOrWhiteSpace(row[column])))
             .FirstOrDefault(row => row.Cells.Any(cell => PointsText.TryParse(cell) is not null));
@@ -55,24 +56,26 @@ internal sealed partial class CanvasSheet : GradeSheet
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, possible),
     ];
 
+    // The columns that Canvas generates, apart from the assignments. The grader never asks whether these hold deadline extensions.
     public override IEnumerable<int> OwnColumns => Indexes(StudentColumns).Concat(OtherColumns(IsTotal));
 
-    // An instructor's own roster may also have the headings 'Student', 'ID' and 'Extension (2)'. The 'Points Possible' row or a column of
-    // SIS (student information system) ids points to Canvas. Without those, require that there is no 'login' column, and that some
-    // assignment doesn't sound like an extension.
+    // Whether the file is really from Canvas, since an instructor's own roster may also have the headings 'Student', 'ID' and 'Extension
+    // (2)'. The 'Points Possible' row or a column of SIS (student information system) ids points to Canvas. Without those, require that
+    // there is no 'login' column, and that some assignment's name doesn't sound like a deadline extension.
     public override bool IsCertain => _pointsRow is not null || Columns.IndexOf("SIS User ID", "SIS Login ID") is not null
         ? Assignments.Count > 0
         : Columns.IndexOf("login") is null && Assignments.Any(assignment => !RosterWords.SuggestsExtension(assignment.Name));
 
+    // This and the next three properties describe the copy to import, not the export.
     public override char Separator => Columns.Table.Separator == ';' ? ';' : ',';
 
-    // Write a byte order mark unless the export was a text file without one. But after the mark, Canvas recognizes its first column only if
-    // that column is 'Student', so a file that begins with 'LastName' gets no mark.
+    // Write a byte order mark unless the export was a text file without one (Source is null for an Excel workbook). But after the mark,
+    // Canvas recognizes its first column only if that column is 'Student', so a file that begins with 'LastName' gets no mark.
     public override bool HasByteOrderMark => Columns.Table.Source?.HasMark != false && Columns.IndexOf("Student") is not null;
 
     public override IReadOnlyList<string> ExactNames => StudentColumns;
 
-    // Write Canvas's own label into the first student column, in case the label was changed.
+    // The 'Points Possible' row goes below the header. Restore Canvas's own label in the first student column, in case it was changed.
     public override TableRow? SecondRow => _pointsRow is null ? null : _pointsRow with
     {
         Cells = [.. _pointsRow.Cells.Select((cell, i) => i == Indexes(StudentColumns).First() ? $"    {PointsPossible}" : cell)],
@@ -86,6 +89,7 @@ internal sealed partial class CanvasSheet : GradeSheet
 
     public override bool IsStudent(TableRow row) => !IsPointsPossible(row);
 
+    // 'ID' has Canvas's internal user numbers, which are not the university's student numbers.
     public override IdKind? KindOf(int column) => column == Columns.IndexOf("ID") ? IdKind.Canvas : null;
 
     public override IEnumerable<int> ColumnsToImport(GradeColumn assignment) => Indexes(StudentColumns).Append(assignment.Index);

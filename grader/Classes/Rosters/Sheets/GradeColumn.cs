@@ -13,6 +13,7 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
     /// <summary>Finds the column that had <paramref name="heading"/> in an earlier export; null if there is none.</summary>
     /// <remarks>The heading may have changed since, because the instructor can edit an assignment's maximum points or name. A renamed
     /// assignment is found only if it has a number.</remarks>
+    /// <param name="heading">The heading as the grader recorded it, with line breaks escaped by <see cref="PlainText.Line"/>.</param>
     public static GradeColumn? FindByOldHeading(IReadOnlyList<GradeColumn> columns, string heading) =>
         columns.FirstOrDefault(column => PlainText.Line(column.Heading) == heading)
         ?? columns.FirstOrDefault(column => column.IsSameAssignmentAs(heading));

@@ -15,7 +15,7 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// <summary>The names under which the grader writes the file to import, one for each platform.</summary>
     public static readonly string[] FileNames = ["canvas.csv", "moodle.csv", "blackboard.csv", "brightspace.csv"];
 
-    /// <summary>The export's header, and through it the rows.</summary>
+    /// <summary>The export's header and the rows below it, with a lookup of columns by heading.</summary>
     public NamedColumns Columns => columns;
 
     /// <summary>The platform's name.</summary>
@@ -69,6 +69,7 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// exactly the lab's name. The column is clear only if there is one candidate.</summary>
     /// <remarks>A name that merely contains the lab's is not enough, because an import would overwrite a 'Raft quiz' for the whole
     /// class.</remarks>
+    /// <param name="labs">Names the lab that is being graded, and which of its parts (A, B, ...).</param>
     /// <param name="chosen">The value of <c>--grade-column</c>; null if it isn't given.</param>
     public GradeColumn[] AssignmentsFor(LabNames labs, string? chosen)
     {
@@ -109,7 +110,8 @@ internal abstract class GradeSheet(NamedColumns columns)
         .Where(column => test(column.Item.Trim(), column.Index)).Select(column => column.Index)
         .Except(Assignments.Select(assignment => assignment.Index));
 
-    /// <summary>Whether a column's heading says that it has logins, e-mail addresses or student numbers.</summary>
+    /// <summary>Whether a column's heading is a known one for logins, e-mail addresses or student numbers.</summary>
+    /// <remarks><c>RosterField.Id</c> is left out because it stands for all other ids, such as a platform's own.</remarks>
     protected bool HasUniversityIds(int column) => RosterColumns.Ids.Except([RosterField.Id])
         .Any(field => RosterWords.Headings[field].Contains(NameText.LettersAndDigits(Columns.HeaderRow[column])));
 }

@@ -7,8 +7,8 @@ namespace Labs.Grader.Classes;
 /// grader can read the students and enter their scores.</summary>
 /// <remarks>
 /// <para>The headings are in the instructor's language, and we know only some translations. So a column may have to be found by its content
-/// (the address, the maximum), by the shape of its heading (the two times), or by its distance from such a column. The order is the same in
-/// all languages:</para>
+/// (the e-mail address, the maximum), by the shape of its heading (the two 'Last modified' times), or by its distance from such a column.
+/// The order is the same in all languages:</para>
 /// <code>
 /// Identifier                   Participant 70
 /// Full name                    Ana Lima
@@ -38,7 +38,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     private static readonly string[] GradeHeadings = ["Grade", "Bewertung", "Note", "Calificación", "Valutazione", "Avaliação"];
     private static readonly string[] MaximumHeadings =
         ["Maximum grade", "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima"];
-    private static readonly string[] LockHeadings = ["Grade can be changed", "Bewertung kann geändert werden"];
+    private static readonly string[] CanBeChangedHeadings = ["Grade can be changed", "Bewertung kann geändert werden"];
     private static readonly string[] WordsForNo = ["No", "Nein", "Non", "Não", "Nee", "否"];
 
     // A worksheet has these columns only with certain settings, so they can be found only by name.
@@ -56,22 +56,24 @@ internal sealed partial class MoodleSheet : GradeSheet
     private MoodleSheet(NamedColumns columns)
         : base(columns)
     {
+        // IndexOf returns the column of the first listed heading that the file has, ignoring case, spaces and punctuation.
         _idIndex = columns.IndexOf(IdHeadings) ?? 0;
         _studentRows = [.. columns.Rows.Where(row => Participant().IsMatch(row[_idIndex].Trim()))];
         int[] all = [.. Enumerable.Range(0, columns.HeaderRow.Cells.Count)];
         // Under an unknown heading, the maximum is the last column with the same positive number for every student. It can't be the first
         // column, because the grade comes before it.
         _maximumIndex = columns.IndexOf(MaximumHeadings) ?? all.Skip(1).Where(HasSamePointsInAllRows).Cast<int?>().LastOrDefault();
-        _emailIndex = all.Where(HasAddressInAllRows).Cast<int?>().FirstOrDefault();
+        _emailIndex = all.Where(HasEmailInAllRows).Cast<int?>().FirstOrDefault();
     }
 
     public override string Platform => "Moodle";
 
-    // The only assignment is the 'Grade' column, whose heading has no assignment number.
+    // The only column that takes scores is 'Grade'. Unlike a Canvas heading, its heading has no assignment number.
     public override IReadOnlyList<GradeColumn> Assignments =>
-        GradeIndex is { } grade ? [new(grade, Columns.HeaderRow[grade], Columns.HeaderRow[grade], "", Maximum)] : [];
+        GradeIndex is { } grade ? [new(grade, Columns.HeaderRow[grade], Columns.HeaderRow[grade], Id: "", PointsPossible: Maximum)] : [];
 
-    // The translations of 'Group' here supplement those in RosterWords.
+    // Tells the roster's reader where each student's data is, in case it doesn't know the headings. RosterWords has the headings that the
+    // reader knows, including other translations of 'Group'.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
     [
         (RosterField.Id, _idIndex),
@@ -81,7 +83,8 @@ internal sealed partial class MoodleSheet : GradeSheet
         (RosterField.Submitted, SubmissionTimeIndex),
     ];
 
-    // Under an unknown heading, the status may be in any column between the id and the grade.
+    // The columns to search for a status, which may mention a deadline extension. Under an unknown heading, the status may be in any column
+    // between the id and the grade.
     public override IReadOnlyList<int> StatusColumns => field ??=
         Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status
             ? [status]
@@ -92,8 +95,8 @@ internal sealed partial class MoodleSheet : GradeSheet
     {
         get
         {
-            // If the status can't be pinned to one column, assume that it follows the address. The dates follow the status, and the
-            // worksheet has them only if all three fit before the grade.
+            // If the status can't be pinned to one column, assume that it follows the e-mail address. The dates follow the status, and
+            // the worksheet has them only if all three fit before the grade.
             int? status = StatusColumns is [var only] ? only : _emailIndex + 1;
             int? due = status + 2;
             int? closing = status + 3;
@@ -101,34 +104,37 @@ internal sealed partial class MoodleSheet : GradeSheet
         }
     }
 
-    // DueColumn's neighbors are the opening and closing dates. A heading that looks like a time's may be the instructor's own, so check the
-    // cells of those columns, too.
+    // The columns that Moodle generates. The grader may ask the instructor whether an unknown column has deadline extensions, but never
+    // asks about these. DueColumn's neighbors are the opening and closing dates. TimeColumns may include a column that the instructor has
+    // added, so those count only if their cells look like times.
     public override IEnumerable<int> OwnColumns =>
     [
         .. StatusColumns,
-        .. new[] { DueColumn - 1, DueColumn, DueColumn + 1, GradeIndex, _maximumIndex, LockIndex }.OfType<int>(),
+        .. new[] { DueColumn - 1, DueColumn, DueColumn + 1, GradeIndex, _maximumIndex, CanBeChangedIndex }.OfType<int>(),
         .. TimeColumns.Where(column => _studentRows.All(row => IsTimeOrDash(row[column]))),
         .. Indexes(OptionalColumns),
     ];
 
+    // Whether the table is really Moodle's, and not an instructor's own roster with ids of a similar shape.
     public override bool IsCertain =>
         HasParticipants() && (HasKnownWordForParticipant() || Columns.IndexOf(MaximumHeadings) is not null || HasLayoutOfWorksheet());
 
+    // If the export has these headings, the copy that goes back to Moodle must spell them exactly like this.
     public override IReadOnlyList<string> ExactNames => ["Identifier", "Grade", "Last modified (grade)"];
 
+    // Moodle refuses a score above the maximum.
     public override bool IsCapped => true;
 
     // The assignment's maximum points, as written in the file; empty if the file doesn't give them.
     private string Maximum =>
         _maximumIndex is { } column ? _studentRows.Select(row => row[column].Trim()).FirstOrDefault(cell => cell.Length > 0, "") : "";
 
-    // The name is located only if it is the single column between the id and the address.
+    // The name is located only if it is the single column between the id and the e-mail address.
     private int? NameIndex => _emailIndex == _idIndex + 2 ? _idIndex + 1 : null;
 
     private int? GradeIndex => Columns.IndexOf(GradeHeadings) ?? _maximumIndex - 1;
 
-    // The column 'Grade can be changed'.
-    private int? LockIndex => Columns.IndexOf(LockHeadings) ?? _maximumIndex + 1;
+    private int? CanBeChangedIndex => Columns.IndexOf(CanBeChangedHeadings) ?? _maximumIndex + 1;
 
     private int? SubmissionTimeIndex => TimeColumns is [.., var submission, _] ? submission : null;
 
@@ -156,23 +162,25 @@ internal sealed partial class MoodleSheet : GradeSheet
 
     public override bool IsStudent(TableRow row) => Participant().IsMatch(row[_idIndex].Trim());
 
+    // A participant's number is not a student number: it identifies the student only within this assignment.
     public override IdKind? KindOf(int column) => column == _idIndex ? IdKind.Moodle : null;
 
-    // Leave out the feedback comments, because importing them would overwrite newer comments in Moodle. They come after the grade's time,
-    // so cutting the row there removes them in any language. If that time is missing, or the cut would lose the id or the grade, the
-    // comments can be removed only by their heading.
+    // The columns of the copy that goes back to Moodle. Leave out the feedback comments, because importing them would overwrite newer
+    // comments. They come after 'Last modified (grade)', so cutting the row there removes them in any language. If that column is missing,
+    // or the cut would lose the id or the grade, the comments can be removed only by their heading.
     public override IEnumerable<int> ColumnsToImport(GradeColumn assignment)
     {
         int count = GradeTimeIndex is { } last && last > Math.Max(assignment.Index, _idIndex) ? last + 1 : Columns.HeaderRow.Cells.Count;
         return Enumerable.Range(0, count).Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
     }
 
+    // Null means that the score may be entered. The base class protects a cell that says that the student is excused.
     public override string? ReasonNotToOverwrite(TableRow row, GradeColumn assignment) =>
-        LockIndex is { } column && WordsForNo.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
+        CanBeChangedIndex is { } column && WordsForNo.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
             ? "The grade is locked in Moodle"
             : base.ReasonNotToOverwrite(row, assignment);
 
-    // An assignment that is not graded in points has no maximum.
+    // Runs before any score is entered. An assignment that is not graded in points has no maximum.
     public override void Check(string path, GradeColumn assignment)
     {
         if (Maximum.Length == 0)
@@ -187,10 +195,11 @@ internal sealed partial class MoodleSheet : GradeSheet
     private bool HasSamePointsInAllRows(int column) =>
         _studentRows.Select(row => PointsText.TryParse(row[column])).Distinct().ToArray() is [> 0];
 
-    private bool HasAddressInAllRows(int column) => _studentRows.All(row => Address().IsMatch(row[column].Trim()));
+    private bool HasEmailInAllRows(int column) => _studentRows.All(row => EmailAddress().IsMatch(row[column].Trim()));
 
-    // Whether the id column has Moodle's labels, such as 'Participant 70'. A login such as 'ana12' has the same shape, so an unknown word
-    // counts as a translation of 'Participant' only if two thirds of the rows share it.
+    // Whether the id column has Moodle's labels, such as 'Participant 70'. A login such as 'ana12' has the same shape. So the heading must
+    // not announce logins or the like (HasUniversityIds), and an unknown word counts as a translation of 'Participant' only if two thirds
+    // of the rows share it.
     private bool HasParticipants()
     {
         int withSameWord = _studentRows.CountBy(row => string.Concat(NameText.LettersAndDigits(row[_idIndex]).Where(char.IsLetter)))
@@ -203,8 +212,8 @@ internal sealed partial class MoodleSheet : GradeSheet
     {
         if (TimeColumns is not [.., var submissionTime, var gradeTime]) return false;
         bool hasRoomForStatusAndGrade = _maximumIndex > _idIndex + 2;
-        bool hasRoomForLock = _maximumIndex + 1 < submissionTime;
-        return hasRoomForStatusAndGrade && hasRoomForLock && _studentRows.All(row => IsTimeOrDash(row[gradeTime]));
+        bool hasRoomForCanBeChanged = _maximumIndex + 1 < submissionTime;
+        return hasRoomForStatusAndGrade && hasRoomForCanBeChanged && _studentRows.All(row => IsTimeOrDash(row[gradeTime]));
     }
 
     // Text followed by a number, such as 'Participant 70' or 'Teilnehmer/in70'.
@@ -212,5 +221,5 @@ internal sealed partial class MoodleSheet : GradeSheet
     private static partial Regex Participant();
 
     [GeneratedRegex(@"^[^@\s]+@[^@\s]+$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Address();
+    private static partial Regex EmailAddress();
 }

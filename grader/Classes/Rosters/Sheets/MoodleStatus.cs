@@ -8,8 +8,9 @@ namespace Labs.Grader.Classes;
 /// <para>The status cell has the submission's state followed by remarks, as in 'Submitted for grading - 2 days late - Extension granted
 /// until: 18 October 2026, 11:59 PM'. The words are in the instructor's language, so remarks are told apart by their numbers. A remark with
 /// a year gives the end of an extension, and a remark with any other number says how late the work is.</para>
-/// <para>If the status column's heading is unknown, several columns are searched, and some of them have other data. For a table that is not
-/// from Moodle (<c>sheet</c> is null or another platform's), no columns are searched, and nothing is found.</para>
+/// <para>If the status column's heading is in an unknown language, the sheet's <c>StatusColumns</c> lists all columns that may be the
+/// status, so some of them have other data. If <c>sheet</c> is null or another platform's, there are no such columns, and nothing is
+/// found.</para>
 /// </remarks>
 internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
 {
@@ -42,7 +43,7 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
     public IEnumerable<Extension> Extensions()
     {
         var ends = Parts.Where(RosterCell.HasYear).Select(DateAfterWords).Append(Moment.TryParse(DueCell));
-        return ends.OfType<Moment>().Select(end => new Extension(TimeSpan.Zero, end));
+        return ends.OfType<Moment>().Select(end => new Extension(TimeSpan.Zero, Until: end));
     }
 
     /// <summary>Lists the texts that may grant an extension, but that <see cref="Extensions"/> has skipped: remarks with a year but no
@@ -81,6 +82,7 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
             .FirstOrDefault(date => date is not null);
     }
 
-    // Splits a status into its state and its remarks.
+    // Splits a status into parts: first the state, and then the remarks. RosterCell.Text normalizes white space, and turns a placeholder
+    // such as 'N/A' into an empty string.
     private IEnumerable<string> PartsIn(int column) => row[column].Split(Separator).Select(part => RosterCell.Text(part.Trim(' ', '-')));
 }
