@@ -10,8 +10,9 @@ namespace Labs.Grader.Classes;
 internal static class StatusNotes
 {
     /// <summary>Describes everything unusual about a submission, including lateness; empty if nothing is unusual.</summary>
-    /// <remarks>If the submission can't be opened (<see cref="QuestionKind.Content"/>), the open question already says so, and the state is
-    /// left out. Of the facts behind the score, only those that the instructor should check are included.</remarks>
+    /// <remarks>The state comes from <see cref="StateOf"/>. It is left out if the submission can't be opened
+    /// (<see cref="QuestionKind.Content"/>), because the open question to the instructor already says so. <c>Facts</c> are the clauses that
+    /// explain the score, such as "2 days late". Only those that the instructor should check are included.</remarks>
     public static string Describe(GradedSubmission graded) => Describe(
         graded,
         graded.Question?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words,
@@ -21,10 +22,11 @@ internal static class StatusNotes
     public static string Describe(GradedSubmission graded, string state, IEnumerable<string> facts)
     {
         string notes = PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
-        string mark = graded.IsIncomplete ? IncompleteGrade.Mark : "";
+        // A result is incomplete if it was graded without the course's hidden scenarios.
+        string incomplete = graded.IsIncomplete ? IncompleteGrade.Mark : "";
         string notChecked = graded.Result is { NotChecked: > 0 } result ? NotChecked(result.NotChecked) : "";
         string question = graded.Question is null ? "" : $"unresolved: {graded.Question.Problem}";
-        string[] texts = [question, mark, state, notChecked, notes, .. facts];
+        string[] texts = [question, incomplete, state, notChecked, notes, .. facts];
         return string.Join("; ", texts.Where(text => text.Length > 0));
     }
 
@@ -44,18 +46,21 @@ internal static class StatusNotes
     /// submission. Both are empty for an ordinary result.</returns>
     public static (string Name, string Words) StateOf(GradedSubmission graded) => graded.Result switch
     {
+        // Result is null if the grader failed, or if the work has not been graded yet.
         null when graded.NoResultReason == GradeState.Failed => ("the grader failed", "the grader failed"),
+        // CountedVersion is the upload or commit that counts for the score. It is "unchanged" if all its files are still the starter code.
         _ when graded.CountedVersion.IsCloneWithoutLab => ("the clone lacks this lab", "not started: the clone has no sources of this lab"),
         null => graded.CountedVersion.IsUnchanged
             ? ("not started", "not started: the files are unchanged")
             : ("not graded", "not graded yet"),
-        // The grader couldn't run the work. The refusal's first line may be only a heading, so include the second line too.
+        // The result's Refusal says why no trial was run. The version has a Refusal of its own only if its files couldn't even be read. The
+        // message's first line may be only a heading, so include the second line too.
         { Refusal: { } refusal } => (
             graded.CountedVersion.Refusal is null ? "doesn't compile, or breaks a rule" : "can't be opened",
             PlainText.Line(string.Join(' ', refusal.Split('\n').Take(2)).Trim())),
         { Score: 0 } when graded.CountedVersion.IsUnchanged => ("not started", "not started: the files are unchanged"),
         var result when result.Tests.All(IsUnwritten) => ("not started", "not started: no part is written yet"),
-        // Every scenario fails from the same cause, which suggests a single bug.
+        // Every scenario (Tests has one entry for each) fails from the same cause, which suggests a single bug.
         var result when result.Tests.All(test => test.Failures.Count > 0) && DistinctCauses(result) is [var cause]
             && DescribeCommonCause(cause) is { Length: > 0 } words =>
             ("fails in every scenario", words),
@@ -69,8 +74,8 @@ internal static class StatusNotes
     private static TrialFailure[] DistinctCauses(LabResult result) =>
         [.. result.Tests.Select(test => test.Failures[0]).DistinctBy(FailureCause.KeyOf)];
 
-    // Returns "" for a "judgement", a failure that a check of the test suite found (such as a safety violation) rather than one at a place
-    // in the student's code. Such a result gets no special state.
+    // Returns "" if the cause deserves no special state. That is the case for a "judgement": a failed check of the test suite, such as a
+    // safety violation, as opposed to an exception or a hang in the student's code.
     private static string DescribeCommonCause(TrialFailure failure) => failure.Kind switch
     {
         "busy-loop" => "is stuck in a loop in every scenario",

@@ -16,7 +16,8 @@ internal sealed record StudentGrade(GradeRecipient Recipient, decimal? Score, in
     public IReadOnlyList<decimal> WithLateDays { get; init; } = [];
 
     /// <summary>The smallest number of shared late days at which the score would depend on a question for the instructor, and that
-    /// question. It is null if late days raise no question.</summary>
+    /// question; null if late days raise no question.</summary>
+    /// <remarks>For example, late days can let a later upload compete, and that upload may be an archive that can't be opened.</remarks>
     public (int Days, OpenQuestion Question)? OpenLateDays { get; init; }
 
     /// <summary>The score with its terms, as in "24 = 30 - 6"; empty if there is no score.</summary>
@@ -25,8 +26,8 @@ internal sealed record StudentGrade(GradeRecipient Recipient, decimal? Score, in
     /// <summary>The points after the late penalty, or the score that the instructor has set, before points are added or deducted.</summary>
     public decimal AfterPenalty { get; init; }
 
-    /// <summary>The most points that other graded work of the student would get, or null if none beats
-    /// <see cref="AfterPenalty"/>.</summary>
+    /// <summary>The most points that another graded version (upload, folder or commit) of the student's work would get, or null if none
+    /// beats <see cref="AfterPenalty"/>.</summary>
     public decimal? BetterPoints { get; init; }
 
     /// <summary>The facts behind the score.</summary>
@@ -51,29 +52,32 @@ internal sealed record StudentGrade(GradeRecipient Recipient, decimal? Score, in
         IEnumerable<ScoreFact> facts, string state)
     {
         if (recipient.Excuse is { } excuse)
-            return new StudentGrade(recipient, null, maxScore,
-                GradeState.Excused) { Facts = [new ScoreFact(excuse, ReviewReasons.Excused)] };
+            return new StudentGrade(recipient, Score: null, maxScore, GradeState.Excused)
+            { Facts = [new ScoreFact(excuse, ReviewReasons.Excused)] };
 
-        // A score that the instructor has set replaces the work's points and the late penalty, but other adjustments still add to it.
+        // An adjustment is a row of adjustments.csv, which either adds points or sets the score (IsOverride, ScoreOverride). A set score
+        // replaces the work's points and the late penalty, but the other adjustments still add to it.
         decimal[] added = [.. recipient.Adjustments.Where(adjustment => !adjustment.IsOverride).Select(adjustment => adjustment.Points)];
         if (recipient.ScoreOverride is { } set)
             return Graded(recipient, new ScoreSum(set.Points, AfterPenalty: set.Points, added), maxScore, facts: []);
 
         if (points is not { } earned)
-            return new StudentGrade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
+            return new StudentGrade(recipient, Score: null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
 
+        // ScoreSum adds the adjustments after the penalty, and keeps the total from going below 0.
         var sum = new ScoreSum(earned, AfterPenalty: work?.Counted.Lateness.ScoreAfterPenalty(earned) ?? earned, added);
         var lateDayScores = work?.WithLateDays ?? LateDayScores.None;
         return Graded(recipient, sum, maxScore, facts) with
         {
             WithLateDays = ScoresWithLateDays(sum, lateDayScores),
+            // Points covers 1 to Count late days, and the question arises with the next day.
             OpenLateDays = lateDayScores.Question is { } question ? (lateDayScores.Points.Count + 1, question) : null,
         };
     }
 
     /// <summary>Adds a fact for each graded version of the student's work that would get more points than this grade.</summary>
-    /// <remarks>Such a fact is flagged for checking unless the instructor left the version out on purpose. If the instructor has set the
-    /// score, it is always flagged, because the better work may have arrived after the score was set.</remarks>
+    /// <remarks>Such a fact gets a review reason, unless the instructor left the version out on purpose. If the instructor has set the
+    /// score, the fact always gets a review reason, because the better work may have arrived after the score was set.</remarks>
     public StudentGrade WithBetterWork(IReadOnlyList<BetterWork> better)
     {
         var facts = better.Select(work =>
@@ -98,7 +102,8 @@ internal sealed record StudentGrade(GradeRecipient Recipient, decimal? Score, in
 
     private static List<decimal> ScoresWithLateDays(ScoreSum sum, LateDayScores lateDayScores)
     {
-        // The index is the number of late days. Drop the entry for 0 days, and those after the first maximum, where more days gain nothing.
+        // Points has the points after the penalty with 1, 2, ... late days. With the score for 0 days in front, the index is the number of
+        // days. Drop the entry for 0 days again, and those after the first maximum, where more days gain nothing.
         List<decimal> scores = [sum.Total, .. lateDayScores.Points.Select(points => (sum with { AfterPenalty = points }).Total)];
         int usefulDays = scores.IndexOf(scores.Max());
         return scores.GetRange(1, usefulDays);

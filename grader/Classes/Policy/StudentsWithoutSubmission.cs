@@ -5,13 +5,16 @@ namespace Labs.Grader.Classes;
 /// instructor has an open question about the student, or while any submission's author is unknown. An excuse, or a score that the
 /// instructor has set (both make <see cref="GradeRecipient.IsSetOrExcused"/> true), takes precedence over either state. These students can
 /// get points only through the instructor's adjustments.</remarks>
+/// <param name="students">The students for whom no submission counts.</param>
+/// <param name="authorship">Matches the submissions that were downloaded from the learning platform to the students on the roster.</param>
 /// <param name="versions">Used to find work that earlier runs recorded, but that the current download lacks.</param>
 internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> students, Authorship authorship, VersionCollector versions)
 {
     /// <summary>The questions that hold up these students' grades: about an author, an excuse, or work that has vanished.</summary>
     public IEnumerable<OpenQuestion> Questions => WithAllQuestions.Select(student => student.Question).OfType<OpenQuestion>();
 
-    // All the students, each with the first question that applies, if any. It is cached, because it reads the results folder.
+    // All the students, each with the first question that applies, if any. A student's initial Question is about who wrote a submission.
+    // The list is cached, because looking for vanished work reads the results folder.
     private List<GradeRecipient> WithAllQuestions => field ??=
     [
         .. students.Select(student =>
@@ -20,10 +23,12 @@ internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> st
 
     public IEnumerable<StudentGrade> Grades(int maxScore) => WithAllQuestions.Select(student => GradeOf(student, maxScore));
 
-    /// <summary>Whether a question about authors needs no answer: it holds back no submission's points, and the instructor has excused, or
-    /// set a score for, each student here whom it concerns.</summary>
+    /// <summary>Whether a question about a submission's authors needs no answer, because no answer could change a grade.</summary>
+    /// <remarks>The question must not keep any submission's points from counting. And each of these students whom it concerns must be
+    /// excused, or have a score that the instructor has set.</remarks>
     public bool IsSettledBySetScores(OpenQuestion question)
     {
+        // DecisionRowNames are the submissions that the question is about. QuestionAbout is null if a submission's points count.
         bool holdsBackSubmission = question.DecisionRowNames.Any(name => authorship.QuestionAbout(name) is not null);
         var affected = students.Where(student => ReferenceEquals(student.Question, question));
         return !holdsBackSubmission && affected.All(student => student.IsSetOrExcused);
@@ -36,7 +41,8 @@ internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> st
         if (recipient is not { IsSetOrExcused: false, Member: { } student })
             return null;
 
-        var gone = versions.RecordedWithoutGrading([], [student])
+        // Take the recorded uploads that are gone from the download but could still count, the latest first.
+        var gone = versions.RecordedWithoutGrading(submissions: [], team: [student])
             .Where(version => version.PastRecord is { MayCount: true })
             .OrderBy(version => version.LoadSources().AttemptsAgo)
             .ToList();

@@ -4,9 +4,15 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Gathers all versions of a submission (its uploads, folders and commits) and attaches a <see cref="Lateness"/> to each, so that
 /// <see cref="CountedWork"/> can choose the version that counts. It grades nothing.</summary>
-/// <remarks>The versions come from three places: the submission itself and its teammates' identical copies (<see cref="VersionFinder"/>),
-/// the records of earlier runs (<see cref="WorkArchive"/>), and the same students' <i>overruled</i> submissions, which the instructor has
-/// rejected in favor of this one.</remarks>
+/// <remarks>The versions come from three places:
+/// <list type="bullet">
+/// <item>The submission itself, and its <i>copies</i>: the teammates' submissions with identical sources.</item>
+/// <item>The records of earlier runs, which may have uploads that the current download of the class's submissions lacks.</item>
+/// <item>The same students' <i>overruled</i> submissions, which the instructor has rejected in favor of this one. Their versions don't
+/// compete, and are kept only to notice better work among them.</item>
+/// </list>
+/// </remarks>
+/// <param name="times">Calculates a version's lateness from the submission times and extensions of the whole team.</param>
 /// <param name="stored">The work that earlier runs recorded. It is null only in tests.</param>
 /// <param name="seen">Tells whether a version arrived before or after a decision of the instructor.</param>
 internal sealed class VersionCollector(Authorship authorship, TeamTimes times, WorkArchive? stored, VersionRounds seen, int maxScore)
@@ -22,12 +28,15 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, W
     /// <param name="lastResult">The result that counted in the last run, or null. It has the submission time used in that run.</param>
     public VersionList Collect(ClassSubmission submission, VersionResults results, LabResult? lastResult, AttemptPolicy policy)
     {
+        // CopiesOf includes the submission itself.
         ClassSubmission[] teamCopies = [.. authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var recorded = Recorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(authorship.StudentsOf)], results);
-        // An upload that a newer download has replaced may still compete with the current ones. VersionFinder decides whether it does.
+        // MayCount marks an upload that a newer one has replaced, but that may still compete. VersionFinder decides whether it does, and
+        // applies the instructor's choices and the policy (the option --attempts).
         var replaced = recorded.FindAll(version => version.PastRecord is { MayCount: true });
 
         var versions = new VersionFinder(submission, teamCopies, LatenessOf, results, seen).Find(replaced, policy);
+        // An "answer" is a choice of the instructor, together with the versions that it excludes.
         return versions with { Recorded = recorded, Answers = [.. versions.Answers, .. AnswersThatOverrule(submission, results)] };
 
         Lateness LatenessOf(SubmittedVersion version) =>
@@ -39,8 +48,9 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, W
     public List<WorkVersion> RecordedWithoutGrading(IReadOnlyList<string> submissions, RosterStudent[] team) =>
         Recorded(submissions, team, new VersionResults(maxScore, grade: _ => null));
 
-    // Returns the submission time that the last run used for this version, or null if that is unknown. A result is matched only by its
-    // sources, so if there are several attempts or commits, its time could belong to another one with the same sources.
+    // Returns the submission time that the last run used for this version, or null if that is unknown. A result is matched to a version
+    // only by its sources. So if there are several uploads, folders or commits, the time could belong to another version with the same
+    // sources. Labels has one entry for each upload or folder that was found.
     private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult)
     {
         bool isOnlyVersion = submission.Labels.Count < 2 && !version.IsCommitNotCheckedOut;
@@ -53,8 +63,8 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, W
            select new WorkVersion(times.LatenessOfRecorded(version, team), () => version, results) { PastRecord = version.PastRecord },
     ];
 
-    // Lists the instructor's decisions that prefer this submission to others of the same students, each with the versions that it leaves
-    // out. If one of those versions arrived after the decision and could get more points, the instructor is asked again.
+    // Returns an answer for each submission that this submission overrules, with all versions of the overruled submission. If such a
+    // version arrived after the instructor's decision and could get more points, the instructor is asked again.
     private IEnumerable<InstructorAnswer> AnswersThatOverrule(ClassSubmission submission, VersionResults results)
     {
         RosterStudent[] team = [.. authorship.StudentsOf(submission)];

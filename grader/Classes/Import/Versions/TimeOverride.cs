@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <item>The row for the version's commit, such as <c>ana~3f2a91c</c>. It is ignored if the clone was uploaded to a platform that times
 /// its uploads, because the upload's time holds for all of its commits.</item>
 /// <item>The row for the exact sources, such as <c>lab.zip~3f2a91c</c>.</item>
-/// <item>The row for the whole submission, such as <c>ana</c>, if it is meant for the version's attempt.</item>
+/// <item>The row for the whole submission, such as <c>ana</c>, if it is meant for the version's <i>attempt</i> (upload).</item>
 /// <item>The row for the version's folder, such as <c>lab.zip/old</c>, and then the row for its file, such as <c>lab.zip</c>.</item>
 /// </list>
 /// <para>Rules 2 to 4 give the <i>upload's override</i>, which is known without running Git. In a clone whose commits are timed by their
@@ -25,13 +25,13 @@ internal sealed record TimeOverride
     /// <summary>The time that applies; null if the version has no override.</summary>
     public required Moment? Time { get; init; }
 
-    /// <summary>The row under which <see cref="Time"/> is known, as in <c>times.csv</c>; null if there is no time.</summary>
+    /// <summary>The row name under which <c>times.csv</c> remembers <see cref="Time"/> for later runs; null if there is no time.</summary>
     public required string? Row { get; init; }
 
-    /// <summary>What that row stands for, and thus whether the instructor may have meant another version.</summary>
+    /// <summary>What the override's row stands for, and thus whether the instructor may have meant another version.</summary>
     public required OverrideScope Scope { get; init; }
 
-    /// <summary>The row in which the instructor should enter a time for this version, if Labs has to ask for one.</summary>
+    /// <summary>The row in which the instructor should enter a time for this version, if the grader has to ask for one.</summary>
     public required string RowToAsk { get; init; }
 
     /// <summary>Whether the upload's override names these exact sources, so that later work can't inherit it. This holds even if a commit's
@@ -41,10 +41,10 @@ internal sealed record TimeOverride
     /// <summary>Whether the time is the upload's override, rather than a commit's own.</summary>
     public bool IsOfUpload => Scope is not (OverrideScope.None or OverrideScope.Commit);
 
-    /// <summary>Whether the version is an attempt with the time of the whole submission, which may be meant for another attempt.</summary>
+    /// <summary>Whether the time comes from the whole submission's row, and so may be meant for another attempt.</summary>
     public bool MayBeForOtherAttempt => Scope is OverrideScope.Submission or OverrideScope.Postponement;
 
-    /// <summary>The version's commit if it has the time of the whole clone, which may be meant for another commit; otherwise
+    /// <summary>The version's commit if its time was entered for the whole clone, and so may be meant for another commit; otherwise
     /// null.</summary>
     public CloneState? CommitWithCloneOverride => Scope == OverrideScope.Clone ? Commit : null;
 
@@ -58,6 +58,8 @@ internal sealed record TimeOverride
     /// <param name="submission">The name of the submission, such as <c>ana</c>.</param>
     public static TimeOverride Resolve(string submission, SubmittedVersion version)
     {
+        // Rule 1 needs a commit. Git is null outside a clone, and reading its Value runs Git. The Snapshot is the group of commits that
+        // have exactly these sources, and is null if the sources are not committed.
         var commit = !version.IsTimedByDownload && version.Git?.Value is { Snapshot: not null } state ? state : null;
         var ofUpload = FindForUpload(version.OverrideRows);
         var winner = commit is null ? FindWithoutCommit(version, ofUpload) : FindForCommit(commit, ofUpload.Time);
@@ -88,6 +90,7 @@ internal sealed record TimeOverride
     }
 
     // Rule 1. Without a time of its own, a commit gets the upload's override, unless the instructor has tied that to another commit.
+    // commit.Decisions are the rows about this commit, while commit.Commits.Decisions covers the whole clone.
     private static Finding FindForCommit(CloneState commit, Moment? ofUpload)
     {
         if (commit.Decisions.Select(decision => decision.At).FirstOrDefault(at => at is not null) is { } own)
@@ -100,7 +103,7 @@ internal sealed record TimeOverride
         return tied is null || tied == commit.Snapshot ? new(ofUpload, OverrideScope.Clone) : Finding.None;
     }
 
-    // Rules 2 to 4.
+    // Rules 2 to 4. OverrideRows has already looked up each row's time, and sets OfSubmission only for the attempt that it is meant for.
     private static Finding FindForUpload(OverrideRows rows)
     {
         if (rows.OfSources is { } ofSources) return new(ofSources, OverrideScope.Sources);
@@ -110,8 +113,8 @@ internal sealed record TimeOverride
         return Finding.None;
     }
 
-    // A clone that the download doesn't time is not one of several attempts, even if its sources are not committed. So its override can't
-    // be meant for another attempt.
+    // Returns the upload's override, usually unchanged. The exception is a clone with uncommitted sources that the download doesn't time.
+    // Such a clone is not one of several attempts, so its override gets the scope Entry, which leaves no doubt about what was meant.
     private static Finding FindWithoutCommit(SubmittedVersion version, Finding ofUpload)
     {
         bool isAttempt = version.Git is null || version.IsTimedByDownload;
@@ -119,10 +122,12 @@ internal sealed record TimeOverride
         return namesSubmission && !isAttempt ? ofUpload with { Scope = OverrideScope.Entry } : ofUpload;
     }
 
-    // The instructor ties a clone's time to a commit by repeating the time in that commit's row. Failing that, a row that chooses a commit,
-    // as with 'counts', ties it. If several commits qualify, the one whose date is closest to the time wins. Null means that none does.
+    // Returns the commit to which the instructor has tied a clone's time, or null if there is none. The instructor does so by repeating the
+    // time in the commit's row or, failing that, by choosing the commit, as with 'counts'. If several commits qualify, the one whose date
+    // is closest to the time wins.
     private static Snapshot? FindTiedCommit(Moment time, CommitDecisions decisions)
     {
+        // OfType drops the null that stands for the uncommitted files. SortKey takes a time without a zone as UTC.
         var nearestFirst = decisions.DecidedSnapshots.OfType<Snapshot>()
             .OrderBy(snapshot => (snapshot.EarliestCommit.At.UtcDateTime - time.SortKey).Duration())
             .ToList();
@@ -130,8 +135,9 @@ internal sealed record TimeOverride
             ?? nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.IsChoice));
     }
 
-    // The submission's name (ana) stands for the attempt that its row applies to, even if the time is written beside the upload's name.
-    // Other attempts go by their labels (lab.zip).
+    // Names the row for an upload's override. One attempt goes by the submission's name (ana), even if its time is written beside the
+    // file's name. It is the attempt that the submission's row applies to. The other attempts (NeedsOwnRow) go by their labels (lab.zip).
+    // LabelWithHash (lab.zip~3f2a91c) names the exact sources.
     private static string RowOfUpload(string submission, SubmittedVersion version, OverrideScope scope)
     {
         if (scope == OverrideScope.Sources) return version.LabelWithHash;
@@ -140,7 +146,7 @@ internal sealed record TimeOverride
 
     private static string RowToAskForUpload(string submission, SubmittedVersion version, OverrideScope scope)
     {
-        // The plain names are ambiguous if an existing override was for an upload that has since been replaced.
+        // An existing override was for an upload that has since been replaced. Only the hash tells this version from that upload.
         if (version.OverrideRows.OfReplaced is not null)
             return version.LabelWithHash;
 

@@ -9,11 +9,13 @@ namespace Labs.Grader.Classes;
 /// <para>It compares the version's submission time, which <see cref="VersionTimes"/> determines, with the team's deadline: the class's
 /// deadline, moved by the longest extension of any member. A student who works alone is a team of one. If the time or an extension is
 /// unclear in a way that affects the score, <see cref="TimeDoubts"/> produces a question for the instructor.</para>
-/// <para>Several methods take <c>lateDays</c>, the number of <i>shared late days</i> spent on this lab. These are penalty-free days from an
-/// allowance for the whole term. They reduce the penalty, but don't move the deadline.</para>
+/// <para>The arithmetic of the penalty is in <see cref="Deadline"/>, whose <c>With</c> methods return modified copies. Several methods here
+/// take <c>lateDays</c>, the number of <i>shared late days</i> spent on this lab. These are penalty-free days from an allowance for the
+/// whole term. They reduce the penalty, but don't move the deadline.</para>
 /// </remarks>
 /// <param name="submission">The submission's name.</param>
-/// <param name="authors">The students whose submission times in the roster refer to this version.</param>
+/// <param name="authors">The students whose submission times in the roster refer to this version. They may be only part of the team,
+/// because each member can upload separately.</param>
 /// <param name="team">The students who share the version's score, and therefore their extensions.</param>
 /// <param name="classDeadline">The deadline without extensions, or null if the lab has none.</param>
 /// <param name="bindings">Records which sources each time from the roster or the instructor belonged to in earlier runs.</param>
@@ -25,17 +27,17 @@ internal sealed class Lateness(
     Deadline? classDeadline,
     TimeBindings bindings)
 {
-    // A student can have a row in the roster and another in the grade file (the LMS's export), and either may grant an extension.
+    // Rows() returns a student's row in the roster and in the grade file (the learning platform's export). Either may grant an extension.
     private readonly RosterStudent[] _teamRows = [.. team.SelectMany(member => member.Rows())];
     private readonly Deadline? _teamDeadline = classDeadline?.WithExtensions(team.SelectMany(member => member.Extensions));
 
-    /// <inheritdoc cref="VersionTimes.TimeWhenGraded"/>
+    /// <summary>The submission time that an earlier run used when it graded these sources, or null if it is unknown.</summary>
     public DateTimeOffset? TimeWhenGraded { get; init; }
 
     /// <summary>The version whose time is used. If teammates handed in the same sources, it may be a teammate's copy.</summary>
     public SubmittedVersion Version => version;
 
-    /// <summary>All evidence of the version's time.</summary>
+    /// <summary>All evidence of the version's time; the first entry of its list <c>All</c> is the time that counts.</summary>
     public VersionTimes Times => field ??= new(submission, version, authors, Zone, bindings) { TimeWhenGraded = TimeWhenGraded };
 
     /// <summary>The time that counts, as it was written, with or without a zone; null if it is unknown.</summary>
@@ -47,7 +49,8 @@ internal sealed class Lateness(
     /// <summary>The number of days late, counting a started day, after any extension. It is 0 if the time is unknown.</summary>
     public int Days => At is { } at ? DaysAt(at) : 0;
 
-    /// <summary>The lateness that an upload would have without the time entered for it in <c>decisions.csv</c>.</summary>
+    /// <summary>The lateness that an upload would have without its <i>override</i>, a time that the instructor has entered in
+    /// <c>decisions.csv</c> to replace all other evidence.</summary>
     public Lateness WithoutOverride =>
         field ??= new(submission, version with { OverrideRows = OverrideRows.None }, authors, team, classDeadline, bindings);
 
@@ -62,22 +65,21 @@ internal sealed class Lateness(
         return _teamDeadline.WithLateDays(lateDays).ScoreAfterPenalty(score, at);
     }
 
-    /// <summary>
-    /// Returns an upper bound for <see cref="ScoreAfterPenalty"/> that holds for any answer to a question about the time.
-    /// </summary>
+    /// <summary>Returns the most that <see cref="ScoreAfterPenalty"/> could be after any answer to <see cref="FindQuestion"/>.</summary>
+    /// <remarks>The search for the best version skips a version whose bound is too low to win, so never underestimate it.</remarks>
     public decimal ScoreUpperBound(int score, int lateDays)
     {
-        decimal kept = ScoreAfterPenalty(score, lateDays);
-        if (kept == score || At is not { } at || DoubtsAbout(score, lateDays) is not { } doubts)
-            return kept;
+        decimal afterPenalty = ScoreAfterPenalty(score, lateDays);
+        if (afterPenalty == score || At is not { } at || DoubtsAbout(score, lateDays) is not { } doubts)
+            return afterPenalty;
 
         return doubts.ScoreUpperBound(at, _teamRows);
     }
 
     /// <summary>Returns the <i>penalty period</i> of a time: the day or hour within which the penalty stays the same.</summary>
-    /// <remarks>All time before the deadline is one period. In a Git clone, the last commit of each period competes for the score. Periods
-    /// are therefore counted from both deadlines: with only the team's, an extension would merge periods, and the last commit before the
-    /// class's deadline would no longer compete.</remarks>
+    /// <remarks>All time before the deadline is one period. In a Git clone, the last commit of each period competes for the score. The
+    /// result is a pair, so that both the class's and the team's deadline begin a new period. With only the team's deadline, granting an
+    /// extension would merge periods, and the last commit before the class's deadline would no longer compete.</remarks>
     public (LatePeriod? OfClass, LatePeriod? OfTeam) PeriodOf(DateTimeOffset at) =>
         (classDeadline?.LatePeriodOf(at), _teamDeadline?.LatePeriodOf(at));
 
@@ -102,11 +104,12 @@ internal sealed class Lateness(
     public string DescribeTime(DateTimeOffset at) =>
         classDeadline is null ? Moment.Format(at) : $"{Write(at, classDeadline)}, {InWords(DaysAt(at))}";
 
-    /// <summary>Explains for the gradebook how late the version is, citing the sources of the time and the extension. Returns null if there
-    /// is no deadline and Canvas doesn't mark the work as late.</summary>
+    /// <summary>Explains for the gradebook how late the version is, citing where the time and the extension come from.</summary>
+    /// <returns>The text and, if the instructor should review the score, the reason. Null if there is no deadline and Canvas doesn't mark
+    /// the work as late.</returns>
     public ScoreFact? ToFact(int score)
     {
-        // Canvas exports no times, only a late mark (IsLate), which is null on other platforms.
+        // The learning platform Canvas exports no times, only a late mark (IsLate), which is null on other platforms.
         bool canHavePenalty = classDeadline is not null && At is not null;
         if (version.IsLate == true && !canHavePenalty)
             return new ScoreFact("marked as late by Canvas, but no penalty applies", ReviewReasons.Waived);
@@ -127,7 +130,7 @@ internal sealed class Lateness(
 
     private static string InWords(int daysLate) => daysLate == 0 ? "on time" : $"{Count(daysLate, "day")} late";
 
-    // Uses the deadline's time zone, and omits the year if it is the deadline's.
+    // Formats a time in the deadline's time zone, and omits the year if it is the deadline's.
     private static string Write(DateTimeOffset time, Deadline classDeadline)
     {
         var clock = Moment.Of(time, classDeadline.Zone).Clock;
@@ -161,6 +164,7 @@ internal sealed class Lateness(
         if (isAfterDeadline)
             return ReviewReasons.Waived;
 
+        // The work is on time. Point that out if the time is the instructor's override.
         return Times.Override.Time is null ? null : ReviewReasons.DecidedTime;
     }
 
@@ -168,6 +172,7 @@ internal sealed class Lateness(
     {
         string submitted = $"submitted {Write(at, classDeadline)} ({Times.All[0].Source})";
         string grace = classDeadline.GraceMinutes > 0 ? $", with {Count(classDeadline.GraceMinutes, "minute")} of grace" : "";
+        // FreeDays are penalty-free days that this lab gives to everybody. They don't include the shared late days here.
         string free = classDeadline.FreeDays > 0 ? $", with {Count(classDeadline.FreeDays, "free day")}" : "";
         return $"{InWords(Days)}: {submitted}; due {Write(classDeadline.End, classDeadline)}{grace}{free}";
     }

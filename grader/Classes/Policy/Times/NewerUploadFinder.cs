@@ -6,14 +6,16 @@ namespace Labs.Grader.Classes;
 /// graded with the new upload's time.</summary>
 /// <remarks>
 /// <para>For example, the instructor downloads Ana's work on Monday, she uploads again on Tuesday, and Moodle's grading worksheet, exported
-/// on Wednesday, says Tuesday. The new upload can be detected only if something shows that the downloaded sources had an earlier time:
-/// either the roster, or the records of an earlier run.</para>
-/// <para>A student can have two rows with a time, one in the roster and one in the grade file (the LMS's export that receives the scores).
-/// Either file may be a worksheet from Moodle.</para>
+/// on Wednesday, says Tuesday. The new upload can be detected only if something shows that the downloaded sources had an earlier
+/// time.</para>
+/// <para>A student can have two rows with a time, one in the roster and one in the grade file (the learning platform's export that receives
+/// the scores). Either file may be a worksheet from Moodle. The latest time in these rows is the suspected upload. The earlier time is
+/// looked for first in the roster, and then in the records of earlier runs.</para>
 /// </remarks>
 /// <param name="authors">The authors' rows in the roster. <see cref="RosterStudent.Rows"/> adds their rows in the grade file.</param>
 /// <param name="zone">The time zone to assume for times that were written without one.</param>
-/// <param name="bindings">Records which sources each roster time belonged to in earlier runs.</param>
+/// <param name="bindings">The records of earlier runs, which <i>bind</i> each roster time to the hash of the sources that it was first seen
+/// with. <c>DeclaredTime.InRoster</c> makes the key for looking up a time.</param>
 internal sealed class NewerUploadFinder(
     SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
 {
@@ -29,6 +31,7 @@ internal sealed class NewerUploadFinder(
             return null;
 
         var downloadedTime = EarlierTimeInRoster(latestRow, uploadedAt) ?? EarlierTimeInLastRun(latestRow, uploadedAt);
+        // Place is the row's file and line, which the message cites.
         return downloadedTime is null ? null : new NewerUpload(new SourcedTime(uploadedAt, latestRow.Place), downloadedTime);
     }
 
@@ -49,13 +52,15 @@ internal sealed class NewerUploadFinder(
     // not downloaded again. Otherwise returns null.
     private SourcedTime? EarlierTimeInLastRun(RosterStudent latestRow, Moment uploadedAt)
     {
-        // A changed time indicates an upload only if a platform wrote it, because an instructor may simply have corrected a time. If the
-        // download has its own time (version.At), a later time in the roster probably comes from the same platform.
+        // A changed time indicates an upload only if a platform wrote it, because an instructor may simply have corrected a time. Rows that
+        // are not Moodle's don't say who wrote them. But if the download has its own time (version.At), a later time in the row probably
+        // comes from the same platform.
         bool isFromPlatform = latestRow.IsFromMoodle || (version.At is not null && IsLater(uploadedAt, version.At));
         bool isNewTime = !bindings.IsBound(DeclaredTime.InRoster(authors, uploadedAt));
         if (!isFromPlatform || !isNewTime)
             return null;
 
+        // A team's times are bound under its first author's login. They are stored without a zone, so compare wall-clock times (Clock).
         var previousTime = bindings.RosterTimesOf(authors[0].Login, version.Hash).MaxBy(time => time.Clock);
         if (previousTime is null || previousTime.Clock >= uploadedAt.Clock)
             return null;
@@ -64,8 +69,9 @@ internal sealed class NewerUploadFinder(
         return IsDownloadedAgainAfter(uploadedAt) ? null : new SourcedTime(previousTime, RosterTimes.EarlierWorksheet);
     }
 
-    // Whether the downloaded files were saved after both the last run and the upload. The upload's time has no seconds, so the end of its
-    // minute is used. This relies on file timestamps, so a copy of an old download can pass for a new one.
+    // Whether the downloaded files were saved to the instructor's disk after both the last run (WrittenAt) and the upload. The upload's
+    // time has no seconds, so the end of its minute is used. This relies on file timestamps, so a copy of an old download can pass for a
+    // new download.
     private bool IsDownloadedAgainAfter(Moment upload)
     {
         var savedAt = version.Uploads.Max(part => part.Entry.SavedAt?.Value);
@@ -89,5 +95,5 @@ internal sealed record NewerUpload(SourcedTime Time, SourcedTime Downloaded)
         QuestionKind.Score,
         $"{name} was changed at {Time}, but the download seems to have the work of {Downloaded}",
         $"download the submissions again, and use a roster that is as new as the download; or set the score in {ResultsLayout.Adjustments}",
-        []);
+        DecisionRowNames: []);
 }

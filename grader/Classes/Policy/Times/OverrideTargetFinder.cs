@@ -6,17 +6,15 @@ namespace Labs.Grader.Classes;
 /// <para>For example, the instructor waives Ana's delay by entering a time in the row <c>ana</c> of <c>decisions.csv</c>. Then Ana uploads
 /// again. The override must stay with the first upload, or else the new one would count as on time, too.</para>
 /// <para>Attempts are identified by the hash of their sources, and <see cref="AttemptLog"/> lists those that earlier runs saw. The
-/// <i>default version</i>, usually the latest attempt, gets the override if nothing speaks against it. The first of these rules that
-/// applies decides:</para>
+/// <i>default version</i> is usually the latest attempt. The first of these rules that applies decides:</para>
 /// <list type="number">
-/// <item>An attempt's own row (its <c>LabelWithHash</c>, such as <c>lab.zip~3f2a91c</c>) repeats the time, or says 'counts' while the time
-/// is plausible for that attempt. That attempt gets the override.</item>
-/// <item>An earlier run has tied the override to an attempt (<see cref="TimeBindings"/>). The override stays there.</item>
+/// <item>An attempt's own row, such as <c>lab.zip~3f2a91c</c>, claims the override. That attempt gets it.</item>
+/// <item>An earlier run has bound the override to an attempt (<see cref="TimeBindings"/>). The override stays there.</item>
 /// <item>The default version is in the log, so the instructor could have seen it. It gets the override.</item>
-/// <item>The latest logged attempt for which the time is plausible gets the override. If there is none, the default version does.</item>
+/// <item>A logged attempt for which the time is plausible gets the override. If there is none, the default version does.</item>
 /// </list>
-/// <para>The result's <see cref="OverrideScope"/> says how certain this is. Later, <see cref="CandidateAttempts"/> checks whether the
-/// instructor must be asked. The commits of a Git clone are not attempts, and <see cref="CandidateCommits"/> deals with them.</para>
+/// <para>The result may be a guess, and <see cref="CandidateAttempts"/> later checks whether the instructor must be asked. The commits of a
+/// Git clone are not attempts, and <see cref="CandidateCommits"/> deals with them.</para>
 /// </remarks>
 internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, TimeBindings bindings, Deadline? deadline)
 {
@@ -30,9 +28,11 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
             return null;
 
         var attempts = LoggedAttemptsOf(submission, downloaded);
+        // The scope Sources marks the result as certain.
         if (FindClaimedByOwnRow(attempts, time) is { } named)
             return new OverrideTarget(named.Hash, time, OverrideScope.Sources);
 
+        // Rule 2. A time can be bound to several hashes, as when one upload has several folders. Prefer a hash that is in the download.
         string[] boundHashes = bindings.HashesOfOverride(submission, time);
         string? hash = boundHashes.Length > 0
             ? downloaded.Concat(attempts.Select(attempt => attempt.Hash)).FirstOrDefault(boundHashes.Contains)
@@ -40,6 +40,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         if (hash is null)
             return null;
 
+        // Both scopes mark a guess. With Submission an earlier attempt may have been meant, and with Postponement a later attempt.
         var target = attempts.Find(attempt => attempt.Hash == hash);
         return new OverrideTarget(hash, time, Postpones(time, target) ? OverrideScope.Postponement : OverrideScope.Submission);
     }
@@ -52,7 +53,8 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return [.. stillDownloaded.Union(latestFirst)];
     }
 
-    // Rule 1.
+    // Rule 1. An attempt's own row is named by its LabelWithHash. The row claims the override if it repeats the time. Failing that, it does
+    // so if it says 'counts' (ChoiceOf), and the override confirms the attempt's time or makes a late attempt earlier.
     private LoggedAttempt? FindClaimedByOwnRow(List<LoggedAttempt> attempts, Moment time) =>
         attempts.Find(attempt => decisions.TimeOf(attempt.LabelWithHash) == time)
         ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LabelWithHash) is not null && ConfirmsOrReducesLateness(time, attempt));
@@ -65,11 +67,11 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         if (withoutOverride.Exists(attempt => attempt.Hash == defaultHash))
             return null;
 
-        return withoutOverride.Find(attempt => Fits(time, attempt))?.Hash;
+        return withoutOverride.Find(attempt => IsPlausible(time, attempt))?.Hash;
     }
 
     // Whether the instructor could plausibly have entered this time for this attempt.
-    private bool Fits(Moment time, LoggedAttempt attempt)
+    private bool IsPlausible(Moment time, LoggedAttempt attempt)
     {
         // Canvas exports no times, but marks the late attempts. Only those need an override.
         if (attempt.IsLate is { } isMarkedLate)
@@ -84,18 +86,19 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
 
     private bool ConfirmsOrReducesLateness(Moment time, LoggedAttempt attempt)
     {
+        // At is the submission time in the log. It is null if the time was unknown or in doubt.
         if (attempt.At is null)
             return false;
 
-        var logged = InZone(attempt.At);
+        var logged = InstantOf(attempt.At);
         bool isLate = deadline?.DaysLate(logged) > 0;
-        return InZone(time) == logged || (isLate && InZone(time) < logged);
+        return InstantOf(time) == logged || (isLate && InstantOf(time) < logged);
     }
 
     // Whether the override is later than the attempt's logged time, which suggests that it may be meant for a later attempt. The log has no
     // seconds, so the difference must be at least a minute.
     private bool Postpones(Moment time, LoggedAttempt? attempt) =>
-        attempt?.At is { } logged && InZone(logged).AddMinutes(1) <= InZone(time);
+        attempt?.At is { } logged && InstantOf(logged).AddMinutes(1) <= InstantOf(time);
 
-    private DateTimeOffset InZone(Moment time) => time.ToInstant(deadline?.Zone ?? Zones.OfMachine);
+    private DateTimeOffset InstantOf(Moment time) => time.ToInstant(deadline?.Zone ?? Zones.OfMachine);
 }

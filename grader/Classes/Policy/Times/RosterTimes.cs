@@ -5,11 +5,12 @@ namespace Labs.Grader.Classes;
 /// <summary>Picks out the submission times in the roster and the grade file that refer to a downloaded version of a student's work, and not
 /// to some other upload.</summary>
 /// <remarks>
-/// <para>Each author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file (the LMS's
-/// export that receives the scores). Either file may be a grading worksheet from Moodle.</para>
-/// <para>A row has only the time of the student's latest upload when the file was exported, which may have been before or after the
-/// download. So a row is dropped if it refers to a <see cref="NewerUpload"/>, or if the student's other row shows that it refers to an
-/// older upload.</para>
+/// <para>Each author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file (the learning
+/// platform's export that receives the scores). Either file may be a grading worksheet from Moodle.</para>
+/// <para>A row has only one time (<c>HandedInAt</c>), that of the student's latest upload when the file was exported. For example, Ana
+/// uploads on Monday and on Wednesday. A worksheet from Tuesday is the roster, and a worksheet from Thursday is the grade file. If the
+/// download seems to have Monday's work, the grade file's row refers to a <see cref="NewerUpload"/>, and is dropped. Otherwise the roster's
+/// row refers to an older upload, and is dropped instead.</para>
 /// </remarks>
 internal sealed class RosterTimes
 {
@@ -49,6 +50,7 @@ internal sealed class RosterTimes
     private IEnumerable<RosterStudent> RowsAboutDownload(RosterStudent author, NewerUpload? newerUpload)
     {
         var rows = author.Rows().ToList();
+        // Downloaded is the time of the older work that the download has instead of the newer upload.
         if (newerUpload is not null) rows.RemoveAll(row => IsLater(row.HandedInAt, newerUpload.Downloaded.At));
         return rows.Where(row => !rows.Exists(other => IsAboutEarlierUpload(row, than: other)));
     }
@@ -62,8 +64,8 @@ internal sealed class RosterTimes
         if (row.IsFromMoodle && than.IsFromMoodle)
             return true;
 
-        // If only one row is Moodle's, the instructor's row may just disagree about the same upload. So the earlier time counts as another
-        // upload's only if an earlier run saw it with different sources.
+        // If only one row is Moodle's, the instructor wrote the other row, and the two may just disagree about the same upload. So the
+        // earlier time is taken for another upload's only if an earlier run saw that time with different sources.
         return (row.IsFromMoodle || than.IsFromMoodle) && _bindings.IsBoundToOtherSources(DeclaredOf(at), Hash);
     }
 
@@ -78,7 +80,7 @@ internal sealed class RosterTimes
         foreach (var row in rows)
         {
             if (row.HandedInAt is not { } at) continue;
-            // A date without a time of day adds nothing if the download has a time on that same day.
+            // A date without a time of day adds nothing if the download's own time (_version.At) is on that same day.
             bool repeatsDateOfDownload = at.IsDateOnly && at.Clock.Date == _version.At?.Clock.Date;
             if (!repeatsDateOfDownload) times.Add(new SourcedTime(at, row.Place));
         }

@@ -22,14 +22,15 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
 
     private readonly ILookup<DeclaredTime, string> _hashes = stored.ToLookup(binding => binding.Time, binding => binding.Hash);
 
-    /// <summary>When <c>times.csv</c> was last written, in UTC.</summary>
+    /// <summary>When <c>times.csv</c> was last written, in UTC; far in the past if there is no such file.</summary>
     public DateTime WrittenAt { get; private init; }
 
     /// <summary>All bindings, grouped by their times.</summary>
     public IEnumerable<TimeBinding> All => _hashes.SelectMany(hashes => hashes, (hashes, hash) => new TimeBinding(hashes.Key, hash));
 
     /// <summary>Reads the bindings of a results folder.</summary>
-    /// <remarks>Releases before 1.4.0 wrote no <c>times.csv</c>, so the bindings of such a folder are taken from its gradebook.</remarks>
+    /// <remarks>Releases of the grader before 1.4.0 wrote no <c>times.csv</c>, so the bindings of such a folder are taken from its
+    /// gradebook, the table of scores.</remarks>
     /// <param name="deadline">Used to tell day from month if a spreadsheet has reformatted the dates. Null if there is no deadline.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static TimeBindings Read(UserPath folder, Moment? deadline = null)
@@ -100,7 +101,8 @@ internal sealed record DeclaredTime(string Name, string ClockText, string Origin
     /// <summary>The origin of a time that is known only from the gradebook of an earlier release.</summary>
     public const string FromGradebook = "";
 
-    /// <summary>Drops the time zone, which may come only from the deadline, so that times are compared by their clock values.</summary>
+    /// <summary>Drops the time zone, so that times are compared by their clock values.</summary>
+    /// <remarks>The zone may merely have been taken from the deadline. The text must stay readable by <c>Moment.Parse</c>.</remarks>
     public DeclaredTime(string name, Moment at, string origin)
         : this(name, $"{at with { Zone = null }}", origin)
     {

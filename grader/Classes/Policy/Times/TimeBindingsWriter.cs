@@ -31,22 +31,25 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
 
-    // Binds an override (a time in decisions.csv) for the whole submission to the attempt that it was found to be for, which may be missing
-    // from the download. No binding is needed if a row of decisions.csv already names the sources.
+    // An override is a time in decisions.csv. If it was entered for the whole submission, bind it to the upload that it was found to be for
+    // (OverrideTarget), even if the download no longer has that upload. With the scope Sources, a row of decisions.csv already names the
+    // sources, so no binding is needed.
     private static IEnumerable<TimeBinding> BindingOfOverrideTarget(GradedSubmission row)
     {
         if (row.Submission.OverrideTarget is { Scope: not OverrideScope.Sources } target)
             yield return new TimeBinding(new DeclaredTime(row.Submission.Name, target.At, DeclaredTime.FromDecision), target.Hash);
     }
 
-    // Binds the times of the downloaded versions, skipping work that is only known from earlier runs (Recorded). A time that is already
-    // bound keeps its sources, and a new time is bound to the version's. The roster times of the version that counts (row.Lateness) are
-    // included, because they may come from a teammate who handed in the same sources.
+    // Binds the times of the uploads and folders that may count (HandedIn), except those that come from the records of earlier runs.
     private IEnumerable<TimeBinding> BindingsOfVersions(GradedSubmission row) =>
         from version in row.HandedIn
         where version.PastRecord is null
         let times = version.Lateness.Times
+        // Declared has the override if there is one, and DeclaredInRoster has the roster's times even then. The roster's times of the
+        // version that counts (row.Lateness) are added, because they may come from a teammate who handed in the same sources.
         from time in times.Declared.Union(times.DeclaredInRoster).Union(row.Lateness.Times.DeclaredInRoster)
+        // A time that is already bound keeps its sources. Only a new time is bound to this version's hash, which is empty if its sources
+        // were not read.
         from hash in stored.HashesOf(time).DefaultIfEmpty(version.LoadSources().Hash)
         where hash.Length > 0
         select new TimeBinding(time, hash);

@@ -3,11 +3,12 @@ namespace Labs.Grader.Classes;
 /// <summary>Turns a missing or doubtful submission time, or a doubtful extension, into a question for the instructor, so that the grader
 /// never has to guess a late penalty.</summary>
 /// <remarks>
-/// <para>The <i>time that counts</i> is the first of <see cref="VersionTimes.All"/>. Conflicting evidence usually raises a question only if
-/// it would lead to a different score. The checks run in order, and only the first problem is reported, together with a fix. The usual fix
-/// is an <i>override</i>: a time entered in <c>decisions.csv</c>, which replaces all other evidence.</para>
-/// <para>Canvas exports no times, only a late mark. <c>version.IsLate</c> is that mark, and is null on other platforms. An <i>unread</i>
-/// cell is a cell of the roster that may hold a time or an extension, but was not read as one.</para>
+/// <para>A version (an upload, a folder or a commit) can have times from the roster, the download, and Git. <c>times.All</c> lists them,
+/// and the first is the <i>time that counts</i>. Conflicting evidence usually raises a question only if it would lead to a different score.
+/// The checks run in order, and only the first problem is reported, together with a fix. The usual fix is an <i>override</i>: a time
+/// entered in <c>decisions.csv</c>, which replaces all other evidence.</para>
+/// <para>The learning platform Canvas exports no times, only a late mark. <c>version.IsLate</c> is that mark, and is null on other
+/// platforms. If you add a question, keep <see cref="ScoreUpperBound"/> in step.</para>
 /// </remarks>
 /// <param name="name">The submission's name.</param>
 /// <param name="classDeadline">The class's deadline, including any penalty-free late days that the student spends on this lab.</param>
@@ -34,10 +35,11 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.IsLate == false)
             return null;
 
+        // An "unread" cell is a cell of the roster that may hold a time, but was not read as one. It brings its own Problem and Fix texts.
         var unread = times.RosterRows.SelectMany(row => row.UnreadTimes).FirstOrDefault();
         string fix = unread is null ? EnterTimeFix : $"{EnterTimeFix}; or {unread.Fix}";
 
-        // The submission has an override, but it was for an upload that this one has replaced.
+        // The submission has an override, but that was entered for an earlier upload, which this upload has replaced.
         if (version.OverrideRows.OfReplaced is { } old)
             return Ask($"has changed since its time {old} was read from the {DeclaredTime.FromDecision}", $"keep the old row, and {fix}");
 
@@ -45,7 +47,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return Ask("is marked as late, but the time is unknown", fix);
 
         if (version.Uploads is [{ UnreadTime: { } text }, ..])
-            return Question($"{name}'s submission time '{text}' can't be read", fix);
+            return AskForTime($"{name}'s submission time '{text}' can't be read", fix);
 
         if (unread is not null)
             return Ask($"has no known time, but {unread.Problem}", fix);
@@ -53,7 +55,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.Git is not null)
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
 
-        // Work from an earlier download (Recorded) is exempt: without a time, it counts only if the instructor chooses it anyway.
+        // Work from an earlier download (PastRecord) is exempt: without a time, it counts only if the instructor chooses it anyway.
         return othersHaveTimes && version.PastRecord is null ? Ask("has no known time, although most submissions have one", fix) : null;
     }
 
@@ -64,18 +66,20 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (times.BoundToOtherSources is { } old)
         {
             string fix = $"{EnterTimeFix}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
+            // The Origin is either the roster or an override (FromDecision).
             if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
+            // The override was entered for a whole Git clone, so it doesn't say which commit it is for.
             if (times.Override.CommitWithCloneOverride is not null)
                 fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Override.RowToAsk}";
             return Ask($"has changed since its time {old.ClockText} was read from the {old.Origin}", fix);
         }
 
-        if (Contradiction(at) is { } problem)
-            return Question(problem, EnterTimeFix);
+        if (DescribeContradiction(at) is { } problem)
+            return AskForTime(problem, EnterTimeFix);
 
         return DescribeConflictingMark(at) is { } mark
-            ? Question($"{name}'s submission time is {times.All[0]}, but {mark}", EnterTimeFix)
+            ? AskForTime($"{name}'s submission time is {times.All[0]}, but {mark}", EnterTimeFix)
             : null;
     }
 
@@ -84,9 +88,10 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     /// <param name="team">The roster rows of everyone who shares the score.</param>
     public OpenQuestion? AboutExtensions(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
     {
+        // First look for a cell that may grant an extension, but could not be read with certainty.
         var unread = team.SelectMany(row => row.UnreadExtensions).FirstOrDefault(cell => CouldHelp(cell.Value, at));
         if (unread is not null)
-            return new OpenQuestion(QuestionKind.Score, $"{name} is late, but {unread.Problem}", unread.Fix, []);
+            return new OpenQuestion(QuestionKind.Score, $"{name} is late, but {unread.Problem}", unread.Fix, DecisionRowNames: []);
 
         // Skip Moodle's rows. They list a due date for every student, extended or not, and Moodle's late marks are checked separately.
         foreach (var row in team.Where(row => !row.IsFromMoodle))
@@ -96,7 +101,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
                 if (DescribeSuspiciousEnd(extension, at) is not { } end) continue;
                 string problem = $"{name} is late, and {row.Place} has an extension {extension}, which ends {end} the deadline";
                 return new OpenQuestion(
-                    QuestionKind.Score, problem, "correct the date in the roster, or write the extension as a number of days", []);
+                    QuestionKind.Score, problem, "correct the date in the roster, or write the extension as a number of days",
+                    DecisionRowNames: []);
             }
         }
 
@@ -112,22 +118,24 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (AboutExtensions(at, team) is not null)
             return Score;
 
+        // The only evidence is a commit's date, and the Git history suggests one other time, as after a rebase. Take the better of the two.
         if (times.DoubtAboutCommit is { } doubt)
             return Math.Max(ScoreAfterPenalty, teamDeadline.ScoreAfterPenalty(Score, doubt.At));
 
         return AboutTime(at) is null ? ScoreAfterPenalty : Score;
     }
 
-    private OpenQuestion Ask(string problem, string fix) => Question($"{name} {problem}", fix);
+    // Like AskForTime, but begins the sentence with the submission's name.
+    private OpenQuestion Ask(string problem, string fix) => AskForTime($"{name} {problem}", fix);
 
-    // The question adds a row to decisions.csv in which the instructor can enter the time.
-    private OpenQuestion Question(string sentence, string fix) =>
+    // The question adds a row (RowToAsk) to decisions.csv, in which the instructor can enter the time.
+    private OpenQuestion AskForTime(string sentence, string fix) =>
         new(QuestionKind.Score, sentence, fix, [times.Override.RowToAsk]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreAfterPenalty(Score, other) != ScoreAfterPenalty;
 
     // Describes other evidence that would change the score, or a time that is implausible. Returns null if there is neither.
-    private string? Contradiction(DateTimeOffset at)
+    private string? DescribeContradiction(DateTimeOffset at)
     {
         var first = times.All[0];
         if (times.All.FirstOrDefault(time => ChangesScore(time.At.ToInstant(classDeadline.Zone))) is { } other)
@@ -138,10 +146,12 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (first.At.IsDateOnly && ChangesScore(startOfDay.ToInstant(classDeadline.Zone)))
             return $"{name} has only a date ({first.Source}), but the penalty depends on the time of day";
 
-        // Only times from the roster or an override are checked for typos. An override may be long after the deadline, because entering one
-        // is how the instructor confirms that the work really was that late.
+        // A date long after the deadline is accepted in an override, because entering one is how the instructor confirms that the work
+        // really was that late.
         bool isLongBefore = classDeadline.End - at > DistanceMax;
         bool isLongAfter = at - classDeadline.End > DistanceMax && times.Override.Time is null;
+        // Only a time from the roster or an override can be a typo. Declared lists these, except for an override that names the exact
+        // sources (IsTiedToSources).
         if ((times.Declared.Any() || times.Override.IsTiedToSources) && (isLongBefore || isLongAfter))
             return $"{name}'s submission time is {first}, which is more than {DistanceMax.Days} days from the deadline";
 
@@ -161,7 +171,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.IsLate == false && CostsPoints)
             return "Canvas doesn't mark it as late";
 
-        // The remaining checks apply only to the latest attempt.
+        // Skip earlier uploads and other commits, because the remaining checks apply only to the latest upload.
         if (version.AttemptsAgo > 0 || version.IsCommitNotCheckedOut)
             return null;
 
@@ -182,8 +192,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         return isClearlyOnTime || DelayChangesScore(lateMark) ? $"Moodle says '{lateMark}'" : null;
     }
 
-    // Whether the delay that Moodle's mark states would give another score. Moodle may count the delay from the class's deadline or from
-    // the end of an extension, so both interpretations must disagree with our score.
+    // Whether the delay in Moodle's mark, such as "1 day 10 hours late", would give another score. SumIn parses it as a duration. Moodle
+    // may count the delay from the class's deadline or from the end of an extension, so both interpretations must disagree with our score.
     private bool DelayChangesScore(string lateMark) =>
         Extension.SumIn(lateMark) is { } delay && ChangesScore(classDeadline.End + delay) && ChangesScore(teamDeadline.End + delay);
 

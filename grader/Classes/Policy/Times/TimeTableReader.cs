@@ -20,7 +20,7 @@ internal static class TimeTableReader
     /// <exception cref="InputException">The header is missing, or a time can't be read.</exception>
     public static List<TimedRow> Read(UserPath path, Moment? deadline, bool needsTimes)
     {
-        // An empty file needs no error here, because a batch refuses such a file before it reads its records.
+        // An empty file is damaged, but needs no error here, because a grading run rejects such a file before it reads these tables.
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return [];
         var table = Table.Read(path);
         int firstLine = table.Rows.FirstOrDefault(row => !row.IsBlank)?.Line ?? 1;
@@ -42,8 +42,8 @@ internal static class TimeTableReader
     }
 
     /// <summary>Reads the times from a results folder's gradebook, which is the only place where early releases kept them.</summary>
-    /// <remarks>Damage is not an error, because the batch is about to replace the gradebook: an unreadable time becomes null, and an
-    /// unreadable file has no rows. Only an error about the file's encoding is passed on.</remarks>
+    /// <remarks>Damage is not an error, because the run is about to replace the gradebook: an unreadable time becomes null, and an
+    /// unreadable file has no rows. Only an error about the file's encoding is passed on, because such a file is intact.</remarks>
     public static List<TimedRow> ReadGradebook(UserPath folder, Moment? deadline)
     {
         var path = folder.Combine(ResultsLayout.GradebookName);
@@ -75,6 +75,6 @@ internal sealed record TimedRow(NamedColumns Columns, TableRow Row, Moment? At)
     /// <summary>The hash of the sources that the row is about.</summary>
     public string Hash => Text("submission_hash");
 
-    /// <inheritdoc cref="NamedColumns.UnescapedCell"/>
+    /// <summary>Returns a cell without the apostrophe that guards formula-like text; empty if the column is missing.</summary>
     public string Text(string column) => Columns.UnescapedCell(Row, column);
 }

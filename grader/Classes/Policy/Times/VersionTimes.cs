@@ -7,10 +7,10 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>An <i>override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
 /// (<see cref="TimeOverride"/>).</para>
-/// <para>Without an override, the order is: the roster's time, the time in the download, the time in the platform's receipt, and the
-/// commit's date. Times that the same sources had in earlier runs are listed, too. If any listed time would give a different score than the
-/// first, <see cref="TimeDoubts"/> asks the instructor. For example, each late day costs points, the roster says 23:50, and the download
-/// 00:10. With a deadline at midnight, that raises a question. With a deadline at noon, 23:50 counts.</para>
+/// <para>Without an override, the order is: the roster's time, the time in the download of the submissions, the time in the platform's
+/// receipt, and the commit's date. Times that the same sources had in earlier runs are listed, too. If any listed time would give a
+/// different score than the first, <see cref="TimeDoubts"/> asks the instructor. For example, if the roster says 23:50 and the download
+/// 00:10, a deadline at midnight raises a question. If both times give the same penalty, 23:50 simply counts.</para>
 /// <para>Overrides and the roster's times are <i>declared</i> times: unlike the others, they don't automatically change when the student's
 /// sources do. So that new work can't inherit an old time, <see cref="TimeBindings"/> <i>binds</i> each declared time to the hash of the
 /// sources that it was first seen with.</para>
@@ -34,7 +34,7 @@ internal sealed class VersionTimes(
     public IReadOnlyList<SourcedTime> All =>
         field ??= Override.Time is { } at ? [new SourcedTime(at, Override.Place)] : ListEvidence();
 
-    /// <inheritdoc cref="RosterTimes.Rows"/>
+    /// <summary>The authors' rows in the roster and in the platform's grade file, except those about an older or a newer upload.</summary>
     public IReadOnlyList<RosterStudent> RosterRows => _roster.Rows;
 
     /// <summary>Whether the roster has a time for the version's authors.</summary>
@@ -53,6 +53,7 @@ internal sealed class VersionTimes(
             if (hasFixedSources)
                 return [];
 
+            // IsOfUpload is true for any override except one that was entered for a specific commit.
             return Override is { IsOfUpload: true, Row: { } row, Time: { } at }
                 ? [new DeclaredTime(row, at, DeclaredTime.FromDecision)]
                 : DeclaredInRoster;
@@ -72,15 +73,16 @@ internal sealed class VersionTimes(
     {
         get
         {
-            // If the version has its own evidence, TimeDoubts checks the roster's time against that. But an override for the upload hides
-            // all other evidence, so then only the binding can reveal that the sources have changed.
+            // A stale time from the roster needs no binding to be noticed if the version has evidence of its own, because TimeDoubts
+            // compares the two. An override for the upload hides that evidence, so then only the binding can reveal that the sources have
+            // changed.
             bool onlyBindingCanTell = Override.IsOfUpload || !HasOwnEvidence;
             return onlyBindingCanTell ? Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash)) : null;
         }
     }
 
-    // Whether there is evidence that changes together with the sources: a time in the download, Canvas reporting the work as on time
-    // (IsLate is null on other platforms), or a commit's date or override.
+    // Whether there is evidence that changes together with the sources: a time in the download (At), Canvas reporting the work as on time
+    // (IsLate is null on other platforms), a commit's date, or an override for that very commit.
     private bool HasOwnEvidence =>
         version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Override.Scope == OverrideScope.Commit;
 
@@ -89,9 +91,11 @@ internal sealed class VersionTimes(
     {
         get
         {
+            // The download's time or late mark, or an override for the upload, makes the commit's date irrelevant.
             if (version.IsTimedByDownload || Override.IsOfUpload)
                 return null;
 
+            // Git is null outside a clone, and reading its Value runs Git. At is the date of the earliest commit that has these sources.
             if (version.Git?.Value is not { At: { } committedAt } clone)
                 return null;
 
@@ -109,6 +113,7 @@ internal sealed class VersionTimes(
         if (version.At is { } downloaded)
             times.Add(new SourcedTime(downloaded, version.PastRecord is null ? "the download" : "an earlier download"));
 
+        // The platform Blackboard adds a receipt file with the time to each upload.
         if (version.Uploads is [{ ReceiptAt: { } receipt }, ..])
             times.Add(new SourcedTime(receipt, "its receipt"));
 
@@ -131,6 +136,7 @@ internal sealed class VersionTimes(
         if (!RosterRows.Any(row => row.IsFromMoodle) || _roster.Times is not [var latest, ..])
             return [];
 
+        // A team's times are bound under its first author's login. They are stored without a zone, so compare wall-clock times (Clock).
         return bindings.RosterTimesOf(authors[0].Login, version.Hash)
             .Where(at => at.Clock < latest.At.Clock)
             .Select(at => new SourcedTime(at, RosterTimes.EarlierWorksheet));

@@ -13,13 +13,16 @@ internal static class BestVersion
     /// <summary>Grades the versions that could be the best, and returns the best one with its rivals.</summary>
     public static VersionSelection GradeAndChoose(VersionSearch search)
     {
+        // The search begins with the least late versions, and skips those whose penalty keeps them from winning. "tried" has the rest. The
+        // instructor has not chosen a version that would have to be beaten.
         var (best, tried) = search.GradeContenders(chosen: null);
-        // Without a result, as in a dry run, there is nothing to compare yet.
+        // RecallPoints grades nothing, and returns null without a result, as in a dry run. There is then nothing to compare yet. LateDays
+        // are the penalty-free days that the student spends on this lab.
         if (best.RecallPoints(search.LateDays) is not { } points)
             return new VersionSelection(best, Rivals: []);
 
         // Another version may still beat the best one if it can't be opened, has no result, has an unclear time, or counts only when the
-        // instructor says so.
+        // instructor says so. GradeForWinners returns the versions that beat the given points, or still could.
         var rivals = search.GradeForWinners(tried.Except([best]), points);
         bool ignoresUngradedCommits = GradeToSeeIfLimitIsHarmless(search.Versions.Latest, points);
         if (ignoresUngradedCommits)
@@ -28,12 +31,12 @@ internal static class BestVersion
         return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new VersionSelection(best, rivals);
     }
 
-    // Only a limited number of commits are graded (VersionResults.CommitsMax), and a commit beyond the limit that could still win is
-    // normally a rival. Returns true in the two situations in which such commits are not worth a question.
+    // Only a limited number of commits are graded, and a commit beyond the limit that could still win is normally a rival. Returns true in
+    // the two situations in which such commits are not worth a question. "latest" is the latest upload, or the checked-out commit.
     private static bool GradeToSeeIfLimitIsHarmless(WorkVersion latest, decimal bestPoints)
     {
-        // If the latest work is on time, there is no penalty to avoid. The limit was then reached only because of a long extension, each
-        // day of which can add a competing commit.
+        // If the latest work is on time (0 days late), no earlier commit is needed to avoid a penalty. The limit was then reached only
+        // because of a long extension: the last commit of each day after the class's deadline competes, even if that day costs nothing.
         if (bestPoints > 0)
             return latest.Lateness.Days == 0;
 
@@ -45,13 +48,16 @@ internal static class BestVersion
     // uploads and the unmerged branches, and then the last few commits. Any of them that could get points becomes a rival.
     private static VersionSelection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
     {
+        // GradeBranches and GradeEarlier each grade a few commits, and return them whatever they get. HandedIn has the uploads and folders.
         var onBranches = search.GradeBranches(points: 0);
         var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
         if (rivals.Count > 0)
             return new VersionSelection(best, rivals);
 
         var earlier = search.GradeEarlier(points: 0);
-        return new VersionSelection(best,
-            search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
+        return new VersionSelection(best, Rivals: search.GradeForWinners(earlier, points: 0))
+        {
+            Tried = [.. tried.Union(onBranches).Union(earlier)]
+        };
     }
 }
