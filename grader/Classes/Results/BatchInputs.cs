@@ -39,8 +39,8 @@ internal static class BatchInputs
     {
         string[] names = [Decisions.FileName, ResultsLayout.Adjustments, .. files.Select(file => file.RelativeTo(folder))];
         var columnInputs = gradeFile is null ? [] : InputsOfColumns(folder, gradeFile);
-        // The grade file may double as the roster, and so be among the files. It is still compared only by columns, unless the roster is
-        // another sheet of the same workbook.
+        // The grade file may double as the roster, and so be among the files. It is then compared only by its columns. But if the roster is
+        // another sheet of the same workbook (Columns is null), the file is also compared as a whole.
         string[] comparedOnlyByColumns = gradeFile?.Columns is null ? [] : [gradeFile.Path.RelativeTo(folder)];
         var fileInputs = names.Except(comparedOnlyByColumns)
             .Select(name => new Input(name, HashOfFile(folder, name) ?? "", Column: ""));
@@ -79,6 +79,7 @@ internal static class BatchInputs
 
     private static List<Input> Read(UserPath path)
     {
+        // The header is the first row with a cell 'hash'. UnescapedCell undoes the EscapeFormula in Input.Cells.
         if (NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) is not { } columns) return [];
         return [.. columns.Rows.Select(InputIn)];
 
@@ -107,6 +108,7 @@ internal static class BatchInputs
         if (GradeSheet.Recognize(Table.Read(gradeFile)) is not { } sheet) return inputs;
 
         string[] headings = [.. inputs.Select(input => input.Column)];
+        // Releases before 1.18.0 wrote no row for the other columns ('**' or '*'), and hashed different text.
         bool hasOldFormat = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
         if (hasOldFormat)
             return inputs.Where(input => input.Hash != HashOf(FormerGradeFileCells.In(sheet, input.Column)));
@@ -115,7 +117,8 @@ internal static class BatchInputs
         return inputs.Where((input, row) => !input.IsPassedOver && input.Hash != HashOfRow(cells, headings, row));
     }
 
-    // Computes the hash for one of the grade file's rows in inputs.csv. 'headings' has the 'column' cells of all those rows.
+    // Computes the hash for one of the grade file's rows in inputs.csv. 'headings' has the 'column' cells of all those rows. The cases are
+    // the last row ('**'), the first row (the column that got the scores), and any other column. 'Former' means release 1.18.0.
     private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
     {
         GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.LinesOfOtherColumns(headings)),
@@ -123,18 +126,20 @@ internal static class BatchInputs
         var read => HashOf(cells.LinesOfColumn(read)),
     };
 
-    // Of the decisions and adjustments, only what the instructor has filled in is hashed, and of lab.json, only the points and parts. Any
-    // other file is hashed byte for byte. Returns null for a missing file, which can't be compared.
+    // Returns the hash of a whole file, or null if a missing or empty file can't be compared. What is hashed depends on the file:
+    // - decisions.csv and the adjustments: only what the instructor has filled in;
+    // - lab.json: only the points and the parts;
+    // - any other file: every byte.
     private static string? HashOfFile(UserPath folder, string name)
     {
         var file = folder.Combine(name);
         return name switch
         {
-            Decisions.FileName => HashOf(Decisions.ReadToCompare(folder).All.SelectMany(RowsOf)),
+            Decisions.FileName => HashOf(Decisions.ReadToCompare(folder).All.SelectMany(LinesToHashOf)),
             ResultsLayout.Adjustments => HashOf(AdjustmentFile.ReadFromFolder(folder).Rows
                 .Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when IsMissingOrEmpty(file) => null,
-            _ when Path.GetFileName(name) == Lab.FileName => HashOf(PointsIn(Lab.Load(file))),
+            _ when Path.GetFileName(name) == Lab.FileName => HashOf(PointsAndPartsOf(Lab.Load(file))),
             _ => HashOf(File.ReadAllBytes(file)),
         };
     }
@@ -146,10 +151,10 @@ internal static class BatchInputs
     private static string HashOf(byte[] content) => SourceHash.Of([new SourceFile("", content)]);
 
     // Repeating a row in decisions.csv confirms a choice, so the number of rows must affect the hash.
-    private static IEnumerable<string> RowsOf(Decision decision) =>
+    private static IEnumerable<string> LinesToHashOf(Decision decision) =>
         Enumerable.Repeat($"{decision.Submission}|{decision.StudentCell}|{decision.At}", decision.ChoiceRows);
 
-    private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
+    private static IEnumerable<string> PointsAndPartsOf(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);
 
     /// <summary>A row of <c>inputs.csv</c>. <paramref name="Line"/> is its line number, or 0 if it wasn't read from the file.</summary>
@@ -160,6 +165,7 @@ internal static class BatchInputs
         // Whether the row is for a column that the batch ignored.
         public bool IsPassedOver => !IsWholeFile && Hash.Length == 0;
 
+        // EscapeFormula keeps a spreadsheet from taking a cell for a formula.
         public string[] Cells => [CsvFile.EscapeFormula(Name), Hash, CsvFile.EscapeFormula(Column)];
     }
 }

@@ -14,8 +14,9 @@ namespace Labs.Grader.Classes;
 /// <param name="Seeds">Either <c>seed</c> and the base seed, or <c>secret seed set</c> and the id of that set.</param>
 /// <param name="Trials">The number of trials of each scenario, or <c>own</c> if each scenario uses its own number.</param>
 /// <param name="Scenarios">The number of scenarios, and a hash of them and their numbers of trials.</param>
-/// <param name="References">What replaces the student's code for the labs that this lab builds on, separated by commas: <c>model:LAB</c>
-/// for each model, the name of each lab whose reference solution is used, and last the hash of those solutions, which may be empty.</param>
+/// <param name="References">What replaces the student's code for the earlier labs that this lab builds on, separated by commas. First comes
+/// <c>model:LAB</c> for each lab that a <i>model</i> (a test double) replaces. Then come the labs whose reference solutions are used, and
+/// last the hash of those solutions, which may be empty.</param>
 /// <param name="Limit">A trial's time limit in seconds; empty before release 1.1.0.</param>
 /// <param name="Code">The hash of the suite without its points, which stays the same if only points change; empty before release
 /// 1.2.0.</param>
@@ -26,7 +27,7 @@ internal sealed partial record BatchSettings(
     public ulong BaseSeed => Testing.Seeds.Parse(Seeds.Split(' ')[^1]);
 
     // The names in References, without the hash at the end. Release 1.0.0 wrote no such hash.
-    private string ReferenceLabs => ReferenceHash().Replace(References, "").Trim(',');
+    private string ReferenceLabs => TrailingHash().Replace(References, "").Trim(',');
 
     private IEnumerable<string> Models => References.Split(',').Where(name => name.StartsWith(ModelOf(""), StringComparison.Ordinal));
 
@@ -36,12 +37,12 @@ internal sealed partial record BatchSettings(
     /// <summary>Parses a line of <c>batch.txt</c> from any release; returns null if it is malformed.</summary>
     public static BatchSettings? Parse(string line)
     {
-        var match = Form().Match(line.TrimEnd('\r'));
+        var match = LinePattern().Match(line.TrimEnd('\r'));
         string Part(string name) => match.Groups[name].Value;
         return match.Success
             ? new(
                 Part("lab"), Part("suite"), Part("release"), Part("seeds"), Part("trials"),
-                Part("scenarios"), Part("with"), Part("limit"), Part("code"))
+                Part("scenarios"), References: Part("with"), Part("limit"), Part("code"))
             : null;
     }
 
@@ -50,8 +51,8 @@ internal sealed partial record BatchSettings(
 
     /// <summary>Describes, for an error message, the option that makes results with earlier settings incompatible with these; returns null
     /// if they are compatible.</summary>
-    /// <remarks>A different release or suite is not reported here. It changes the hashes of the scenarios and reference solutions even if
-    /// the options are the same, so the last three comparisons are skipped in that case.</remarks>
+    /// <remarks>A different release or suite is not reported here; the caller checks those in other ways. Either can change the hashes of
+    /// the scenarios and reference solutions although the options are the same, so the last three comparisons are then skipped.</remarks>
     public string? DifferenceFrom(BatchSettings earlier) =>
         Lab != earlier.Lab ? "another lab"
         : Seeds != earlier.Seeds ? "other seeds (--seed, --seed-secret)"
@@ -74,8 +75,8 @@ internal sealed partial record BatchSettings(
         + @" trials (?<trials>\S+) scenarios (?<scenarios>[0-9]+ \S+) with ?(?<with>\S*)( limit (?<limit>\S+))?( code (?<code>\S+))?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Form();
+    private static partial Regex LinePattern();
 
     [GeneratedRegex("[0-9a-f]{64}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex ReferenceHash();
+    private static partial Regex TrailingHash();
 }

@@ -2,9 +2,13 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Chooses the file name under which each report is uploaded to Canvas, so that it reaches the right students and nobody
 /// else.</summary>
-/// <remarks>Canvas accepts an archive of files that are named exactly like those in its download of the submissions. It attaches each file,
-/// as a comment, to the account or group that uploaded the original. That is not always who gets the points, for example if a student
-/// uploaded someone else's work. If no name is safe, the report is left out, and the instructor must send it.</remarks>
+/// <remarks>
+/// <para>Canvas accepts an archive of files that are named exactly like those in its download of the submissions. It attaches each file, as
+/// a comment, to the account or group that uploaded the original. That is not always who gets the points, for example if a student uploaded
+/// someone else's work. If no name is safe, the report is left out, and the instructor must send it.</para>
+/// <para>A name such as <c>riveraana_11_2210_lab.zip</c> consists of the student's or group's name (<c>Author</c>), an account id
+/// (<c>AuthorId</c>), the file's id (<c>Number</c>), and the original name (<c>FileName</c>).</para>
+/// </remarks>
 /// <param name="rows">The submissions that have a report.</param>
 internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roster roster)
 {
@@ -47,16 +51,19 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
     // Lists the submission's authors who would get a comment on the file. The list is empty if anybody else would get the comment, too.
     private List<GradeRecipient> RecipientsOf(GradedSubmission row, CanvasFileName file)
     {
-        var students = row.Grades.Select(grade => grade.Recipient).ToList();
-        // The file's name doesn't say whether a student or a group uploaded it. Look for a group only if no student has that name.
+        var authors = row.Grades.Select(grade => grade.Recipient).ToList();
+        // The file's name doesn't say whether a student or a group uploaded it. Look for a group only if no student has that name. The id
+        // is removed so that the roster is searched by the name alone.
         bool isNotStudentName = roster.Index.Find(file.Person with { Ids = [] }).Candidates.Count == 0;
         var group = isNotStudentName ? roster.MembersOfGroup(file.Author) : [];
-        if (group.Count == 0) return students.FindAll(student => IsUploader(student, file));
+        if (group.Count == 0) return authors.FindAll(student => IsUploader(student, file));
 
-        var members = students.FindAll(student => group.Any(member => member.Login == student.Member?.Login));
+        // Every member of the group sees the comment, so all of them must be authors. Member is a student's entry in the roster.
+        var members = authors.FindAll(student => group.Any(member => member.Login == student.Member?.Login));
         return members.Count == group.Count ? members : [];
     }
 
+    // Compares the Canvas ids if the student's id is known. Otherwise the file's author must match this student in the roster beyond doubt.
     private bool IsUploader(GradeRecipient student, CanvasFileName file)
     {
         if (student.Person.IdOf(IdKind.Canvas) is { } id) return id == file.AuthorId;

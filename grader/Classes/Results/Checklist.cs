@@ -12,7 +12,7 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     /// <summary>Remarks for the end of the list, such as where the scores go and what the grader can't know.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>A message about the trials that neither passed nor failed because they were not checked; empty if there are none.</summary>
+    /// <summary>A message about the trials that ended without a verdict, for example at a size limit; empty if there are none.</summary>
     public IReadOnlyList<string> NotChecked { get; } = [.. DescribeNotChecked([.. rows.Where(row => row.Result?.NotChecked > 0)])];
 
     /// <summary>The students by reason, the most important reason first. Students share a line if their scores have the same
@@ -21,9 +21,9 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     [
         .. from grade in rows.SelectMany(row => row.Grades).Concat(others)
            where grade.ReviewReason is not null
-           group grade by grade.ReviewReason! into same
-           orderby Array.IndexOf(ReviewReasons.All, same.Key)
-           select new Group($"{same.Key} ({same.Count()})", [.. same.GroupBy(grade => grade.Arithmetic).Select(LineOf)]),
+           group grade by grade.ReviewReason! into sameReason
+           orderby Array.IndexOf(ReviewReasons.All, sameReason.Key)
+           select new Group($"{sameReason.Key} ({sameReason.Count()})", [.. sameReason.GroupBy(grade => grade.Arithmetic).Select(LineOf)]),
     ];
 
     /// <summary>Formats the list as lines for a terminal.</summary>
@@ -37,6 +37,7 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     private static IEnumerable<string> DescribeNotChecked(GradedSubmission[] affected)
     {
         var names = affected.OrderByDescending(row => row.Result!.NotChecked).Select(row => $"{row.Names} ({row.Result!.NotChecked:N0})");
+        // Gives one sentence, with the total number of such trials and then the names, or none if nobody is affected.
         return NameList.SentenceIfAny(StatusNotes.NotChecked(affected.Sum(row => row.Result!.NotChecked)), names)
             .Select(note => $"{note} Such a trial has neither passed nor failed. If it makes a scenario inconclusive, that scenario gives no points.");
     }

@@ -6,8 +6,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Tells the instructor whose sources or final scores have changed since the last run, by comparing the old and the new
 /// gradebook.</summary>
-/// <remarks>It works on the text of the CSV files, and can also compare two tables of the term's totals. A column that a table lacks reads
-/// as empty.</remarks>
+/// <remarks>A <i>gradebook</i> is the CSV file with a row for each student of a lab. This class works on the text of such files, and can
+/// also compare two tables of the term's totals. A column that a table lacks reads as empty. A typical message is "ana resubmitted, and
+/// previously had 20 points. Now: 24 = 30 - 6 (2 days late)."</remarks>
 internal static class ClassChanges
 {
     // The rows of the two tables are matched by the first of these cells that isn't empty.
@@ -17,8 +18,8 @@ internal static class ClassChanges
     /// <param name="before">The text of the previous table; null on the first run, when no changes are reported.</param>
     /// <param name="now">The text of the new table.</param>
     /// <param name="scores">The heading of the column with the scores.</param>
-    /// <param name="known">The names of the submissions whose graded sources an earlier run had already seen. If their sources differ, the
-    /// student hasn't resubmitted; another of the known versions counts.</param>
+    /// <param name="known">The names of the submissions whose counted sources an earlier run had already seen. If such a submission's hash
+    /// has changed, the student hasn't resubmitted: another of the old uploads or commits now counts.</param>
     public static IEnumerable<string> Between(string? before, string now, string scores = "final_score", IReadOnlySet<string>? known = null)
     {
         if (before is null) yield break;
@@ -45,7 +46,7 @@ internal static class ClassChanges
         select current.Submission;
 
     // Returns the words that follow the student's name, or null if nothing worth reporting has changed.
-    private static string? DescribeChange(Line previous, Line current, bool isKnown)
+    private static string? DescribeChange(StudentRow previous, StudentRow current, bool isKnown)
     {
         if (previous.Sources != current.Sources && previous.Sources.Length > 0 && current.Sources.Length > 0)
             return isKnown ? $"had {previous.Points} with another version" : $"resubmitted, and previously had {previous.Points}";
@@ -54,12 +55,13 @@ internal static class ClassChanges
         return current.Better > previous.Better ? "has work that would get more points" : null;
     }
 
-    private static IEnumerable<Line> Read(string gradebook, string scores)
+    private static IEnumerable<StudentRow> Read(string gradebook, string scores)
     {
         NamedColumns? columns = null;
         try
         {
-            columns = NamedColumns.Find(Table.Parse("", Encoding.UTF8.GetBytes(gradebook)), head => head.IndexOf(scores) is not null);
+            // The header is the first row that has the scores' heading. Without such a row, the result is null.
+            columns = NamedColumns.Find(Table.Parse(name: "", Encoding.UTF8.GetBytes(gradebook)), head => head.IndexOf(scores) is not null);
         }
         catch (InputException)
         {
@@ -70,11 +72,15 @@ internal static class ClassChanges
         // Skip the rows with neither a login nor a score, such as that of a submission whose author is unknown.
         foreach (var row in columns.Rows.Where(row => columns.Cell(row, "login").Length + columns.Cell(row, scores).Length > 0))
         {
+            // UnescapedCell removes the apostrophe that the grader puts before any text that a spreadsheet would take for a formula.
             string name = NameColumns.Select(column => columns.UnescapedCell(row, column)).FirstOrDefault(text => text.Length > 0, "");
             yield return new(
-                PlainText.Line(name), columns.Cell(row, "submission_hash"), columns.Cell(row, scores),
-                columns.UnescapedCell(row, "arithmetic"),
-                columns.UnescapedCell(row, "student"), PointsText.TryParse(columns.Cell(row, "better_score")) ?? 0);
+                Name: PlainText.Line(name),
+                Sources: columns.Cell(row, "submission_hash"),
+                Score: columns.Cell(row, scores),
+                Arithmetic: columns.UnescapedCell(row, "arithmetic"),
+                Submission: columns.UnescapedCell(row, "student"),
+                Better: PointsText.TryParse(columns.Cell(row, "better_score")) ?? 0);
         }
     }
 
@@ -85,8 +91,10 @@ internal static class ClassChanges
     /// <param name="Submission">From <c>student</c>, which in a gradebook has the submission's name, despite its heading.</param>
     /// <param name="Better">From <c>better_score</c>: the most points that other graded work would get; 0 if none beats the work that
     /// counts.</param>
-    private sealed record Line(string Name, string Sources, string Score, string Arithmetic, string Submission, decimal Better)
+    private sealed record StudentRow(string Name, string Sources, string Score, string Arithmetic, string Submission, decimal Better)
     {
-        public string Points => PointsText.TryParse(Score) is { } score ? $"{PointsText.Format(score)} point{(score == 1 ? "" : "s")}" : "no final score";
+        // The score in words, for comparisons and messages.
+        public string Points =>
+            PointsText.TryParse(Score) is { } score ? $"{PointsText.Format(score)} point{(score == 1 ? "" : "s")}" : "no final score";
     }
 }

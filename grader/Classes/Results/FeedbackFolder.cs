@@ -4,9 +4,14 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>Writes the folder of reports that the instructor hands back to the students (<c>--feedback</c>).</summary>
-/// <remarks>Each submission gets a subfolder with its report and pictures, which can be pushed to the student's repository or uploaded to
-/// Moodle. For Canvas, the reports are also packed into one archive. Unlike the results folder, this folder must contain nothing that only
-/// instructors may see, and no report may be addressed to the wrong student.</remarks>
+/// <remarks>
+/// <para>Each submission gets a subfolder with its report and its <i>pictures</i>, web pages with diagrams of failed trials. The subfolder
+/// can be pushed to the student's repository or uploaded to Moodle. For Canvas, the reports are also packed into one archive, whose files
+/// Canvas attaches to the submissions as <i>comments</i>.</para>
+/// <para>No report may be addressed to the wrong student. And unlike the results folder, this folder must contain nothing that only
+/// instructors may see, such as the details of hidden scenarios. <c>MarkdownFile</c> and <c>HtmlFile</c> redact a report's text themselves,
+/// but pictures must first pass through <c>FilterPictures</c>.</para>
+/// </remarks>
 /// <param name="results">The results folder, from which the pictures of failed trials are copied.</param>
 internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 {
@@ -25,19 +30,23 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
             var canvas = new CanvasComments(rows, roster);
             var comments = new List<(string, byte[])>();
-            // Moodle delivers a subfolder to the account in its name. If that may not be an author's account, write no report.
+            // Moodle delivers a subfolder to the account that uploaded the work. Write no report if that account may not belong to a
+            // student who gets the points.
             var misaddressed = rows.Where(row => MoodleFeedback.MayReachOthers(row, roster)).ToList();
             foreach (var (row, report) in reports)
             {
                 DeleteOldReport(folder.Combine(row.Submission.Name));
                 if (misaddressed.Contains(row)) continue;
-                var files =
-                    Write(row.Submission, report, report.FilterPictures(results.FolderOf(row.Submission).PicturesOf(report.Result)));
+                var files = Write(
+                    row.Submission, report, report.FilterPictures(results.FolderOf(row.Submission).PicturesOf(report.Result)));
+                // A comment must be named like a file in Canvas's download. There is no such file if no name would safely reach the
+                // authors.
                 if (canvas.CommentFileFor(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
             }
 
             if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CanvasArchiveName), Zip(comments));
             else File.Delete(folder.Combine(CanvasArchiveName));
+            // Note this folder in the results folder, so that a later run can warn the instructor when these reports have become stale.
             new OutputLog(results).RecordFeedbackFolder(folder);
             string archive = comments.Count == 0 ? "" : $" {folder.Combine(CanvasArchiveName)} has those for Canvas: {comments.Count}.";
             return
@@ -47,7 +56,7 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
                 .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
                 .. NoteOnUnreached(
                     $"{folder} has no report for these students, because Moodle would give it to the account that uploaded the work",
-                    misaddressed.SelectMany(row => row.NamesExcept([])),
+                    misaddressed.SelectMany(row => row.NamesExcept(leftOut: [])),
                     $"report.txt from their folders in {results.Folder}"),
                 .. NameList.SentenceIfAny(
                     "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",
@@ -59,7 +68,8 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(child => child.Name)
         .Where(name => File.Exists(folder.Combine(name, "report.md"))).Order(StringComparer.Ordinal);
 
-    // A team shares one report, which omits a member's own excuse or adjustment of the score. This lists the members who have one.
+    // Lists the members whose own excuse or adjustment of the score is missing from the team's shared report. That report shows TeamGrade,
+    // which has only what applies to every member. An excuse shows up as a different State.
     private static IEnumerable<string> MembersWithPrivateChanges(GradedSubmission row) =>
         from grade in row.Grades
         where row.TeamGrade is { } team
@@ -97,6 +107,7 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
         Folders.Delete(subfolder);
     }
 
+    // The prefix must match FailurePictures.NameOf. Junk is what editors and file managers leave behind.
     private static bool IsFeedback(string name) =>
         name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || JunkFiles.IsJunk(name);
 

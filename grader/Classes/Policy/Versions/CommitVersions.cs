@@ -10,7 +10,9 @@ namespace Labs.Grader.Classes;
 /// snapshot. A version's <see cref="WorkVersion.Branch"/> is null unless only an unmerged branch has it.</para>
 /// </remarks>
 /// <param name="head">What the clone has checked out. The clone may be a teammate's, because a team has one score.</param>
+/// <param name="commits">The clone's history, the instructor's decisions about its commits, and access to their files.</param>
 /// <param name="checkedOut">The submission's existing version for the checked-out sources.</param>
+/// <param name="latenessOf">Works out a version's submission time and late penalty.</param>
 internal sealed class CommitVersions(
     CloneState head, CloneCommits commits, WorkVersion checkedOut, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results)
 {
@@ -29,7 +31,8 @@ internal sealed class CommitVersions(
     /// branches.</summary>
     public IEnumerable<WorkVersion> All => VersionsOf(History.SnapshotsOfLab);
 
-    /// <summary>The commits of other branches that are later work than the checked-out commit; empty for most clones.</summary>
+    /// <summary>The commits of unmerged branches that change the lab and are not older than the checked-out sources, the latest
+    /// first.</summary>
     public IEnumerable<WorkVersion> LaterOnBranches => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
 
     /// <summary>The commits that were fetched from upstream but not pulled, the latest first; empty for most clones.</summary>
@@ -37,7 +40,7 @@ internal sealed class CommitVersions(
 
     private CloneHistory History => commits.History;
 
-    // Commits can compete only if each is timed by its own date. If the time comes from the roster, the download or the instructor's
+    // Commits compete only if each is timed by its own date. Otherwise, as with a time from the roster, the download or the instructor's
     // override for the whole clone, another commit counts only if the instructor chooses it.
     private bool CommitsCompete => checkedOut.Lateness.Times.IsTimedOnlyByCommit;
 
@@ -60,6 +63,8 @@ internal sealed class CommitVersions(
         if (!CommitsCompete)
             return [];
 
+        // The result also has the tip of each unmerged branch. Lateness.At is the time that counts, which the instructor may have
+        // overridden. EarliestCommit.At is the date on which Git first had these sources.
         var periodEnds = History.LastOfEachPeriod(
             checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.EarliestCommit.At);
         var others = VersionsOf(periodEnds).Except([checkedOut]).ToList();
@@ -90,10 +95,12 @@ internal sealed class CommitVersions(
         if (snapshot == head.Snapshot) return checkedOut;
         if (_versions.GetValueOrDefault(snapshot) is { } known) return known;
 
-        var latest = checkedOut.LoadSources();
-        // A commit's lateness doesn't depend on its sources, so reading them from Git is put off until the version is opened.
-        var unopened = commits.VersionOf(snapshot, latest);
-        var version = new WorkVersion(latenessOf(unopened), () => commits.VersionOf(snapshot, latest, commits.Open(snapshot)), results)
+        var checkedOutSources = checkedOut.LoadSources();
+        // commits.VersionOf reads no files, and copies the facts about the upload from the checked-out version. That is enough for the
+        // lateness. Only commits.Open reads the sources from Git, so it is put off until they are needed.
+        var unopened = commits.VersionOf(snapshot, checkedOutSources);
+        var version = new WorkVersion(
+            latenessOf(unopened), open: () => commits.VersionOf(snapshot, checkedOutSources, commits.Open(snapshot)), results)
         {
             Git = unopened.Git?.Value,
             Parents = () => VersionsOf(History.SnapshotsBefore(snapshot)),

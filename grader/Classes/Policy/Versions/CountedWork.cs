@@ -5,22 +5,21 @@ namespace Labs.Grader.Classes;
 /// <summary>Works out which version of a submission counts for the score, what the instructor must be asked first, and what the submission
 /// would get with shared late days.</summary>
 /// <remarks>
-/// <para>A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders within an upload, and commits.
-/// <see cref="VersionFinder"/> lists them, including the uploads that a newer download has replaced (<see cref="WorkArchive"/>), and sets
-/// aside those that the instructor has excluded. <see cref="VersionChoice"/> selects one version, and names any <i>rivals</i>: versions
-/// that should perhaps count instead. <see cref="VersionQuestions"/> turns a rival or an unclear time into a question for the
-/// instructor.</para>
-/// <para><i>Shared late days</i> are free days that a student can spend on any lab. Each day may let a later version win, and it is not yet
-/// known how many days this lab will get. So the choice is repeated for each number of days.</para>
-/// <para>Grading a version may take minutes, so a version must be graded only if it can change the score (<see cref="VersionSearch"/>). In
-/// this folder, a public method may start grading only if its name begins with <c>Grade</c>; <c>Recall</c> methods use the results fetched
-/// so far. The dry run, the real grading and the gradebook all use this code, and differ only in how they supply the results.</para>
-/// <para>Within one penalty period, usually a day, a commit that compiles supersedes its ancestors; all time before the deadline is one
-/// period. Otherwise <c>--attempts best</c> would have to grade each student's whole history. Uploads don't supersede each other in this
-/// way. An unmerged branch counts only if the instructor chooses it, because it may be somebody else's work.</para>
+/// <para>A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders within an upload, and commits. Given the
+/// list of those that may count, <see cref="GradeAndChoose"/> takes three steps:</para>
+/// <para>1. <see cref="VersionChoice"/> selects one version, and names any <i>rivals</i>: versions that should perhaps count
+/// instead.</para>
+/// <para>2. <see cref="VersionQuestions"/> turns a rival or an unclear time into a question, which holds back the score until the
+/// instructor answers it.</para>
+/// <para>3. If there is no question, both steps are repeated for each number of <i>shared late days</i>. These are penalty-free days that a
+/// student can spend on any lab. Each day may let a later version win, and it is not yet known how many days this lab will get.</para>
+/// <para>Grading a version may take minutes, so a version must be graded only if it can change the score. In this folder, a public method
+/// may start grading only if its name begins with <c>Grade</c>; <c>Recall</c> methods use the results fetched so far. The dry run, the real
+/// grading and the gradebook all use this code, and differ only in how they supply the results.</para>
 /// </remarks>
 internal sealed class CountedWork
 {
+    // The most shared late days that can go to one lab, as documented in grader/reference/limits.md.
     private const int LateDaysMax = 60;
 
     private readonly VersionSelection _selection;
@@ -46,7 +45,7 @@ internal sealed class CountedWork
     /// <summary>The points with shared late days.</summary>
     public required LateDayScores WithLateDays { get; init; }
 
-    /// <inheritdoc cref="VersionResults.AwaitsResult"/>
+    /// <summary>Whether the choice needed a result that doesn't exist yet, as in a dry run.</summary>
     public bool AwaitsResult => _results.AwaitsResult;
 
     /// <summary>Chooses a version for each number of late days, grading only the versions that can affect the outcome.</summary>
@@ -59,6 +58,7 @@ internal sealed class CountedWork
         // steps have found a result missing.
         var questions = new VersionQuestions(submission, versions, results, policy, othersHaveTimes);
         var selection = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
+        // An override is a submission time that the instructor has entered. The first question is which version it was meant for.
         var question = questions.GradeAndAskAboutOverride(selection) ?? questions.GradeAndAsk(selection, lateDays: 0);
         var withLateDays = question is null ? GradeWithLateDays(versions, policy, questions) : LateDayScores.None;
 
@@ -72,8 +72,8 @@ internal sealed class CountedWork
 
     /// <summary>Lists the notes about other versions for the explanation of the score, such as why an earlier commit counts.</summary>
     public IEnumerable<ScoreFact> FactsAboutOtherVersions() =>
-        new[] { VersionText.WhyThisVersion(Versions, _selection, _policy),
-            VersionText.AboutLaterWork(Versions, Counted) }.OfType<ScoreFact>();
+        new[] { VersionText.WhyThisVersion(Versions, _selection, _policy), VersionText.AboutLaterWork(Versions, Counted) }
+            .OfType<ScoreFact>();
 
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.
     private static LateDayScores GradeWithLateDays(VersionList versions, AttemptPolicy policy, VersionQuestions questions)
@@ -90,17 +90,19 @@ internal sealed class CountedWork
                 return new LateDayScores(points, question with { Problem = problem }) { HasRivals = selection.Rivals.Count > 0 };
             }
 
+            // The points are null if the result is missing, as in a dry run.
             points.Add(selection.Counted.RecallPoints(days) ?? 0);
         }
 
         return new LateDayScores(points, Question: null);
     }
 
-    // Returns how many days late the latest relevant version is, since more late days than that change nothing. Work that arrived after the
-    // instructor chose a version, or that was not pulled, can't count. It is included because enough late days can make it raise a
-    // question.
+    // Returns how many days late the latest relevant version is, since more late days than that change nothing.
     private static int MaxDaysLate(VersionList versions)
     {
+        // Two kinds of work can't count, but may raise a question once there are enough late days:
+        // - versions that arrived after the instructor's answer (a choice of the version that counts), and that the answer excludes;
+        // - commits that were fetched into a clone, but not pulled.
         var newerThanAnswer = versions.Answers
             .SelectMany(answer => answer.ExcludedVersions.HandedIn.Concat(answer.ExcludedVersions.AllCommits).Where(answer.Predates));
         var unpulled = versions.Clones.SelectMany(clone => clone.Unpulled);
@@ -118,7 +120,6 @@ internal sealed record LateDayScores(IReadOnlyList<decimal> Points, OpenQuestion
     /// <summary>The scores of a student whom late days don't help.</summary>
     public static readonly LateDayScores None = new([], Question: null);
 
-    /// <summary>Whether, with the late days at which the question arises, another version should perhaps count instead of the selected
-    /// one.</summary>
+    /// <summary>Whether the choice that raised <see cref="Question"/> had rivals: versions that should perhaps count instead.</summary>
     public bool HasRivals { get; init; }
 }

@@ -13,14 +13,17 @@ namespace Labs.Grader.Classes;
 internal sealed class InstructorChoices(ClassSubmission submission, VersionRounds seen)
 {
     /// <summary>Whether the instructor has chosen the version in the current download over the uploads that it has replaced.</summary>
-    /// <remarks>In Moodle, a new upload has the same name as the old one. So a choice of that name refers to the new upload only if a run
-    /// had already seen the new upload when the choice was made.</remarks>
+    /// <remarks>
+    /// <para>A single row that only names the students doesn't reject other work, because it may just say whose work this is.</para>
+    /// <para>The rounds are compared because in Moodle, a new upload has the same name as the old one. A choice of that name refers to the
+    /// new upload only if a run had already seen that upload (<c>RoundOf</c>) when the choice was made.</para>
+    /// </remarks>
     public bool PreferDownloadToReplaced =>
         submission.Choice is { RejectsOtherWork: true } choice
             && choice.Round >= seen.RoundOf(submission.Name, submission.DefaultVersion.Fingerprint);
 
     /// <summary>Returns the commit or the replaced upload that the instructor has chosen; null if no such choice is in force.</summary>
-    /// <param name="eligible">The versions that may count.</param>
+    /// <param name="eligible">The attempts and folders that may count, each with its Git clones.</param>
     /// <param name="setAside">The versions that are excluded because the instructor has chosen another downloaded version.</param>
     /// <param name="replaced">The uploads that the download no longer has.</param>
     public ChosenVersion? FindCommitOrReplacedUpload(
@@ -28,11 +31,12 @@ internal sealed class InstructorChoices(ClassSubmission submission, VersionRound
     {
         var allChosen = ChosenCommitsIn(eligible).Concat(ChosenAfterSettingAside(setAside)).Concat(ChosenUploadsIn(replaced));
 
-        // The latest round wins. Within a round, the checked-out commit or an upload beats any other commit, and after that the version
-        // with the latest time wins.
-        return allChosen.MaxBy(chosen =>
-            (chosen.Decision.Round, IsCheckedOut: !chosen.Version.LoadSources().IsCommitNotCheckedOut,
-                HandedInAt: chosen.Version.Lateness.At));
+        // The tuple is compared from left to right: the latest round wins, then an upload or a checked-out commit beats any other commit,
+        // and then the latest time wins.
+        return allChosen.MaxBy(chosen => (
+            chosen.Decision.Round,
+            IsCheckedOut: !chosen.Version.LoadSources().IsCommitNotCheckedOut,
+            HandedInAt: chosen.Version.Lateness.At));
     }
 
     private static IEnumerable<ChosenVersion> ChosenCommitsIn(List<HandedInVersion> handedIn) =>
@@ -42,7 +46,8 @@ internal sealed class InstructorChoices(ClassSubmission submission, VersionRound
     private IEnumerable<ChosenVersion> ChosenAfterSettingAside(List<HandedInVersion> setAside) =>
         ChosenCommitsIn(setAside).Where(chosen => chosen.Decision.Round > submission.Choice?.Round);
 
-    // The choice of a replaced upload lapses if the instructor chooses a downloaded version in a later round.
+    // A replaced upload's PastRecord has the row that chooses the upload, if any. That choice lapses if the instructor chooses a downloaded
+    // version in a later round.
     private IEnumerable<ChosenVersion> ChosenUploadsIn(IReadOnlyList<WorkVersion> replaced) =>
         from upload in replaced
         let decision = upload.PastRecord?.Choice

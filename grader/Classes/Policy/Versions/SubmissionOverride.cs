@@ -13,7 +13,7 @@ namespace Labs.Grader.Classes;
 /// <param name="ownTimeOf">Returns a version's time without the override; null if that is unknown.</param>
 internal sealed class SubmissionOverride(WorkVersion target, DateTimeOffset at, Func<WorkVersion, DateTimeOffset?> ownTimeOf)
 {
-    // Every candidate is graded, which may take minutes.
+    // Keep this small: every candidate is graded, which may take minutes, and the usual limit on graded commits does not apply.
     private const int CandidatesMax = 3;
 
     /// <summary>Whether the override moves its target into an earlier penalty period; true if the target's own time is unknown.</summary>
@@ -27,8 +27,8 @@ internal sealed class SubmissionOverride(WorkVersion target, DateTimeOffset at, 
         decimal points = withOverride.ScoreAfterPenalty(target.Grade().Score);
         foreach (var candidate in candidates) candidate.GradeWithoutLimit();
 
-        // If the submission's sources have changed since the override was first read, the instructor is asked even if the points are equal,
-        // and must then name a version.
+        // BoundToOtherSources is set if an earlier run saw this override with different sources, so that the time is probably stale. The
+        // instructor must then name a version even if the points are equal.
         bool needsAnswerAnyway = withOverride.Times.BoundToOtherSources is not null;
         return needsAnswerAnyway || candidates.Exists(candidate => withOverride.ScoreAfterPenalty(candidate.Recall().Score) != points);
     }

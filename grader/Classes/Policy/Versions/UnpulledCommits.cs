@@ -5,9 +5,12 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Labs never changes a clone, so it has to ask the instructor to pull. To ask only when it matters, this class predicts which
 /// upstream commits would compete for the score after a pull, and grades those that are early enough to make a difference. The prediction
-/// must agree with the rules of <see cref="VersionChoice"/> and <see cref="CommitVersions.Competing"/>.</para>
-/// <para>A <i>period</i> is a span with a constant late penalty, usually a day. A version's <c>PointsUpperBound</c> is the most points that
-/// it could get after its penalty.</para>
+/// must agree with the rules of <see cref="VersionChoice"/> and <see cref="CommitVersions.Competing"/>:</para>
+/// <para>- Under <c>--attempts best</c>, the last commit of each <i>period</i> competes, and the most points win. A period is a span with a
+/// constant late penalty, usually a day. If that commit has no work or doesn't compile, the commit before it takes its place.</para>
+/// <para>- Under the other policies, the latest commit counts.</para>
+/// <para>Points are after the late penalty. Every method named <c>Grade...</c> may take minutes for each commit, so check
+/// <c>PointsUpperBound</c> first: the points that a perfect solution with the same lateness would get.</para>
 /// </remarks>
 /// <param name="counted">The version that counts without a pull.</param>
 /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
@@ -42,11 +45,11 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return null;
     }
 
-    // Unless the policy is 'best', the latest commit would count after a pull, whether it gets more points or fewer. But the instructor is
-    // not asked to pull work that is too late for any points.
+    // Predicts a pull under the policies other than 'best'. The latest commit would count, whether it gets more points or fewer.
     private List<WorkVersion> GradeLatest(decimal points)
     {
         var latest = _unpulled[0];
+        // Don't ask the instructor to pull work that is too late for any points.
         if (latest.PointsUpperBound(lateDays) <= 0)
             return [];
 
@@ -58,12 +61,13 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
     private List<WorkVersion> GradeEachPeriod(decimal points)
     {
         var lateness = clone.CheckedOut.Lateness;
+        // Lateness.At is the time that counts, which the instructor may have overridden. Within each group, the latest commit stays first.
         var earliestPeriodFirst = _unpulled.GroupBy(commit => lateness.PeriodOf(commit.Lateness.At ?? commit.CommittedAt)).Reverse();
         List<WorkVersion> scoreChanging = [];
         foreach (var period in earliestPeriodFirst)
         {
-            // A commit supersedes the earlier commits of its period, even if it gets fewer points. So a pull can lower the score if the
-            // checked-out commit counts, has points to lose, and is in this period. Otherwise only better commits matter.
+            // A commit supersedes the earlier commits of its period, even if it gets fewer points. So in the period of a checked-out commit
+            // that counts, a pull can also lower the score. In any other period, only better commits matter.
             bool replacesCounted = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
             var commits = period.Where(commit => replacesCounted || commit.PointsUpperBound(lateDays) > points).ToList();
             var latestUsable = GradeToFindLatestUsable(commits);
@@ -74,8 +78,8 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return [.. scoreChanging.Distinct()];
     }
 
-    // Returns the commit that would supersede the counted version. The list is empty if the student would keep the current points, either
-    // through this commit or through another competing commit.
+    // Returns the commit that would supersede the counted version, as a list of one. The list is empty if the student would keep the
+    // current points, either through this commit or through another competing commit.
     private List<WorkVersion> GradeReplacement(WorkVersion replacement, decimal points)
     {
         if (replacement.RecallPoints(lateDays) == points)
@@ -85,12 +89,12 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return anotherKeepsPoints ? [] : [replacement];
     }
 
-    // Returns the commits of one period that would raise the score. Besides the latest usable commit, it checks the other commits that end
-    // the period, because each of several parallel lines of history has its own last commit.
+    // Returns the commits of one period that would raise the score, or still could because their result is missing or their time is
+    // unclear. The latest usable commit is not the only one to check, because each parallel line of history has its own last commit.
     private List<WorkVersion> GradeBetter(WorkVersion? latestUsable, List<WorkVersion> ofPeriod, decimal points)
     {
-        WorkVersion[] lastIfAny = latestUsable is null ? [] : [latestUsable];
-        return VersionSearch.GradeForWinners(lastIfAny.Union(ofPeriod.Intersect(PeriodEnds)), points, lateDays);
+        WorkVersion[] latestIfAny = latestUsable is null ? [] : [latestUsable];
+        return VersionSearch.GradeForWinners(latestIfAny.Union(ofPeriod.Intersect(PeriodEnds)), points, lateDays);
     }
 
     // Returns whether any commit that would compete after a pull gets exactly these points.

@@ -9,11 +9,13 @@ namespace Labs.Grader.Classes;
 /// <item>Depending on the <see cref="AttemptPolicy"/>, select the latest version or the <see cref="BestVersion"/>, and find its
 /// rivals.</item>
 /// <item>If there are rivals, add better work on unmerged branches to them.</item>
-/// <item>If there are none, check the instructor's earlier choices of a version (each an <see cref="InstructorAnswer"/>). Better work that
-/// has arrived since such a choice becomes a rival.</item>
+/// <item>If there are none, check the instructor's <i>answers</i>: earlier choices of a version in <c>decisions.csv</c>. Better work that
+/// has arrived since an answer becomes a rival.</item>
 /// </list>
 /// <para>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both select the latest version. They differ
 /// only in that <c>Latest</c> doesn't look for rivals among earlier attempts and commits.</para>
+/// <para>Points are after the late penalty. Every method named <c>Grade...</c> may take minutes, whereas <c>Recall...</c> only reads the
+/// results that are known so far.</para>
 /// </remarks>
 internal static class VersionChoice
 {
@@ -44,6 +46,8 @@ internal static class VersionChoice
     // The instructor has to choose anyway, so the question also offers any better work on unmerged branches.
     private static VersionSelection GradeToAddBranches(VersionSelection selection, VersionSearch search, decimal points)
     {
+        // GradeBranches picks and grades a few commits of those branches. GradeForWinners keeps the versions that beat the points, or still
+        // could because their result is missing or their time is unclear.
         var onBranches = search.GradeForWinners(search.GradeBranches(points), points);
         return selection with { Rivals = [.. selection.Rivals.Union(onBranches)] };
     }
@@ -51,11 +55,13 @@ internal static class VersionChoice
     private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
         new(policy == AttemptPolicy.Latest ? versions.OnlyLatest() : versions, lateDays);
 
-    // An answer covers only the versions that Labs had seen when it was given. This searches the versions that the answer excludes for
-    // newer work, and returns the versions that beat the chosen version's points, or still could.
-    private static List<WorkVersion> GradeNewerWork(InstructorAnswer answer, VersionSearch leftOut, WorkVersion chosen, decimal points)
+    // An answer covers only the versions that Labs had seen when it was given. Of the versions that it excludes, this returns the newer
+    // ones that beat the chosen version's points, or still could.
+    private static List<WorkVersion> GradeNewerWork(InstructorAnswer answer, VersionSearch excluded, WorkVersion chosen, decimal points)
     {
-        var newer = leftOut with { Includes = version => version != chosen && answer.Predates(version) };
+        var newer = excluded with { Includes = version => version != chosen && answer.Predates(version) };
+        // Try the uploads and the competing commits, then a few commits of unmerged branches, and then the last few ancestors of the
+        // checked-out commit.
         var (_, tried) = newer.GradeContenders(chosen);
         var onBranches = newer.GradeBranches(points);
         var earlier = newer.GradeEarlier(points);
@@ -67,18 +73,19 @@ internal static class VersionChoice
         var latest = search.Versions.Latest;
         decimal? points = latest.GradeForPoints(search.LateDays);
         List<WorkVersion> rivals = [];
+        // HandedIn has the attempts and their folders, and begins with the latest version.
         foreach (var other in search.Versions.HandedIn.Skip(1))
         {
             bool mayBeMeantInstead = UploadDoubts.GradeToCompare(other, latest, search.LateDays);
             if (mayBeMeantInstead) rivals.Add(other);
         }
 
-        // This includes null, which means that there is no result yet, as in a dry run. The latest version is then assumed to get points.
+        // Null points mean that there is no result yet, as in a dry run. The latest version is then assumed to get some points.
         if (points is not 0)
             return new VersionSelection(latest, rivals) { BestWouldSettle = true };
 
-        // The latest version gets no points, which is often an accident. Run the search for the best version, and make a rival of each
-        // version it comes up with that may get points.
+        // The latest version gets no points, which is often an accident. So run the search of '--attempts best'. Its winner and its rivals
+        // become rivals here if they may get any points.
         var best = BestVersion.GradeAndChoose(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
         return new VersionSelection(latest, [.. rivals.Union(withPoints)])

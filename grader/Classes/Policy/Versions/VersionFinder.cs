@@ -2,15 +2,17 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Builds the list of a submission's versions that may count, taking the instructor's choices into account.</summary>
 /// <remarks>
-/// <para>The import has found the attempts and folders in the download, and has applied any choice among them
-/// (<see cref="ClassSubmission.Choice"/>). This class adds the commits of clones, and the <i>replaced uploads</i> that only earlier
-/// downloads had. The instructor can choose those, too (<see cref="InstructorChoices"/>).</para>
+/// <para>The <i>download</i> has the whole class's submissions, usually from a learning platform. Its import has found each submission's
+/// attempts and folders. If the instructor has chosen among those (<see cref="ClassSubmission.Choice"/>), the import has put the chosen
+/// versions into <c>Candidates</c>, and the rest into <c>SetAside</c>. This class adds the commits of Git clones, and the <i>replaced
+/// uploads</i> that only earlier downloads had. The instructor can choose those, too (<see cref="InstructorChoices"/>).</para>
 /// <para>A choice, or <see cref="InstructorAnswer"/>, keeps the versions that it excludes, so that better work that arrives later can raise
 /// the question again. Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round
 /// (<see cref="VersionRounds"/>). For example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A
 /// third upload gets round 2, so it is newer than the answer.</para>
 /// </remarks>
-/// <param name="teamCopies">The submission itself, and the copies that teammates have handed in.</param>
+/// <param name="teamCopies">The submission itself, and the identical copies that teammates have handed in.</param>
+/// <param name="seen">The round in which each version was first seen.</param>
 internal sealed class VersionFinder(
     ClassSubmission submission,
     ClassSubmission[] teamCopies,
@@ -25,6 +27,7 @@ internal sealed class VersionFinder(
         var eligible = submission.Candidates.Select(WithClones).ToList();
         var setAside = submission.SetAside.Select(WithClones).ToList();
         var choices = new InstructorChoices(submission, seen);
+        // If the instructor has chosen the downloaded version over the uploads that it replaced, those uploads are excluded, too.
         if (choices.PreferDownloadToReplaced)
             setAside.AddRange(replaced.Select(WithoutClones));
         else
@@ -52,9 +55,10 @@ internal sealed class VersionFinder(
     public InstructorAnswer LeftOutBy(Decision decision) =>
         AnswerOf(decision, [.. submission.Versions.Select(WithClones)]) with { Submission = submission.Name };
 
-    // A replaced upload normally competes with the downloaded versions. If it needs the instructor's approval, or if only its old result is
-    // left and not its sources, it competes only with --attempts best. Under the other policies it can still be chosen by the instructor,
-    // and BetterWork can still point it out.
+    // Whether a replaced upload competes with the downloaded versions. It normally does, but two kinds compete only with --attempts best:
+    // - an upload that needs the instructor's approval, for example because its time is unknown;
+    // - an upload whose sources are lost, so that only its old result (StandInResult) is left.
+    // Under the other policies, the instructor can still choose such an upload.
     private static bool Competes(WorkVersion replaced, AttemptPolicy policy)
     {
         bool hasLostSources = replaced.LoadSources().StandInResult is not null;
@@ -82,8 +86,8 @@ internal sealed class VersionFinder(
     // Whether a version was first seen in a later round than the answer. If it is in several teammates' copies, the earliest round counts.
     private bool IsNewer(WorkVersion version, Decision answer)
     {
-        // A version without a round normally counts as new. But a replaced upload was recorded by an earlier run, so if it has no round, it
-        // dates from before the results folder began to count rounds.
+        // RoundOf treats a version that has no round as new. That would be wrong for a replaced upload (one with a PastRecord), which an
+        // earlier run has recorded. If such an upload has no round, it dates from before the results folder began to count rounds.
         if (version.PastRecord is not null && !teamCopies.Any(copy => seen.WasSeen(copy.Name, version.LoadSources())))
             return false;
 
@@ -95,13 +99,14 @@ internal sealed class VersionFinder(
     {
         // The version and its clones refer to each other, so Parents captures this list before it is filled.
         List<CommitVersions> clones = [];
-        var version = new WorkVersion(latenessOf(submitted), () => submitted, results)
+        var version = new WorkVersion(latenessOf(submitted), open: () => submitted, results)
         {
             Git = submitted.Git?.Value,
             Parents = () => clones.SelectMany(clone => clone.ParentsOfHead()),
         };
         foreach (var copy in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.DefaultVersion))
         {
+            // Git is null unless the copy is a clone. The first use of its Value runs Git.
             if (copy.Git?.Value is { Commits: { } commits } head)
                 clones.Add(new CommitVersions(head, commits, version, latenessOf, results));
         }

@@ -36,7 +36,8 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
     public IReadOnlyList<InstructorAnswer> Answers { get; init; } = [];
 
     /// <summary>Returns a copy without the earlier attempts and commits, for <c>--attempts latest</c>.</summary>
-    /// <remarks><see cref="LaterOnBranches"/> stays, because an unmerged branch may hold the student's real latest work.</remarks>
+    /// <remarks>All folders of the latest attempt stay. So does <see cref="LaterOnBranches"/>, because an unmerged branch may hold the
+    /// student's real latest work.</remarks>
     public VersionList OnlyLatest() => this with
     {
         HandedIn = [.. HandedIn.Where(version => version.LoadSources().AttemptsAgo == Latest.LoadSources().AttemptsAgo)],
@@ -51,7 +52,7 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
 /// can be asked again if newer work among them is better.</remarks>
 /// <param name="RowName">The name of the version or submission in that row.</param>
 /// <param name="ExcludedVersions">The versions that the answer excludes.</param>
-/// <param name="Predates">Whether a version arrived after the answer was given.</param>
+/// <param name="Predates">Whether the answer is older than a version, that is, whether the version arrived after it.</param>
 internal sealed record InstructorAnswer(string RowName, VersionList ExcludedVersions, Func<WorkVersion, bool> Predates)
 {
     /// <summary>The name of the submission that <see cref="ExcludedVersions"/> belongs to, if the instructor chose between two submissions;

@@ -1,11 +1,13 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>
-/// Decides what the instructor must be asked before the version in a <see cref="VersionSelection"/> can give a final score.
-/// </summary>
-/// <remarks>A submission gets one question at a time, so the order of the checks is their priority. Each method returns the first question
-/// that applies, or null, and may grade further versions to find out. <see cref="VersionText"/> supplies the wording. A <i>rival</i> is a
-/// version that should perhaps count instead.</remarks>
+/// <summary>Decides what the instructor must be asked before the selected version of a submission can give a final score.</summary>
+/// <remarks>
+/// <para>A <see cref="VersionSelection"/> has the version (an upload, a folder or a commit) that counts so far, and its <i>rivals</i>:
+/// versions that should perhaps count instead. The instructor answers most questions by filling in a row of <c>decisions.csv</c>.</para>
+/// <para>A submission gets one question at a time, so the order of the checks is their priority. Each method returns the first question
+/// that applies, or null. It may grade further versions to find out, which can take minutes. <see cref="VersionText"/> supplies the
+/// wording.</para>
+/// </remarks>
 /// <param name="submission">The submission's name.</param>
 /// <param name="othersHaveTimes">Whether most of the class's submissions have a time, which makes a missing time suspicious.</param>
 internal sealed class VersionQuestions(
@@ -18,6 +20,7 @@ internal sealed class VersionQuestions(
     {
         foreach (var clone in versions.Clones)
         {
+            // Each of the two Grade calls returns the versions to offer, or none if the instructor's answer could not change the score.
             var commits = CandidateCommits.Grade(clone, policy);
             if (commits.Count > 0 && !results.AwaitsResult) return VersionText.WhichCommitHasTime(submission, commits, policy);
         }
@@ -42,9 +45,9 @@ internal sealed class VersionQuestions(
 
         bool asksAboutRivals = selection.Rivals.Count > 0 && !ResultsMaySettle(selection);
 
-        // Clearing up a rival's time may settle the choice, so ask about times first. The exception is rivals that arrived after the
-        // instructor had chosen a version (OvertakenAnswer). Their times are not asked for, so that the instructor can confirm the old
-        // choice with a single new row in decisions.csv.
+        // Clearing up a rival's time may settle the choice, so ask about times first.
+        // OvertakenAnswer is set if the rivals arrived after the instructor had chosen a version. The times of such rivals are not checked,
+        // so that the instructor can confirm the old choice with a single new row in decisions.csv.
         var rivalsToCheck = asksAboutRivals && selection.OvertakenAnswer is null ? selection.Rivals : [];
         var aboutTime = GradeAndAskAboutTime(rivalsToCheck.Prepend(selection.Counted), lateDays);
         if (aboutTime is not null)
@@ -57,7 +60,7 @@ internal sealed class VersionQuestions(
                 : VersionText.WhichCounts(submission, selection, policy, lateDays);
         }
 
-        // A clone that has no sources of this lab is not a damaged submission. It simply gets no points.
+        // Refusal says why the sources can't be opened. But a clone that merely lacks this lab is not damaged, and simply gets no points.
         var counted = selection.Counted.LoadSources();
         return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.AskAboutUnreadable(submission, counted);
     }
@@ -67,6 +70,7 @@ internal sealed class VersionQuestions(
     private bool ResultsMaySettle(VersionSelection selection) =>
         results.AwaitsResult && (policy == AttemptPolicy.Best || selection.OvertakenAnswer is not null);
 
+    // Labs never changes a clone. So the instructor is asked to pull if commits that were only fetched could change the score.
     private OpenQuestion? GradeAndAskAboutPull(VersionSelection selection, int lateDays)
     {
         foreach (var clone in versions.Clones)
@@ -86,6 +90,7 @@ internal sealed class VersionQuestions(
             var grade = version.Grade();
             if (grade.Stage == VersionStage.Unreadable || grade.Score == 0) continue;
 
+            // There is a question only if the time or an extension is unclear in a way that affects the score.
             var question = version.Lateness.FindQuestion(grade.Score, othersHaveTimes, lateDays);
             if (question is not null) return question;
         }

@@ -11,8 +11,8 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
     /// <summary>The most commits that <see cref="Grade"/> grades, apart from the checked-out commit.</summary>
     public const int CommitsMax = 8;
 
-    // The key is ResultKey, so versions with the same sources share a result. A null value means that a result was requested, but was not
-    // available.
+    // The key is ResultKey, the hash of the sources, so versions with the same sources share a result. A null value means that a result was
+    // requested, but was not available.
     private readonly Dictionary<string, LabResult?> _fetched = [];
     private int _gradedCommits;
 
@@ -43,6 +43,7 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
     }
 
     /// <summary>Returns what is known about a version so far. It grades nothing, and doesn't look for a stored result.</summary>
+    /// <remarks>Without a result, the score is an upper bound: the maximum, unless the version has no work.</remarks>
     public VersionGrade Recall(SubmittedVersion version)
     {
         if (!version.MayHaveWork)
@@ -50,12 +51,12 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
 
         // A version's Refusal says why its sources can't be opened. A result's Refusal, below, says why the grader rejected them.
         if (version.Refusal is not null)
-            return new VersionGrade(VersionStage.Unreadable, maxScore, maxScore);
+            return new VersionGrade(VersionStage.Unreadable, Score: maxScore, maxScore);
 
         if (_fetched.GetValueOrDefault(version.ResultKey) is { } result)
             return new VersionGrade(result.Refusal is null ? VersionStage.Graded : VersionStage.Refused, result.Score, result.MaxScore);
 
         bool isBeyondLimit = version.IsCommitNotCheckedOut && _gradedCommits >= CommitsMax && !_fetched.ContainsKey(version.ResultKey);
-        return new VersionGrade(isBeyondLimit ? VersionStage.BeyondLimit : VersionStage.NotGradedYet, maxScore, maxScore);
+        return new VersionGrade(isBeyondLimit ? VersionStage.BeyondLimit : VersionStage.NotGradedYet, Score: maxScore, maxScore);
     }
 }

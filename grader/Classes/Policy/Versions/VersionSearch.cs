@@ -3,14 +3,17 @@ namespace Labs.Grader.Classes;
 /// <summary>Searches a submission's versions for those with the most points, while grading as few as possible, because grading a version
 /// may take minutes.</summary>
 /// <remarks>
-/// <para>This is a branch-and-bound search. The bound is a version's <see cref="WorkVersion.PointsUpperBound"/>: full points minus its late
-/// penalty. Versions are graded from the highest ceiling down, and a version is skipped if its ceiling can't beat the best points so far.
-/// For example, if the punctual commit gets 28 of 30 points, a commit that loses 10 % for lateness need not be graded.</para>
+/// <para>This is a branch-and-bound search over uploads, folders and commits. A version's <i>upper bound</i>
+/// (<see cref="WorkVersion.PointsUpperBound"/>) is full points minus its late penalty. Versions are graded from the highest bound down, and
+/// a version is skipped if its bound can't beat the best points so far. For example, if the punctual commit gets 28 of 30 points, a commit
+/// that loses 10 % for lateness need not be graded.</para>
+/// <para><see cref="GradeContenders"/> is the main search. Of a clone's history, it starts from the <i>competing commits</i>: the last
+/// commit of each span with a constant penalty, such as a late day. <see cref="GradeBranches"/> and <see cref="GradeEarlier"/> try a few
+/// more commits, to find work that the instructor should be asked about.</para>
 /// <para>The order decides ties, and also which commits get a result at all, because <see cref="VersionResults"/> grades only a few
 /// commits. So all sorts here must be stable, as LINQ's are.</para>
 /// </remarks>
-/// <param name="LateDays">The shared late days that the student spends on this lab. They reduce the penalty, and so raise the
-/// ceilings.</param>
+/// <param name="LateDays">The penalty-free days that the student spends on this lab. They raise the bounds of late versions.</param>
 internal sealed record VersionSearch(VersionList Versions, int LateDays)
 {
     // How many earlier commits are tried, in addition to a branch's latest commit or the checked-out commit.
@@ -25,7 +28,7 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     /// filter.</summary>
     public Func<WorkVersion, bool> Includes { get; init; } = _ => true;
 
-    /// <summary>Grades the versions whose ceiling is above the given points, and returns those that beat these points, or still could
+    /// <summary>Grades the versions whose upper bound is above the given points, and returns those that beat these points, or still could
     /// because their result is missing or their time is unclear.</summary>
     public static List<WorkVersion> GradeForWinners(IEnumerable<WorkVersion> versions, decimal points, int lateDays)
     {
@@ -45,8 +48,8 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
 
     /// <summary>Runs the search over the attempts, the folders and the competing commits.</summary>
     /// <param name="chosen">The version that the instructor has chosen, whose points must be beaten; null if there is none.</param>
-    /// <returns>The best version, and all versions that were not skipped. If no version wins, the best is <paramref name="chosen"/>, or
-    /// else the preferred attempt or folder, and it may have no result.</returns>
+    /// <returns>The best version, and all versions that were not skipped. If no version wins, the best is the <i>favorite</i>:
+    /// <paramref name="chosen"/>, or else the preferred attempt or folder. The favorite may have no result.</returns>
     public (WorkVersion Best, List<WorkVersion> Tried) GradeContenders(WorkVersion? chosen)
     {
         var handedIn = HandedInByPreference();
@@ -67,7 +70,8 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
 
             tried.Add(version);
             var grade = version.Grade();
-            // A version can't become the best if it needs the instructor's approval, or if it has no result, as in a dry run.
+            // Only a version with a result can become the best; in a dry run, RecallPoints may be null. A version that needs the
+            // instructor's approval, such as a commit of an unmerged branch, is tried but never wins.
             if (!version.CountsOnlyIfChosen && version.RecallPoints(LateDays) is { } points && Wins(version, points))
             {
                 best = version;
@@ -83,14 +87,15 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
 
         return (best, tried);
 
-        // A tie above 0 goes to the favorite, and any other tie to the version that was tried first. With shared late days, only the points
-        // matter and not which version gets them, so a possible tie is not worth grading.
+        // Whether a version with these points would displace the best so far. A tie normally goes to the version that was tried first.
+        // The favorite also wins a tie above 0, but only without late days. With them, only the points are used and not which version gets
+        // them, so a possible tie is not worth grading.
         bool Wins(WorkVersion version, decimal points) =>
             points > toBeat || (points == toBeat && points > 0 && version == favorite && LateDays == 0);
     }
 
-    /// <summary>Grades a few commits of unmerged branches whose ceiling is above the given points, and returns them, whatever they
-    /// get.</summary>
+    /// <summary>Grades a few commits of unmerged branches whose upper bound is above the given points, and returns them all, even those
+    /// that turn out to get fewer points.</summary>
     /// <remarks>Work that is later than the checked-out commit comes first, and then the latest commits of a few other branches.</remarks>
     public List<WorkVersion> GradeBranches(decimal points)
     {
@@ -106,14 +111,14 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         return [.. GradeFirst(laterWork, LaterWorkMax), .. GradeFirst(latestOfEachBranch.Except(laterWork), OldBranchesMax)];
     }
 
-    /// <summary>Grades the latest few ancestors of the checked-out commit whose ceiling is above the given points, and returns them,
-    /// whatever they get.</summary>
-    /// <remarks>These ceilings ignore shared late days. Otherwise each additional day could bring more commits to grade.</remarks>
+    /// <summary>Grades the latest few ancestors of the checked-out commit whose upper bound is above the given points, and returns them
+    /// all, even those that turn out to get fewer points.</summary>
+    /// <remarks>These bounds ignore late days. Otherwise each additional day could bring more commits to grade.</remarks>
     public List<WorkVersion> GradeEarlier(decimal points) =>
         GradeFirst(EarlyEnoughToBeat(points, Versions.AllCommits, lateDays: 0).Where(commit => commit.Branch is null), EarlierMax);
 
-    // Grades and returns the first few commits that have distinct work. They are exempt from the limit in VersionResults, which the
-    // competing commits may have used up.
+    // Grades and returns the first few commits that have work, skipping those with the same sources (ResultKey) as an earlier entry. They
+    // are exempt from the limit on graded commits in VersionResults, which the competing commits may have used up.
     private static List<WorkVersion> GradeFirst(IEnumerable<WorkVersion> commits, int count)
     {
         var first = commits.Where(commit => commit.LoadSources().MayHaveWork).DistinctBy(commit => commit.LoadSources().ResultKey)
@@ -125,8 +130,11 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     private IEnumerable<WorkVersion> EarlyEnoughToBeat(decimal points, IEnumerable<WorkVersion> commits, int lateDays) =>
         commits.Except(Versions.HandedIn).Where(commit => Includes(commit) && commit.PointsUpperBound(lateDays) > points);
 
-    // Orders the attempts and folders so that the first one wins a tie. Versions that rank equally stay in their order, the latest first.
-    // Canvas marks an attempt as late without saying how late, so an attempt that is on time is preferred to one with that mark (IsLate).
+    // Orders the attempts and folders so that the first one wins a tie. The criteria, the most important first, are:
+    // 1. It doesn't need the instructor's approval.
+    // 2. It has work, and can be opened (Refusal is null).
+    // 3. Canvas doesn't mark it as late. Canvas gives no times, so the penalty can't tell such attempts apart.
+    // 4. It is the latest, which is the original order.
     private List<WorkVersion> HandedInByPreference()
     {
         // Drop an unreadable upload if the student has since replaced it. But keep unreadable work that an earlier run has recorded,
@@ -138,9 +146,9 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         return [.. gradableFirst.ThenBy(version => version.LoadSources().IsLate == true)];
     }
 
-    // Among commits with the same penalty, as during an extension, the last commit usually has the most points, so it is moved to the front
-    // of its group.
+    // CompetingCommits has the earliest commit first. But among commits with the same penalty, as during an extension, the last one usually
+    // has the most points, so it is moved to the front of its group.
     private IEnumerable<WorkVersion> CommitsByPreference() =>
         Versions.CompetingCommits.GroupBy(commit => commit.PointsUpperBound(LateDays))
-            .SelectMany(same => same.SkipLast(1).Prepend(same.Last()));
+            .SelectMany(samePenalty => samePenalty.SkipLast(1).Prepend(samePenalty.Last()));
 }

@@ -6,15 +6,19 @@ namespace Labs.Grader.Classes;
 /// <summary>Writes what the instructor reads about the choice among a student's versions: the open questions, and the notes that explain a
 /// score.</summary>
 /// <remarks>
-/// <para>An <see cref="OpenQuestion"/> consists of a problem, advice on how to fix it, and the names of the rows that are added to
-/// <c>decisions.csv</c> for the instructor's answer. A <see cref="ScoreFact"/> is a note in the explanation of a score. All these texts are
-/// clauses without a full stop. A parameter <c>name</c> is the submission's name.</para>
-/// <para>Nothing here may start grading, so use only a version's <c>Recall</c> methods. Among a version's properties, <c>Refusal</c> says
-/// why its sources can't be opened, <c>IsCommitNotCheckedOut</c> marks a commit that is not checked out, and <c>PastRecord</c> is set for
-/// work that is known from an earlier run.</para>
+/// <para>A <i>version</i> is an upload, a folder in an upload, or a commit. It comes from the current <i>download</i> of the class's
+/// submissions, or from the record of an earlier run (<c>PastRecord</c>). One version is selected to count, and its <i>rivals</i> are the
+/// versions that should perhaps count instead. Other classes decide what to ask. A parameter <c>name</c> is the submission's name.</para>
+/// <para>An <see cref="OpenQuestion"/> has a problem, advice on how to fix it, and the names of the rows that are added to
+/// <c>decisions.csv</c>. For example, the rows <c>ana~3f2a91c</c> and <c>ana~77b01de</c> offer two commits, and the instructor writes
+/// 'counts' beside one of them. These names are read back, so they must stay exact. A <see cref="ScoreFact"/> is a note in the explanation
+/// of a score. All texts are clauses without a full stop.</para>
+/// <para>Nothing here may start grading, so call a version's <c>Recall</c> methods, which read known results, and never its <c>Grade</c>
+/// methods.</para>
 /// </remarks>
 internal static class VersionText
 {
+    // The most commits that the note about earlier work names.
     private const int NamedCommitsMax = 4;
 
     private const string Choose = $"in {Decisions.FileName}, write 'counts' beside one of them";
@@ -27,11 +31,11 @@ internal static class VersionText
     private const string ReplaceAdvice = "put its sources into a folder that is named after the student's login, in place of that file "
         + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
 
-    /// <summary>Asks for the sources of a submission that can't be opened.</summary>
+    /// <summary>Asks for the sources of a submission that can't be opened, for the reason that its <c>Refusal</c> gives.</summary>
     public static OpenQuestion AskAboutUnreadable(string name, SubmittedVersion version)
     {
         string fix = version.IsEmpty ? $"{ReplaceAdvice}, to 0 if the student has not begun the lab" : ReplaceAdvice;
-        return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
+        return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, DecisionRowNames: []);
     }
 
     /// <summary>Asks the instructor to pull or to choose a version, because commits of a clone's upstream branch could change the
@@ -47,18 +51,21 @@ internal static class VersionText
 
     /// <summary>Asks which commit the instructor meant by a time that was entered for the whole clone.</summary>
     public static OpenQuestion WhichCommitHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy) =>
-        WhichHasTime(name, "commit", [.. commits.Select(commit => (commit, NameOf(commit), commit.CommittedAt))], policy);
+        WhichHasTime(name, kind: "commit", [.. commits.Select(commit => (commit, NameOf(commit), commit.CommittedAt))], policy);
 
     /// <summary>Asks which attempt the instructor meant by a time that was entered for the whole submission.</summary>
+    /// <remarks>The rows have names such as <c>lab.zip~3f2a91c</c>, which stay valid if a new upload reuses the file name.</remarks>
     public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
-        name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LabelWithHash, CandidateAttempts.OwnTimeOf(one)))], policy);
+        name, kind: "attempt",
+        [.. attempts.Select(one => (one, one.Lateness.Version.LabelWithHash, CandidateAttempts.OwnTimeOf(one)))], policy);
 
     /// <summary>Asks about a student who has no submission in this download, but had work in an earlier download.</summary>
     /// <param name="gone">That earlier work, the latest first. It must not be empty.</param>
     public static OpenQuestion AskAboutMissingWork(RosterStudent member, List<WorkVersion> gone)
     {
-        var copy = gone[0].LoadSources().Path;
-        string fix = $"copy {(Directory.Exists(copy) ? copy.Shown : "that work")} into the download as the folder {member.Login}";
+        var savedCopy = gone[0].LoadSources().Path;
+        string fix = $"copy {(Directory.Exists(savedCopy) ? savedCopy.Shown : "that work")} into the download as the folder {member.Login}";
+        // A plain folder has neither the upload's time nor Canvas's late mark (IsLate), so the instructor must enter the time.
         if (gone[0].Lateness.At is not null || gone[0].LoadSources().IsLate == true)
             fix += $", and write its time beside {member.Login} in {Decisions.FileName}";
         fix += $"; or write 'ignore' beside each such attempt in {Decisions.FileName}; or set the score in {ResultsLayout.Adjustments}";
@@ -73,23 +80,26 @@ internal static class VersionText
         bool hasCommits = all.Exists(version => version.LoadSources().IsCommitNotCheckedOut);
         var unchoosable = all.FindAll(CannotBeChosen);
         // The latest attempt lacks files of an earlier attempt, so the student may have meant the two to be combined.
-        bool mayComplete = policy != AttemptPolicy.Best
+        bool mayBelongTogether = policy != AttemptPolicy.Best
             && selection.Rivals.Any(other => UploadDoubts.MayBePartialUpload(other, selection.Counted));
 
         string fix = Choose;
+        // Add advice for each special case: a commit that can't be read, earlier work whose saved sources can't be read, earlier work
+        // without a time, and a partial upload.
         if (unchoosable.Exists(version => version.PastRecord is null))
             fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
         if (all.Exists(version => version.LoadSources() is { PastRecord: not null, Refusal: not null })) fix += RestoreAdvice;
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
-        if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
+        if (mayBelongTogether) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
         string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
         // --attempts best never picks an unmerged branch or an unreadable version by itself, so it can't settle a question about them.
         bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.LoadSources().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(unchoosable).Select(RowOf)])
         {
+            // IsRepeated adds a new row even for a name whose old row is filled in. IsSettledByBest makes the grader suggest that option.
             IsRepeated = all.Exists(version => version.PastRecord is not null),
-            IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayComplete,
+            IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayBelongTogether,
         };
 
         // A commit's label, such as "commit 3f2a91c", is not a row name in decisions.csv. Its name, such as ana~3f2a91c, is.
@@ -102,6 +112,7 @@ internal static class VersionText
         var newer = selection.Rivals.DistinctBy(NameOf).ToList();
         string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(selection.Counted, lateDays)}";
         string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
+        // If the instructor chose between two submissions, answer.Submission names the rejected one, and its row stands for its versions.
         var rows = newer.Where(version => !CannotBeChosen(version)).Select(version => answer.Submission ?? NameOf(version));
         // The old choice gets a new row, too. Filling it in tells Labs that the instructor has seen the newer work and stands by the
         // choice.
@@ -115,16 +126,17 @@ internal static class VersionText
     public static ScoreFact? WhyThisVersion(VersionList versions, VersionSelection selection, AttemptPolicy policy)
     {
         var counted = selection.Counted;
+        // A ReviewReason puts the student on the list that the instructor checks before uploading the grades.
         if (versions.IsChosenByInstructor)
             return new ScoreFact($"{NameOf(counted)} counts ({Decisions.FileName})", ReviewReasons.Version);
 
         if (counted.PastRecord is not null)
-            return new ScoreFact($"{PlainText.Line(counted.Name)} from an earlier download counts, as the best attempt",
-                ReviewReasons.Version);
+            return new ScoreFact(
+                $"{PlainText.Line(counted.Name)} from an earlier download counts, as the best attempt", ReviewReasons.Version);
 
         if (counted.LoadSources().IsCommitNotCheckedOut)
-            return new ScoreFact($"{counted.LoadSources().Label} counts, because it gets more points than the latest work",
-                ReviewReasons.Version);
+            return new ScoreFact(
+                $"{counted.LoadSources().Label} counts, because it gets more points than the latest work", ReviewReasons.Version);
 
         var tried = selection.Tried.Where(version => version.LoadSources().IsCommitNotCheckedOut && version.Recall().HasResult).ToList();
         if (tried.Count > 0)
@@ -133,6 +145,8 @@ internal static class VersionText
         return AboutEarlierWork(versions, counted, policy);
     }
 
+    // Names the commits that have a smaller penalty than the version that counts; null if there are none. Only the last commit of each
+    // penalty period, such as the last before the deadline, is among the CompetingCommits.
     private static ScoreFact? AboutEarlierWork(VersionList versions, WorkVersion counted, AttemptPolicy policy)
     {
         var earlier = versions.CompetingCommits.Where(commit => IsLessLate(commit, counted) && commit.LoadSources().MayHaveWork)
@@ -154,7 +168,7 @@ internal static class VersionText
     /// <summary>Points out that the instructor's choice excludes the submission's latest work; null if it doesn't.</summary>
     public static ScoreFact? AboutLaterWork(VersionList versions, WorkVersion counted)
     {
-        // An answer's Submission is null if it chose among this submission's own versions, and not between two submissions.
+        // An answer is the instructor's choice of a version. Its Submission is null if it chose among this submission's own versions.
         var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.ExcludedVersions.Latest;
         if (latest is null) return null;
         bool isLater = latest.LoadSources().AttemptsAgo < counted.LoadSources().AttemptsAgo || latest.Lateness.At > counted.Lateness.At;
@@ -169,7 +183,10 @@ internal static class VersionText
     /// <param name="points">The most that it would keep after the penalty.</param>
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
-        // The time is uncertain if it is lost, if it raises a question, or if it was entered for the whole clone and not for this commit.
+        // The time is uncertain in three cases:
+        // - An earlier run recorded the work without a time.
+        // - The evidence about the time or an extension would raise a question.
+        // - The instructor entered the time for the whole clone, so it may be meant for another commit.
         bool isUnclear = HasLostItsTime(version) || version.Lateness.FindQuestion(score, othersHaveTimes: false) is not null
             || (version.Git is { } head && version.Lateness.Times.Override.CommitWithCloneOverride == head);
         return $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
@@ -188,7 +205,7 @@ internal static class VersionText
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. candidates.Select(one => one.Row)]) { AsksForTime = true };
     }
 
-    // Whether work from an earlier run has no known time, and may have been late. IsLate is Canvas's mark, and null on other platforms.
+    // Whether work from an earlier run has no known time, and may have been late. IsLate is null on platforms other than Canvas.
     private static bool HasLostItsTime(WorkVersion version) =>
         version is { PastRecord: not null, Lateness.At: null } && version.LoadSources().IsLate != false;
 
@@ -205,9 +222,11 @@ internal static class VersionText
     // Whether the version is the placeholder for the commits that a shallow clone lacks. Its date is meaningless.
     private static bool IsAbsentFromClone(WorkVersion version) => version.Git?.Snapshot?.EarliestCommit == GitCommit.Missing;
 
+    // PointsUpperBound is what a perfect solution would get after the penalty. It can differ within a day, as with an hourly penalty.
     private static bool IsLessLate(WorkVersion commit, WorkVersion counted) =>
         !IsAbsentFromClone(commit)
-            && (commit.Lateness.Days < counted.Lateness.Days || commit.PointsUpperBound(0) > counted.PointsUpperBound(0));
+            && (commit.Lateness.Days < counted.Lateness.Days
+                || commit.PointsUpperBound(lateDays: 0) > counted.PointsUpperBound(lateDays: 0));
 
     private static string DescribeTriedCommits(List<WorkVersion> tried)
     {
@@ -220,6 +239,7 @@ internal static class VersionText
         return $"the grader also tried {string.Join(", and ", places)}, but found no points";
     }
 
+    // Returns the words that follow "which" in the note about an earlier commit. RecallPoints is null if the commit has no result.
     private static string WhyNotCounted(WorkVersion commit, WorkVersion counted)
     {
         if (commit.RecallPoints(lateDays: 0) is not null)
@@ -248,7 +268,8 @@ internal static class VersionText
         return $" ({lateness.DescribeTime(at)}{branch})";
     }
 
-    // NameList truncates a long list, so the commits that were left ungraded because of the limit come last.
+    // Joins each version's name, time and points. Only a limited number of commits are graded, and those beyond the limit come last,
+    // because JoinShortened cuts off the end of a long list.
     private static string Outcomes(List<WorkVersion> versions, Func<WorkVersion, string> nameOf, int lateDays)
     {
         var byLimit = versions.ToLookup(version => version.Recall().Stage == VersionStage.BeyondLimit);

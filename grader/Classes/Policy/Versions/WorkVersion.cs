@@ -25,7 +25,7 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// commit.</summary>
     public string? Branch => Git?.Snapshot?.Branch;
 
-    /// <inheritdoc cref="SubmittedVersion.PastRecord"/>
+    /// <summary>What earlier runs have recorded about the version; null unless the version was read from those records.</summary>
     public RecordedWork? PastRecord { get; init; }
 
     /// <summary>The name of the version's row in <c>decisions.csv</c>, such as <c>ana~3f2a91c</c> or <c>lab.zip</c>.</summary>
@@ -44,7 +44,7 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <summary>Returns the version with its sources, which are read on the first call. For a commit, that runs Git.</summary>
     public SubmittedVersion LoadSources() => _opened.Value;
 
-    /// <summary>Returns the <see cref="SubmittedVersion.Fingerprint"/> that identifies the sources, without opening a commit.</summary>
+    /// <summary>Returns a key that identifies the sources from one run to the next, without reading a commit's files.</summary>
     public string Fingerprint() => Git?.Snapshot?.Fingerprint ?? LoadSources().ResultKey;
 
     /// <summary>Returns the points that a perfect solution would get with this version's lateness, without opening or grading the
@@ -52,7 +52,7 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <remarks>If the time is unclear, the most favorable time is assumed, so that the result is a true upper bound.</remarks>
     public decimal PointsUpperBound(int lateDays) => lateness.ScoreUpperBound(results.MaxScore, lateDays);
 
-    /// <inheritdoc cref="VersionResults.Recall"/>
+    /// <summary>Returns the score as far as it is known, without grading; an upper bound if there is no result.</summary>
     public VersionGrade Recall() => results.Recall(LoadSources());
 
     /// <summary>Returns the version's points without grading it; null if they depend on a result that has not been fetched.</summary>
@@ -61,13 +61,16 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
         if (IsTooLate(lateDays)) return 0;
         var grade = Recall();
         if (grade.IsUngraded) return null;
+        // An unreadable version's Score is only an upper bound, and earns no points.
         return grade.Stage == VersionStage.Unreadable ? 0 : lateness.ScoreAfterPenalty(grade.Score, lateDays);
     }
 
-    /// <inheritdoc cref="VersionResults.Grade"/>
+    /// <summary>Grades the version, or reuses the result for the same sources.</summary>
+    /// <remarks>The version may still have no result: in a dry run, if there is nothing to grade, or if it is a commit beyond the
+    /// submission's limit (<see cref="VersionResults.CommitsMax"/>).</remarks>
     public VersionGrade Grade() => results.Grade(LoadSources());
 
-    /// <inheritdoc cref="VersionResults.GradeWithoutLimit"/>
+    /// <summary>Like <see cref="Grade"/>, but neither checks the limit on commits nor counts towards it.</summary>
     public void GradeWithoutLimit() => results.GradeWithoutLimit(LoadSources());
 
     /// <summary>Grades the version unless it is too late for any points, and returns its points; null if it has no result.</summary>
@@ -77,7 +80,8 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
         return RecallPoints(lateDays);
     }
 
-    /// <summary>Returns whether the version beats the given points, and grades it unless its ceiling already rules that out.</summary>
+    /// <summary>Returns whether the version beats the given points, and grades it unless <see cref="PointsUpperBound"/> already rules that
+    /// out.</summary>
     /// <remarks>It is optimistic: a missing result counts as a full score, and an unclear time as the most favorable time.</remarks>
     public bool GradeToBeat(decimal points, int lateDays)
     {
