@@ -17,7 +17,7 @@ internal static partial class RosterCell
     {
         // Persian names and text copied from web pages contain zero-width characters, which the names of submitted files may lack.
         string visible = string.Concat(cell.Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format));
-        // A null separator splits at any white space.
+        // A null separator splits at any white space. PlainText.Line then makes the text safe to print in a message.
         string text = string.Join(' ', visible.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
         return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "#N/A" or "n/a" or "NULL" ? "" : PlainText.Line(text);
     }
@@ -41,6 +41,7 @@ internal static partial class RosterCell
     // Turns both '1,234,567' and '1.234567E+06' into 1234567. But '1.23E+06' is returned unchanged, because it has lost digits.
     private static string WithoutNumberFormat(string id)
     {
+        // Only a text of at least four characters that begins with 1 to 9 can be such a number.
         bool mayBeLargeNumber = id is [>= '1' and <= '9', _, _, _, ..];
         if (!mayBeLargeNumber || FormattedNumber().Match(id) is not { Success: true, Groups: var parts }) return id;
 
@@ -58,9 +59,10 @@ internal static partial class RosterCell
         @"^#?[0-9]([.,][0-9]+)?E\+[0-9]+$|^###+$|^#(REF!|VALUE!|NAME\?|BEZUG!|WERT!)$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DamagedId();
 
-    // Matches the decoration to strip from an id. Brightspace writes #7, spreadsheets protect leading zeros as '007 or ="007", and some
-    // programs write 7.0. A login may be written as @ana, and an address as mailto:ana@example.edu. A spreadsheet's #N/A is removed
-    // entirely.
+    // Matches the decoration to strip from an id:
+    // - The prefix in Brightspace's #7, in the login @ana, and in mailto:ana@example.edu.
+    // - The quotes with which spreadsheets protect leading zeros, as in '007 or ="007".
+    // - The fraction in 7.0, and the whole of a spreadsheet's #N/A.
     [GeneratedRegex("""^(#N/A$|#|'|="|@|mailto:)|"$|(?<=^[0-9]+)[.,]00?$""", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex IdDecoration();
 
@@ -71,6 +73,7 @@ internal static partial class RosterCell
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex FormattedNumber();
 
+    // A year from 2000 to 2099 anywhere in the text, or a numeric date whose year may have only two digits.
     [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])|[0-9][./][0-9]{1,2}[./][0-9]{2}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Year();
 

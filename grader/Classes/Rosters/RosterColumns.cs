@@ -7,19 +7,20 @@ namespace Labs.Grader.Classes;
 /// <summary>Works out which columns of a roster hold which <see cref="RosterField"/>, such as the login or the deadline
 /// extension.</summary>
 /// <remarks>
-/// <para>Rosters come from registrars, learning platforms and instructors' own spreadsheets, so they have no fixed layout. A field gets the
-/// columns that the instructor has named with <c>--roster-column</c>, or else those with a known heading (see
-/// <see cref="HeadingMatcher"/>). If the table is a <i>grade file</i>, the table of grades from a platform, the platform's fixed positions
-/// are the last resort.</para>
-/// <para>One roster may serve all labs. A column for another lab or part, such as 'Extension (paxos)' while 'raft' is graded, is used only
-/// if the instructor names it. A column that nothing accounts for might still affect a score, so it is listed as <see cref="Unknown"/>, and
-/// the instructor can be asked about it.</para>
+/// <para>Rosters have no fixed layout. Some are instructors' own spreadsheets. Others are <i>grade files</i>: tables that a learning
+/// platform such as Canvas or Moodle exports, with a column of scores for each of the platform's <i>assignments</i>. A field gets the
+/// columns that the instructor has named with <c>--roster-column FIELD=HEADING</c>, or else those with a known heading. In a grade file,
+/// the platform's fixed positions are the last resort. A column is a zero-based index, and a field may have several columns.</para>
+/// <para>One roster may serve all labs, but only one lab is graded at a time, or only some of its parts (A, B, ...). A column for other
+/// work, such as 'Extension (paxos)' while 'raft' is graded, is used only if the instructor names it. A column that nothing accounts for
+/// might still affect a score, so it is listed as <see cref="Unknown"/>, and the instructor can be asked about it.</para>
 /// </remarks>
 internal sealed class RosterColumns
 {
     /// <summary>The fields that identify a student.</summary>
     public static readonly RosterField[] Ids = [RosterField.Login, RosterField.Email, RosterField.Number, RosterField.Id];
 
+    // AssignByHeading adds an entry for every field, which is empty if the field has no column.
     private readonly Dictionary<RosterField, int[]> _columnsByField = [];
 
     // Each heading reduced to its lowercase letters and digits, as in 'sisuserid' for 'SIS User ID'.
@@ -30,13 +31,16 @@ internal sealed class RosterColumns
     {
         (Header, Sheet, Options) = (header, sheet, options);
         _headingLetters = [.. header.Cells.Select(NameText.LettersAndDigits)];
+        // Three kinds of columns are not matched against the known headings: those for other work, those that the instructor has switched
+        // off with 'ignore=HEADING', and those that the instructor has named for a field (options.Columns).
         int[] excluded = [.. All.Where(column => options.Labs.MentionsOnlyOtherWork(header[column]) || options.Ignores(header[column]))];
         var named = options.Columns.Values.SelectMany(ColumnsNamed);
         var matcher = new HeadingMatcher(header, All.Except(excluded).Except(named), options.Labs);
 
         AssignByHeading(matcher);
+        // So far, ExtraDays has only its best columns, such as 'Extension (raft)'. An empty cell there falls back to a more general column,
+        // such as 'Extension'. Each step of this fallback is a level, and the field gets the columns of all levels, in that order.
         Extensions = new ExtensionColumns(header, options, this[RosterField.ExtraDays], matcher.AllMatchesFor(RosterField.ExtraDays));
-        // Extensions also use the more general columns, as fallbacks for an empty cell.
         _columnsByField[RosterField.ExtraDays] = [.. Extensions.Levels.SelectMany(level => level)];
         AssignByPosition(excluded);
         AssignMoodleParticipants(rowBelow);
@@ -62,12 +66,12 @@ internal sealed class RosterColumns
     public int? Assignment { get; }
 
     /// <summary>The grade file's assignments that may be this lab, because their names mention it.</summary>
-    /// <remarks>It is empty if <see cref="Assignment"/> is known, or if the instructor has named a column with
-    /// <c>--grade-column</c>.</remarks>
+    /// <remarks>It is empty if <see cref="Assignment"/> is known, or if the instructor has chosen one with <c>--grade-column</c>.</remarks>
     public IReadOnlyList<GradeColumn> PossibleAssignments => field ??= Assignment is not null || Options.GradeColumn is not null ? [] :
     [
         .. from column in Sheet?.Assignments ?? []
            where Options.Labs.MentionsGradedLab(column.Name) && !Options.Labs.MentionsOnlyOtherWork(column.Name)
+           // IsOfOtherWork detects work that isn't code, such as 'Raft quiz'.
            where !RosterWords.IsOfOtherWork(column.Name) && !Options.Ignores(column.Heading)
            select column,
     ];
@@ -102,13 +106,12 @@ internal sealed class RosterColumns
     /// <summary>Whether the roster has a column for a field.</summary>
     public bool Has(RosterField field) => this[field].Length > 0;
 
-    /// <summary>Returns the kind of the ids in a column of the field <see cref="RosterField.Id"/>.</summary>
+    /// <summary>Says whose ids a column of the field <see cref="RosterField.Id"/> holds, such as Canvas's; <c>Any</c> if unknown.</summary>
     public IdKind KindOf(int column) => Sheet?.KindOf(column) ?? (HasCanvasIds(column) ? IdKind.Canvas : IdKind.Any);
 
-    /// <summary>Lists the columns that may hold the unit for an extension column, as with '48' and 'hours', the preferred one
-    /// first.</summary>
-    /// <remarks>These are the next column, and any 'Unit' column that doesn't directly follow a column of extensions, to which it would
-    /// belong. Columns that are assigned to a field are left out.</remarks>
+    /// <summary>Lists the columns that may hold the unit for a number in an extension column, such as 'hours' for '48'.</summary>
+    /// <remarks>The column directly to the right comes first. Then come the columns with a heading such as 'Unit'. But a 'Unit' column that
+    /// directly follows another extension column belongs to that column, and is left out. So is any column that has a field.</remarks>
     public IEnumerable<int> UnitColumnsOf(int extensionColumn)
     {
         var unitColumns = All.Where(column => RosterWords.IsOfUnits(Header[column]) && !FollowsExtension(column));
@@ -135,10 +138,10 @@ internal sealed class RosterColumns
     /// <summary>Tells the instructor which columns are used for what, and which are ignored.</summary>
     public string Describe()
     {
-        int[] read = [.. Used.Union(MoodlesExtensionColumns()).Order()];
-        var used = read.Select(DescribeUse);
+        int[] readColumns = [.. Used.Union(MoodlesExtensionColumns()).Order()];
+        var used = readColumns.Select(DescribeUse);
         if (Assignment is { } scores) used = used.Append($"{Heading(scores)} as the lab's assignment");
-        var others = All.Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(read);
+        var others = All.Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(readColumns);
         string ignored = NameList.JoinShortened(others.Select(Heading), ", ");
         return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
     }
@@ -153,8 +156,9 @@ internal sealed class RosterColumns
                 Options.Columns.TryGetValue(field, out string? named) ? [.. ColumnsNamed(named)] : matcher.BestColumnsFor(field);
     }
 
-    // A platform's grade file has its columns in the same positions in every language. The platform's id column is used in addition to any
-    // other ids, and any other column only if no heading has matched its field. A field that the instructor has named is left alone.
+    // A platform's grade file has its columns in the same positions in every language, and Sheet.Fields lists those positions. A position
+    // is used only if no heading has matched its field, except that the platform's id is added to any other ids. A field for which the
+    // instructor has named a column is left alone.
     private void AssignByPosition(int[] excluded)
     {
         foreach (var (field, position) in Sheet?.Fields ?? [])
@@ -165,7 +169,8 @@ internal sealed class RosterColumns
         }
     }
 
-    // In any language, Moodle's grading worksheet begins with a column of cells such as 'Participant 70'.
+    // Moodle's grade file, its 'worksheet', begins with a column of ids such as 'Participant 70'. The column is recognized by its first
+    // cell, whatever its heading.
     private void AssignMoodleParticipants(TableRow? rowBelow)
     {
         bool beginsWithParticipant = rowBelow is not null && MoodleParticipant.NumberIn(rowBelow[0].Trim()) is not null;
@@ -180,8 +185,9 @@ internal sealed class RosterColumns
         _columnsByField[RosterField.Name] = [];
     }
 
-    // Moodle's worksheet covers one assignment, but doesn't say which. If it serves only as the roster, it may be from another lab, so its
-    // score column counts only if the file also gets this lab's scores.
+    // AssignmentsFor lists the assignments that --grade-column selects, or else those with exactly the lab's name. There must be only one.
+    // Moodle's worksheet is an exception: it covers a single assignment, but doesn't name it. A worksheet that serves only as the roster
+    // may be from another lab. So its assignment counts only if this lab's scores will be entered into the file (TakesScores).
     private int? FindAssignment() =>
         (Sheet is not MoodleSheet || Options.TakesScores) && Sheet?.AssignmentsFor(Options.Labs, Options.GradeColumn) is [var only]
             ? only.Index
@@ -198,6 +204,7 @@ internal sealed class RosterColumns
     private string DescribeUse(int column)
     {
         string heading = Heading(column);
+        // The only columns that are read without having a field are MoodlesExtensionColumns.
         if (!Used.Contains(column)) return $"{heading} for Moodle's extensions";
         var field = _columnsByField.First(entry => entry.Value.Contains(column)).Key;
         string use = NameText.LettersAndDigits(heading) == NameText.LettersAndDigits(NameOf(field))

@@ -8,7 +8,8 @@ namespace Labs.Grader.Classes;
 /// gradebook.</summary>
 /// <remarks>
 /// <para>These files have no fixed layout: they may contain titles, totals, staff, and several rows for one student. So this class finds
-/// the header, leaves out the rows that are not students, reads the rest, and combines rows with the same login.</para>
+/// the header, leaves out the rows that are not students, reads the rest, and combines rows with the same login. The login is a student's
+/// key in the roster, so a row without a login gets another of its ids as a substitute.</para>
 /// <para>A misread roster could give points to the wrong student. Damaged or contradictory ids are therefore errors, and the result records
 /// which columns were used and why each row was left out, for the instructor to check.</para>
 /// </remarks>
@@ -22,9 +23,11 @@ internal static class RosterFile
         string path = file.Shown;
         var table = ReadTable(file, options);
         TableRow[] nonBlankRows = [.. table.Rows.Where(row => !row.IsBlank)];
+        // This also decides which column holds which field, and throws if no column identifies the students.
         var columns = RosterHeader.Find(path, nonBlankRows, options, GradeSheetOf(table, options));
 
         RosterRow[] allRows = [.. nonBlankRows.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
+        // Check the ids before any rows are left out, because a row with a damaged id may not look like a student's.
         CheckForDamagedIds(path, allRows.Where(row => row.Line > columns.Header.Line));
         var leftOutReasons = allRows.Select(row => row.WhyLeftOut()).ToList();
         RosterRow[] rows = [.. allRows.Where((_, i) => leftOutReasons[i] is null)];
@@ -34,12 +37,15 @@ internal static class RosterFile
         var students = linesByStudent.ConvertAll(lines => Combine(path, lines));
         CheckNumbersAreUnique(path, students);
 
+        // The other sheets of a workbook are recorded, unless the instructor has chosen a sheet or has said to ignore them.
         string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !IsIgnored(name, options))];
+        // Canvas's 'Test Student' stays on the roster, but is not counted.
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
         return new Roster([.. students.Select(line => line.Student)])
         {
             Sources = [new(file, columns, table.Sheet, unreadSheets)],
             LeftOut = [.. leftOutReasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
+            // Facts tell the instructor how the file was read, such as its encoding (table.Form). Notes say what to check.
             Facts = [$"{PlainText.Line(path)} ({table.Form}) has {count}. {columns.Describe()}"],
             Notes = [.. NoteOnUnknownRoles(rows)],
         };
@@ -57,8 +63,9 @@ internal static class RosterFile
 
     private static bool IsIgnored(string sheet, RosterOptions options) => options.Ignores(RosterOptions.HeadingOfSheet(sheet));
 
-    // Recognizes the grade file of a learning platform; returns null for an ordinary table. An instructor's own roster may happen to share
-    // some headings with a platform, so an uncertain match counts only if the file is to receive the scores and has an assignment.
+    // Recognizes the table of grades that a learning platform such as Canvas exports; returns null for an ordinary table. An instructor's
+    // own roster may share some headings with such an export. So an uncertain match counts only if the lab's scores will be entered into
+    // this file (TakesScores), and the file has a column for scores.
     private static GradeSheet? GradeSheetOf(Table table, RosterOptions options)
     {
         if (GradeSheet.Recognize(table) is not { } sheet) return null;
@@ -74,6 +81,7 @@ internal static class RosterFile
             + $"such as '{first.DamagedId}'; export the file again, and don't save it in a spreadsheet unless the column is formatted as text");
     }
 
+    // Parses the rows, and groups them by login. reader.Read throws if a cell is invalid.
     private static List<StudentLine[]> ReadLinesByStudent(RosterColumns columns, RosterRow[] rows)
     {
         var reader = new StudentReader(columns, rows);
@@ -81,11 +89,12 @@ internal static class RosterFile
         return [.. lines.GroupBy(line => line.Student.Login, StringComparer.OrdinalIgnoreCase).Select(ofStudent => ofStudent.ToArray())];
     }
 
-    // Returns the login of each row, in order. A row without a login uses the part of its e-mail address before the '@', so ana@a.edu
-    // becomes 'ana'. But rows with the same login are combined, so if another row is ana@b.edu or Ana@a.edu, or has the login 'ana', the
-    // whole address is used instead.
+    // Returns the login of each row, in order. If the login cell is empty, row.Login() falls back to the e-mail address up to the '@'. That
+    // could combine two people: ana@a.edu would share 'ana' with ana@b.edu, or with a row whose login cell says 'ana'. In such a case, the
+    // row without a login gets its whole address instead.
     private static IEnumerable<string> LoginsOf(RosterRow[] rows)
     {
+        // An owner is a distinct pair of login and lowercase address. The login keeps its case, so Ana@a.edu and ana@a.edu are two owners.
         var ownersByLogin = rows.Select(row => (Login: row.Login(), Address: AddressInPlaceOfLogin(row)?.ToLowerInvariant()))
             .Distinct().ToLookup(owner => owner.Login, StringComparer.OrdinalIgnoreCase);
         return rows.Select(row => AddressInPlaceOfLogin(row) is { } address && IsShared(row.Login()) ? address : row.Login());
@@ -103,8 +112,10 @@ internal static class RosterFile
         if (lines is [var single]) return single;
 
         RosterStudent[] rows = [.. lines.Select(line => line.Student)];
+        // The empty PersonId only supplies the kind's name for the message, such as 'student number'.
         foreach (var kind in (IdKind[])[IdKind.Canvas, IdKind.Moodle, IdKind.Number])
             CheckAgreement($"{new PersonId(kind, "").KindInWords}s", row => row.Person.IdOf(kind) ?? "");
+        // A property that is not listed here keeps the first row's value. The later rows' values remain available through OtherRows.
         var combined = rows[0] with
         {
             Name = FirstFilledIfAllAgree("names", row => row.Person.Name).Name,
@@ -135,6 +146,7 @@ internal static class RosterFile
         }
     }
 
+    // Records what became of a student's later rows. IsRoutine means that the instructor needs no warning.
     private static IEnumerable<LeftOut> LeftOutAsCombined(StudentLine[] lines) =>
         lines.Skip(1).Select(line => new LeftOut(line.Student.Place, $"it is combined with line {lines[0].Line}") { IsRoutine = true });
 
@@ -153,6 +165,7 @@ internal static class RosterFile
         }
     }
 
+    // Rows of staff have already been left out, so any remaining role that is not a student's is unknown.
     private static IEnumerable<string> NoteOnUnknownRoles(RosterRow[] rows) => NameList.SentenceIfAny(
         "These roles are unknown, so their rows count as students",
         rows.Select(row => row[RosterField.Role]).Where(role => !RosterWords.IsStudent(role)).Distinct());

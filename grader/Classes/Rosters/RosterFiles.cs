@@ -3,8 +3,9 @@ namespace Labs.Grader.Classes;
 /// <summary>Builds one <see cref="Roster"/> from the two files that can list a class: the instructor's roster, and the grade file exported
 /// from a learning platform such as Canvas.</summary>
 /// <remarks>If both are given, the roster says who is enrolled, and the grade file's ids and rows are merged into it. A grade file alone
-/// serves as the roster. The instructor passes only one set of options, so this class also decides which options apply to which
-/// file.</remarks>
+/// serves as the roster. The instructor passes only one set of options, so this class also decides which options apply to which file.
+/// <c>options.Columns</c> has the headings that the instructor has named with <c>--roster-column FIELD=HEADING</c>. <c>TakesScores</c>
+/// marks the file into a copy of which the lab's scores will be entered.</remarks>
 internal static class RosterFiles
 {
     // With two files, a --roster-column option for one of these fields may name a column of either file. For any other field, it applies
@@ -20,8 +21,9 @@ internal static class RosterFiles
         if (rosterFile is not null && RealPath.AreSame(rosterFile, gradeFile))
             return RosterFile.Read(rosterFile, options with { TakesScores = true });
 
-        // A column that the instructor has named must exist in at least one file. Reading the grade file drops the options whose columns it
-        // lacks, so the roster may lack only the columns whose options are left.
+        // A named column must exist in at least one file. RosterFile.Read throws if it is missing, unless its field is in MayLack. In that
+        // case, Read drops the option instead. So the options that remain in grades.Columns.Options are those whose columns the grade file
+        // has, and only these columns may be missing from the roster.
         var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
         var roster = ReadIfAny(rosterFile, options with { MayLack = [.. InEitherFile.Where(grades.Columns!.Options.Columns.ContainsKey)] });
         return roster.MergeWith(grades);

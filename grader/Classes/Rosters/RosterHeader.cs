@@ -17,8 +17,9 @@ internal static class RosterHeader
         if (rows.Count == 0) throw new InputException($"{path} is empty; write login,name,email in its first line, and a line for each student");
 
         var columns = BestWith(options);
-        // A class may come as two files, a roster and a grade file, and a column that the instructor has named may be in the other file.
-        // Drop the options for such columns and match again, so that their fields can be found by the usual headings.
+        // A class may come as two files, a roster and a grade file. options.Columns maps fields to the headings that the instructor has
+        // named, and for the fields in MayLack, that heading may be in the other file. If this file lacks such a heading, drop the option
+        // and match again, so that the field can still be found by its usual headings.
         var inOtherFile = options.MayLack
             .Where(field => options.Columns.GetValueOrDefault(field) is [_, ..] && !columns.Has(field)).ToList();
         if (inOtherFile.Count > 0)

@@ -3,9 +3,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Merges a learning platform's grade file into the instructor's roster, so that each student has the ids, submission time and
 /// extensions from both files.</summary>
 /// <remarks>
-/// <para>Each row of the grade file is looked up on the roster by its ids and name. A row that matches one student with certainty is
-/// normally <i>paired</i> with that student, and adds its data to the student's. Any other row becomes an additional student, marked as not
-/// enrolled.</para>
+/// <para>Both files have been read as a <see cref="Roster"/> of <see cref="RosterStudent"/> records. Here, a <i>student</i> is a record
+/// from the roster, and a <i>row</i> is a record from the grade file. Each row is looked up among the students by its ids and name. A row
+/// that matches one student with certainty is normally <i>paired</i> with that student, and adds its data to the student's. Any other row
+/// becomes an additional student, marked as not enrolled.</para>
 /// <para>An unpaired row may still resemble an unpaired student, as 'Ana Lima' resembles 'Ana Maria Lima'. It is then unclear whose time or
 /// extension the row holds. The merger doesn't guess, but marks each of the two as a possible duplicate of the other.</para>
 /// </remarks>
@@ -31,7 +32,9 @@ internal sealed class RosterMerger
     {
         var added = UnpairedRowsAsStudents();
         var duplicatesByLogin = added.ToLookup(row => row.PossibleDuplicate?.Login);
+        // LeftOut tells the instructor why a row added no student. IsRoutine suppresses the warning, and Place is the row's file and line.
         var paired = _pairedRowsByLogin.Select(pair => new LeftOut(pair.Value.Place, $"it adds ids to {pair.Key}") { IsRoutine = true });
+        // Canvas's 'Test Student' (IsTest) is expected to be missing from the roster.
         var note =
             NameList.SentenceIfAny("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
         return new Roster([.. _roster.Members.Select(student => MergeStudent(student, duplicatesByLogin)), .. added])
@@ -43,8 +46,9 @@ internal sealed class RosterMerger
         };
     }
 
-    // Maps the login of each paired student to the grade file's row. Usually only one row matches a student. If several do, the row that
-    // matched by an id, and not just by name, wins. If none or several of them matched by an id, the student stays unpaired.
+    // Maps the login of each paired student to the row. A match is certain if it has exactly one candidate and nothing speaks against it.
+    // Several rows may still be certain matches for the same student. Then the student is paired only if exactly one of these rivals
+    // matched by an id, and not just by name.
     private static Dictionary<string, RosterStudent> Pair(List<RowMatch> matches)
     {
         Dictionary<string, RosterStudent> rowsByLogin = [];
@@ -76,6 +80,7 @@ internal sealed class RosterMerger
     // Finds an unpaired student who may be the person in an unpaired row, and says so in words for the instructor; null if there is none.
     private (string Login, string Doubt)? PossibleDuplicateOf(RosterStudent row, PersonMatch<RosterStudent> match)
     {
+        // Try the candidates of the row's match first, and then the students whose names differ only by extra words, such as a middle name.
         var similar = match.Candidates.Concat(_roster.Index.FindSimilar(row.Person.Name));
         if (similar.FirstOrDefault(student => !_pairedRowsByLogin.ContainsKey(student.Login)) is not { } unpaired) return null;
         return (unpaired.Login, $"it is not clear whether {row.Place} and {unpaired.Place} are the same student");
@@ -89,7 +94,8 @@ internal sealed class RosterMerger
         return duplicate?.PossibleDuplicate is { } mark ? student with { PossibleDuplicate = (duplicate.Login, mark.Doubt) } : student;
     }
 
-    // The row's submission time is kept through OtherRows. Its group is used only if the roster has no groups at all.
+    // Only ids, names and extensions are merged. The row's other data, such as its submission time, stays available through OtherRows. The
+    // row's group is used only if the roster has no groups at all.
     private RosterStudent WithPairedRow(RosterStudent student, RosterStudent row) => student with
     {
         Person = student.Person.MergeWith(row.Person),

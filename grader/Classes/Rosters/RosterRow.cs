@@ -7,8 +7,11 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Real rosters also contain titles, repeated headers, totals, remarks and staff, which <see cref="WhyLeftOut"/> detects.
 /// <see cref="StudentReader"/> turns each remaining row into a student.</para>
-/// <para>A field may have several columns, such as two for e-mail addresses, and the preferred column comes first. Cells are <i>cleaned</i>
-/// by <see cref="RosterCell"/>, which removes extra spaces, placeholders such as 'N/A', and a spreadsheet's formatting of ids.</para>
+/// <para><c>columns[field]</c> lists the indexes of a field's columns, the preferred one first. There may be none, or several, such as two
+/// for e-mail addresses. Cells are <i>cleaned</i> by <see cref="RosterCell"/>, which removes extra spaces, placeholders such as 'N/A', and
+/// a spreadsheet's formatting of ids.</para>
+/// <para>An <i>id</i> is a value of any field in <see cref="RosterColumns.Ids"/>: a login, an e-mail address, a student number, or
+/// <see cref="RosterField.Id"/>, which stands for all other ids, such as a learning platform's.</para>
 /// </remarks>
 internal sealed class RosterRow(string path, TableRow row, RosterColumns columns)
 {
@@ -101,11 +104,12 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     private bool HasTotals(string[] cells, string[] ids) =>
         cells.Any(RosterWords.IsTotal) && ids.Append(FullName()).All(text => !text.Any(char.IsLetter) || RosterWords.IsTotal(text));
 
-    // A remark is a row whose only filled cell has several words. There are two exceptions. A platform's id such as 'Participant 70' is not
-    // a remark. And if only one column of the roster is used, such a cell may be a login, so a remark must then begin with '#'.
+    // A remark is a row whose only filled cell has several words.
     private bool IsRemark(string[] cells)
     {
+        // An id such as Moodle's 'Participant 70' has several words too, but is not a remark.
         if (cells is not [var only] || !only.Contains(' ') || this[RosterField.Id].Length > 0) return false;
+        // If the roster has only one recognized column, a student's row also has only one cell. A remark must then begin with '#'.
         return columns.Used.Count > 1 || only.StartsWith('#');
     }
 

@@ -25,8 +25,9 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>Why a row from Moodle gave no submission time: the cell is unreadable or empty.</summary>
     public IReadOnlyList<UnreadCell<Moment>> UnreadTimes { get; init; } = [];
 
-    /// <summary>Moodle's remark on how late the submission is, such as '2 days late'; empty if it is on time. It is null unless the row
-    /// comes from Moodle and has a readable submission time.</summary>
+    /// <summary>Moodle's remark on how late the submission is, such as '2 days late'; empty if it is on time.</summary>
+    /// <remarks>It is null unless the row comes from Moodle and has a readable submission time. <see cref="IsFromMoodle"/> relies on the
+    /// difference between null and empty.</remarks>
     public string? LateMark { get; init; }
 
     /// <summary>Whether the row comes from a Moodle grading worksheet and also has a readable submission time.</summary>
@@ -42,7 +43,8 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// the student only if there is no submission.</summary>
     public bool IsUnassigned { get; init; }
 
-    /// <summary>The cells that excuse the student, as 'EX' does, from assignments whose names suggest that they may be this lab.</summary>
+    /// <summary>The student's 'excused' marks, such as 'EX', in those of the platform's assignments that may be this lab.</summary>
+    /// <remarks>It is empty if the lab's assignment is known. <see cref="IsExcused"/> then gives the answer.</remarks>
     public IReadOnlyList<UnreadCell<string>> PossibleExcuses { get; init; } = [];
 
     /// <summary>The student's filled cells in the columns whose meaning is unknown.</summary>
@@ -64,11 +66,12 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>The file and the line, for messages.</summary>
     public string Place { get; init; } = "";
 
-    /// <summary>Whether the student is on the roster itself, and not only in a grade file that may cover other classes, too.</summary>
+    /// <summary>False for the test student, and for a student whom the grade file lists but the instructor's roster doesn't.</summary>
     public bool IsEnrolled { get; init; } = true;
 
-    /// <summary>The name and all ids, for matching the student with submissions and with rows of other files. Unless it is set, it is
-    /// derived from the other properties.</summary>
+    /// <summary>The name and all ids, for matching the student with submissions and with rows of other files.</summary>
+    /// <remarks>By default, it is derived from the name, login, e-mail address and numbers. Once it has been set, it no longer follows
+    /// changes to those properties.</remarks>
     public Person Person
     {
         get => field ?? new(

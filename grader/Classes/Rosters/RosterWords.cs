@@ -7,9 +7,13 @@ namespace Labs.Grader.Classes;
 /// entries.</para>
 /// <para>The entries of most lists must equal a whole text, or a whole word of it. But the entries of <c>Drafts</c>, and of the lists whose
 /// names end in <c>Stems</c>, are searched for as substrings, so a short entry there can match unrelated words.</para>
+/// <para>Texts are prepared in two ways. For 'Lab 2!', <c>NameText.LettersAndDigits</c> gives the whole text as 'lab2', and
+/// <c>NameText.Words</c> gives the words 'lab' and '2'.</para>
 /// </remarks>
 internal static class RosterWords
 {
+    // Rows that are recognized as totals or as staff are left out of the roster, so a careless entry in the next three lists can drop a
+    // student.
     private static readonly string[] Totals = Split(
         "pointspossible total totals grandtotal subtotal sum average mean median count overallaverage classaverage summe gesamt gesamtsumme "
         + "insgesamt durchschnitt mittelwert anzahl 合计 总计 小计 平均 平均分 总人数 人数 合計 總計 小計 總人數");
@@ -27,15 +31,19 @@ internal static class RosterWords
         "tutorial tutorium tut section lab labs class übung uebung ubung seminar recitation session slot td tp "
         + "monday tuesday wednesday thursday friday mon tue wed thu fri montag dienstag mittwoch donnerstag freitag");
 
+    // Clear signs that a column's heading is about deadline extensions.
     private static readonly string[] ExtensionStems = Split("exten verläng prolong prórrog prorog uitstel 延期 延长 延長");
 
     // Weaker hints at an extension than ExtensionStems. They don't count in a heading about points, such as 'Extra credit'.
     private static readonly string[] MoreTimeStems = Split("extra accommod nachteil frist grace slip duedate deadline fällig échéance 延 截止");
 
+    // Signs that an assignment in a platform's gradebook records extensions. These are more specific than the stems for headings, so that
+    // ordinary assignments such as 'Extra credit' don't match.
     private static readonly string[] ExtensionAssignmentStems = Split(
         "extension extended verlängerung prolongation prórroga proroga uitstel 延期 accommod nachteil extraday extrahour extratime "
         + "lateday latehour latetoken latepass dayslate slipday graceday graceperiod freeday daysgranted");
 
+    // Kinds of coursework other than a lab's code.
     private static readonly string[] OtherWork = Split(
         "quiz exam midterm reading paper report writeup essay survey questions review discussion lecture presentation attendance "
         + "klausur bericht 测验 报告");
@@ -56,6 +64,7 @@ internal static class RosterWords
     private static readonly string[] RemarkHeadings = Split(
         "note notes remark remarks comment comments bemerkung bemerkungen anmerkung 备注 備註");
 
+    // Whole cells that mean 'no value', for example in a column of extensions.
     private static readonly string[] Nones = Split("n no none false nein keine non 无 ☐ ∅");
 
     private static readonly string[] Units = Split("unit units einheit unité unidad 单位 單位");
@@ -63,6 +72,8 @@ internal static class RosterWords
     private static readonly string[] Drafts = Split("draft entwurf brouillon borrador bozza rascunho concept 草稿");
 
     /// <summary>The known headings of each field, in order of preference for a roster that has several of them.</summary>
+    /// <remarks>Every <see cref="RosterField"/> needs an entry. Don't list variants with a lab's name, such as 'Team (raft)', because
+    /// <see cref="HeadingMatcher"/> removes the name before it compares.</remarks>
     public static IReadOnlyDictionary<RosterField, string[]> Headings { get; } = new Dictionary<RosterField, string[]>
     {
         [RosterField.Login] = Split(
@@ -100,15 +111,16 @@ internal static class RosterWords
     };
 
     /// <summary>Whether a cell is the label of a row of totals, such as "Total", "Total: 30" or "共30人" (30 people in all).</summary>
-    /// <remarks>A label that ends in a digit must also contain a space or a colon, so that the login "sum1" is not mistaken for a
-    /// label.</remarks>
+    /// <remarks>The cell's letters must spell an entry of <c>Totals</c>. If the cell ends in a digit, it must also contain a space or a
+    /// colon, so that the login "sum1" is not mistaken for a label. The Chinese form with '共' needs only a digit.</remarks>
     public static bool IsTotal(string cell) =>
         Totals.Contains(string.Concat(NameText.LettersAndDigits(cell).Where(letter => !char.IsDigit(letter))))
         ? !char.IsDigit(cell[^1]) || cell.Any(letter => letter is ' ' or ':' or '：')
         : cell.StartsWith('共') && cell.Any(char.IsDigit);
 
-    /// <summary>Whether a role is that of a teacher, an assistant or an observer. The suffix in a role such as 'TaEnrollment' is
-    /// ignored.</summary>
+    /// <summary>Whether a role is that of a teacher, an assistant or an observer.</summary>
+    /// <remarks>Each word of the role is tried (<c>Slug</c> joins the words with hyphens), and then the whole role. The suffix in a role
+    /// such as 'TaEnrollment' is ignored.</remarks>
     public static bool IsStaff(string role) =>
         NameText.Slug(role).Split('-').Append(NameText.LettersAndDigits(role))
             .Any(word => Staff.Contains(word.Replace("enrollment", "", StringComparison.Ordinal)))
@@ -121,6 +133,7 @@ internal static class RosterWords
     /// something.</summary>
     public static bool IsNone(string cell)
     {
+        // Normalize turns full-width characters and typographic dashes into ASCII.
         string text = Typography.Normalize(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
         return Nones.Contains(text) || text.All(letter => "0.,:-—―_/ ".Contains(letter, StringComparison.Ordinal));
     }

@@ -3,9 +3,14 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Turns the rows of a roster into <see cref="RosterStudent"/> records, parsing and checking their cells on the way.</summary>
-/// <remarks>An invalid cell in a known column is usually an error that names the line. The main exception is Moodle, which writes dates in
+/// <remarks>
+/// <para>The table is an instructor's own list, or the export of a learning platform such as Canvas or Moodle. <see cref="RosterColumns"/>
+/// has already decided which columns hold which field, and its <c>Sheet</c> identifies the platform, if any. <c>row[field]</c> is a
+/// field's first non-empty cell, without extra spaces and placeholders such as 'N/A'. <c>row.Raw</c> has the cells as written.</para>
+/// <para>An invalid cell in a known column is usually an error that names the line. The main exception is Moodle, which writes dates in
 /// more languages than the grader can parse. Such a date is kept as an <see cref="UnreadCell{T}"/>, so that the instructor can be asked
-/// about it later if it matters.</remarks>
+/// about it later if it matters.</para>
+/// </remarks>
 internal sealed class StudentReader
 {
     private readonly RosterColumns _columns;
@@ -35,7 +40,9 @@ internal sealed class StudentReader
         string shownName = person.Name.Length > 0 ? person.Name : StandInForName(row, login);
         // A stand-in that looks like a real name, such as 'Ana Rivera', is also used for matching by name.
         bool looksLikeFullName = shownName.Contains(' ') && !shownName.Any(char.IsDigit);
+        // Canvas lists a 'Test Student', with which instructors try out their course.
         bool isTest = _columns.Sheet is CanvasSheet && NameText.LettersAndDigits(person.Name) is "studenttest" or "teststudent";
+        // A platform's export has a column of scores for each assignment. The cell for this lab may hold a mark such as 'EX' (excused).
         string scoreCell = _columns.Assignment is { } scores ? row.Raw[scores] : "";
         return new RosterStudent(login, shownName, row[RosterField.Email], row[RosterField.Section], GroupIn(row[RosterField.Group]))
         {
@@ -44,6 +51,7 @@ internal sealed class StudentReader
             UnreadExtensions = extensions.Unread,
             HandedInAt = time,
             UnreadTimes = time is null ? UnreadTimesOf(row) : [],
+            // row.Status is Moodle's status text, such as 'Submitted - 2 days late'. For other files, LateRemark is null.
             LateMark = time is null ? null : row.Status.LateRemark,
             IsUnsubmitted = row.Status.IsUnsubmitted,
             // GradeSheet.IsExcused also accepts 'N/A', which only means that the lab is not assigned to the student.
@@ -51,6 +59,7 @@ internal sealed class StudentReader
             IsUnassigned = GradeSheet.IsUnassigned(scoreCell),
             PossibleExcuses = [.. _columns.PossibleAssignments.Where(column => GradeSheet.IsExcused(row.Raw[column.Index]))
                 .Select(column => PossibleExcuseIn(row, column))],
+            // Cells in unrecognized columns are kept, since they may hide an extension. A unit such as 'hours' is accounted for.
             UnknownCells = [.. _columns.Unknown.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
                 .Select(column => (column, row.TextIn(column.Index)))],
             IsTest = isTest,
@@ -74,9 +83,9 @@ internal sealed class StudentReader
 
     // The student is excused from an assignment that mentions the lab, but only the instructor can say whether that assignment is the lab.
     private UnreadCell<string> PossibleExcuseIn(RosterRow row, GradeColumn column) => new(
-        row.Raw[column.Index],
-        row.Describe(column.Index),
-        $"add --grade-column {ShellWord.Quote(column.NameAmong(_columns.Sheet!.Assignments))} if that is the lab's assignment, "
+        Value: row.Raw[column.Index],
+        Problem: row.Describe(column.Index),
+        Fix: $"add --grade-column {ShellWord.Quote(column.NameAmong(_columns.Sheet!.Assignments))} if that is the lab's assignment, "
             + $"or else {_columns.Options.ArgumentsToIgnore(column.Heading)}");
 
     // Text beyond the last heading suggests that a cell contains an unquoted separator, which shifts all later cells into the wrong
@@ -88,8 +97,9 @@ internal sealed class StudentReader
             throw row.CreateError($"it has {row.Raw.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
     }
 
-    // A student may have several names and ids. But two columns for the same section, group, extension or time must agree. Extension
-    // columns are compared only within one scope (a 'level'), because 'Extension (raft)' may override a general 'Extension'.
+    // If a section, group, extension or time has two columns, their filled cells must agree. Names and ids are exempt, because a student
+    // may have several. Extension columns are grouped into levels by their scope, and are compared only within a level, because 'Extension
+    // (raft)' may override a general 'Extension'.
     private void CheckRepeatedColumns(RosterRow row)
     {
         int[][] columnSetsThatMustAgree =
@@ -104,6 +114,7 @@ internal sealed class StudentReader
     private int? FilledTimeColumn(RosterRow row) =>
         Array.FindAll(_columns[RosterField.Submitted], column => !RosterWords.IsNone(row.TextIn(column))) is [var first, ..] ? first : null;
 
+    // Returns when the student submitted. A time without a zone gets the zone in the column's heading, as in 'Submitted (UTC)'.
     private Moment? TimeOf(RosterRow row, string login)
     {
         if (FilledTimeColumn(row) is not { } column) return null;
@@ -127,8 +138,10 @@ internal sealed class StudentReader
     private UnreadCell<Moment>[] UnreadTimesOf(RosterRow row)
     {
         if (FilledTimeColumn(row) is { } filled)
-            return [new(null, $"{row.Describe(filled)}, which can't be read", MoodleStatus.LanguageAdvice)];
+            return [new(Value: null, Problem: $"{row.Describe(filled)}, which can't be read", Fix: MoodleStatus.LanguageAdvice)];
         bool isMoodleTimeEmpty = _columns.Sheet is MoodleSheet && _columns.Has(RosterField.Submitted);
-        return isMoodleTimeEmpty ? [new(null, $"{row.Place} may be older than the submission", "export the worksheet again")] : [];
+        return isMoodleTimeEmpty
+            ? [new(Value: null, Problem: $"{row.Place} may be older than the submission", Fix: "export the worksheet again")]
+            : [];
     }
 }

@@ -9,15 +9,14 @@ namespace Labs.Grader.Classes;
 /// suggests extensions, as 'Slip days' does.</param>
 internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAssignment)
 {
-    // Harmless headings that platforms put into exports which are not recognized as grade files, in lowercase and without punctuation. A
-    // list applies only to a table that has the list's first heading. In order, the lists are for Canvas's gradebook without assignments,
-    // Canvas's group set, GitHub's rosters, and Gradescope's roster and grades.
+    // Some platforms' exports are read as ordinary tables, not as grade files. These are their harmless headings, in lowercase and without
+    // spaces or punctuation. The first heading of a list identifies the export: the list applies only to a table that has that heading.
     private static readonly string[][] OwnHeadingsOfExports =
     [
-        ["sisloginid", "rootaccount"],
-        ["canvasgroupid", "groupid"],
-        ["githubid"],
-        ["sid", "submissioncount", "totalscore", "maxpoints", "status", "submissionid", "latenesshms", "viewcount"],
+        ["sisloginid", "rootaccount"], // Canvas's gradebook without assignments
+        ["canvasgroupid", "groupid"], // Canvas's group set
+        ["githubid"], // GitHub's rosters
+        ["sid", "submissioncount", "totalscore", "maxpoints", "status", "submissionid", "latenesshms", "viewcount"], // Gradescope
     ];
 
     /// <summary>The heading, in one line; empty if the column has none.</summary>
@@ -29,10 +28,13 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
         var (header, options) = (columns.Header, columns.Options);
         string[] headingKeys = [.. header.Cells.Select(NameText.LettersAndDigits)];
         var exportHeadings = OwnHeadingsOfExports.Where(own => headingKeys.Contains(own[0])).SelectMany(own => own).ToList();
+        // Used has the columns that are read. Sheet is null unless the table is a grade file, which is a platform's table of grades. Its
+        // OwnColumns are those that the platform generates, such as totals.
         var accountedFor = columns.Used.Concat(Superseded(columns)).Concat(columns.Sheet?.OwnColumns ?? []);
         var assignments = columns.Sheet?.Assignments.ToDictionary(assignment => assignment.Index, assignment => assignment.Name) ?? [];
         return
             from column in columns.All.Except(accountedFor)
+            // columns.Assignment is the column for this lab's scores. Ignores tests for the instructor's 'ignore=HEADING'.
             where column != columns.Assignment && !exportHeadings.Contains(headingKeys[column]) && !options.Ignores(header[column])
             let isAssignment = assignments.ContainsKey(column)
             let name = assignments.GetValueOrDefault(column, header[column])
@@ -41,17 +43,18 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
             select new UnknownColumn(columns, column, isAssignment);
     }
 
-    // Lists the columns that have a known heading, but that the instructor has evidently put out of use. There are two ways to do that:
+    // Lists the columns that have a known heading, but that the instructor has evidently put out of use in one of two ways:
     // - An option with an empty heading, such as '--roster-column group=', switches off all columns of the field.
-    // - A general column such as 'Team' gives way to a twin: a column that matches the same known heading and is explicitly for this lab.
-    //   The twin may name the lab, as 'Team (raft)' does, or an option may name the twin, such as 'Team (lab 2)'. This doesn't apply to
-    //   extensions.
+    // - The field uses a more specific twin instead, such as 'Team (raft)' in place of 'Team'. The twin must match the same known heading.
+    //   It must also be explicit: it names the graded lab, or the instructor has named it with --roster-column. Extension columns are never
+    //   superseded by a twin.
     private static IEnumerable<int> Superseded(RosterColumns columns)
     {
         var (namedHeadings, labs) = (columns.Options.Columns, columns.Options.Labs);
         var matcher = new HeadingMatcher(columns.Header, columns.All, labs);
         return
             from field in RosterWords.Headings.Keys
+            // A match is a pair of a known heading, such as 'team', and a column whose heading fits it.
             let matches = matcher.AllMatchesFor(field)
             let explicitColumns =
                 columns[field].Where(column => namedHeadings.ContainsKey(field) || labs.MentionsGradedLab(columns.Header[column]))

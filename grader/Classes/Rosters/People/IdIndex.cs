@@ -2,12 +2,14 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Looks up a student's ids in a table of people, allowing for the ways in which different systems write the same id.</summary>
 /// <remarks>
-/// <para>A hit is <i>exact</i> if the row has the same id, ignoring case, and the kind fits: it is the same, or the student's id is of
-/// unknown kind. A hit is <i>loose</i> if the kind doesn't fit, or if the ids agree only in their <i>core</i>, which is the id without
-/// leading zeros or an e-mail domain. So the login 'ana' loosely matches 'ana@example.org', and '6833' loosely matches '0006833'. A loose
-/// hit is weaker evidence; see <see cref="IdHit.DoubtAbout"/>.</para>
+/// <para>Each id has a kind, such as login or student number. The kind <c>Any</c> means that it is unknown, as for a folder's name. A row
+/// is an index into <c>people</c>. Case never matters.</para>
+/// <para>A hit is <i>exact</i> if the row has the same id with the same kind. An id of kind <c>Any</c> that is looked up also matches other
+/// kinds exactly. A hit is <i>loose</i> if the ids agree only in their <i>core</i>, which is the id without its kind, leading zeros or
+/// e-mail domain. So the login 'ana' loosely matches 'ana@example.org', and '6833' loosely matches '0006833'. A loose hit is weaker
+/// evidence; see <see cref="IdHit.DoubtAbout"/>.</para>
 /// <para>The numbers that a learning platform (Canvas, Moodle or Brightspace) assigns could equal unrelated ids by chance, so they mostly
-/// match only their own kind. A row is an index into <c>people</c>.</para>
+/// match only their own kind.</para>
 /// </remarks>
 internal sealed class IdIndex(IReadOnlyList<Person> people)
 {
@@ -41,8 +43,9 @@ internal sealed class IdIndex(IReadOnlyList<Person> people)
     private static string[] ExactKeysOf(PersonId id) =>
         id.IsOfPlatform ? [Key(id.Kind, id.Value)] : [Key(id.Kind, id.Value), Key(IdKind.Any, id.Value)];
 
-    // The bare core serves most loose lookups, and the key with the kind serves the lookup of a Canvas number. A platform's numbers get no
-    // loose keys, except for long Canvas numbers, because a folder may be named after such a number.
+    // A row's id gets two loose keys: its bare core, and its core with its kind. The second key lets LooseHit restrict a Canvas number to
+    // ids of kind Any. A platform's numbers get no loose keys. The exception is a Canvas number that is long enough to identify a student,
+    // because a folder may be named after it.
     private static string[] LooseKeysOf(PersonId id)
     {
         bool isLongCanvasNumber = id.Kind == IdKind.Canvas && !NameText.IsShortNumber(id.Value);
@@ -75,9 +78,9 @@ internal sealed class IdIndex(IReadOnlyList<Person> people)
 /// <summary>One of a student's ids, and the rows of the table that match it.</summary>
 internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
 {
-    /// <summary>Returns a reason why a matching row may belong to somebody else, as a clause for a message; null if there is
-    /// none.</summary>
-    /// <param name="likeness">How well the student's name agrees with the row's name.</param>
+    /// <summary>Returns a reason why a matching row may be somebody else's, as a clause for a message; null if there is none.</summary>
+    /// <param name="likeness">How well the student's name agrees with the row's name. <c>Unknown</c> means that there is no name to
+    /// compare.</param>
     public string? DoubtAbout(Person student, Person row, NameSimilarity likeness)
     {
         // For a group's submission, Canvas may give the group's name with one member's number, so the names are expected to differ.
@@ -87,7 +90,8 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         if (NameSpeaksAgainst(likeness))
             return $"the {Id.KindInWords} matches, but the name differs";
 
-        // Another id that differs raises a doubt, unless this id matches exactly and the name confirms it.
+        // ConflictWith finds another number or e-mail address in which the student and the row differ. Such a conflict is tolerated only if
+        // this hit is exact and the names agree, apart from extra words such as a middle name (Within).
         bool isConfirmedByName = IsExact && likeness >= NameSimilarity.Within;
         if (!isConfirmedByName && student.ConflictWith(row) is { } conflict)
             return $"the {conflict.KindInWords} differs";
@@ -95,9 +99,9 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         return IsExact ? null : DoubtAboutLooseHit(row, likeness);
     }
 
-    // The weaker the id, the better the names must agree. Names that agree only partly, or are in different scripts, are enough for an
-    // exact hit but not for a loose hit. Moodle's numbers are weak even when exact, because each assignment numbers its participants anew,
-    // and a group may have the same number as a student.
+    // The weaker the id, the better the names must agree. Names that share only a word (Partly), or are in different scripts, are enough
+    // for an exact hit but not for a loose hit. Moodle's numbers are weak even when exact, because each assignment numbers its participants
+    // anew, and a group may have the same number as a student.
     private bool NameSpeaksAgainst(NameSimilarity likeness) => likeness switch
     {
         NameSimilarity.Different => true,
@@ -111,8 +115,8 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         if (Id.Kind == IdKind.Canvas && likeness == NameSimilarity.Unknown && NameText.IsShortNumber(Id.Value))
             return "only a short number matches";
 
-        // A folder 'ana@other.example' loosely matches the row with 'ana@example.org', but may be another student's. ConflictWith catches
-        // this only for ids of kind Email, and a folder's name has no known kind.
+        // The folder 'ana@other.example' loosely matches the row with 'ana@example.org', but may be another student's. ConflictWith misses
+        // this difference, because it compares only ids of the same kind, and the folder's name has the kind Any.
         bool looksLikeAddress = Id.Kind != IdKind.Email && Id.Value.Contains('@');
         return looksLikeAddress && row.IdOf(IdKind.Email) is not null ? "the e-mail address differs" : null;
     }

@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// has the keys 'jürgenmüller' and 'müllerjürgen'. If that finds nothing, a second index tries the <i>spellings</i> without accents, such
 /// as 'juergenmueller'.</para>
 /// <para>The keys have no word boundaries, so a hit is only a candidate: 'Li Nan' also finds 'Lin An'. <see cref="LikenessOf"/> tells them
-/// apart. A row is an index into the list of people.</para>
+/// apart, because it compares whole words. A row is an index into the list of people.</para>
 /// </remarks>
 internal sealed class NameIndex
 {
@@ -39,6 +39,7 @@ internal sealed class NameIndex
         var hits = LookUp(_byName, name);
         if (hits.Count > 0) return hits;
 
+        // If the given name and all of the table's names are ASCII, a second lookup would only repeat the first.
         bool hasOtherSpellings = !Ascii.IsValid(name) || _bySpelling.Value != _byName;
         if (!hasOtherSpellings) return hits;
         return [.. PersonNames.Spellings(name).SelectMany(spelling => LookUp(_bySpelling.Value, spelling)).DistinctBy(hit => hit.Row)];
@@ -53,9 +54,11 @@ internal sealed class NameIndex
     /// <summary>Whether a lowercase word, in any spelling, is one of the words of some row's name.</summary>
     public bool HasWord(string word) => PersonNames.Spellings(word).Any(_rowsByWord.Value.Contains);
 
+    // OtherNames are the names that other files have for the same person.
     private static IEnumerable<string> NamesOf(Person person) => person.OtherNames.Prepend(person.Name);
 
     // The query is rotated as well as the indexed names, because either side may be written without spaces, and then has only one rotation.
+    // Rotation 0 is the name's own word order, so a match through any other rotation counts as reordered.
     private static List<NameHit> LookUp(ILookup<string, NameHit> index, string name)
     {
         var hits =

@@ -5,7 +5,10 @@ namespace Labs.Grader.Classes;
 /// <para>A wrong match gives points to the wrong student, so conflicting evidence is reported as a <i>doubt</i> instead of being resolved
 /// by a guess. A match is certain only if exactly one row fits and there is no doubt.</para>
 /// <para>Ids are tried first, and the name then serves as a cross-check: Ana's number together with Ben's name returns both rows, with a
-/// doubt. <see cref="IdHit.DoubtAbout"/> has the other checks. The name alone decides only if no row has any of the ids.</para>
+/// doubt. The name alone decides only if no row has any of the ids.</para>
+/// <para>The <i>likeness</i> of two names is a <see cref="NameSimilarity"/>. From worst to best, it is <c>Different</c>,
+/// <c>OtherScript</c>, <c>Unknown</c> (there is no name to compare), <c>Partly</c> (a shared word), <c>Within</c> (only extra words, such
+/// as a middle name), or <c>Same</c>.</para>
 /// </remarks>
 /// <typeparam name="T">The type of the rows.</typeparam>
 internal sealed class PersonIndex<T>
@@ -55,39 +58,44 @@ internal sealed class PersonIndex<T>
     // Each hit is one of the person's ids with the rows that have it, the most reliable id first. The right row must appear in every hit.
     private PersonMatch<T> FindByIds(Person person, List<IdHit> hits)
     {
-        string by = hits[0].Id.KindInWords;
+        string matchedBy = hits[0].Id.KindInWords;
         int[] rowsWithAllIds = Array.FindAll(hits[0].Rows, row => hits.TrueForAll(hit => hit.Rows.Contains(row)));
         return rowsWithAllIds switch
         {
-            [] => Match(hits.SelectMany(hit => hit.Rows), by, "the ids belong to different students"),
+            [] => Match(hits.SelectMany(hit => hit.Rows), matchedBy, "the ids belong to different students"),
             [var only] => CheckAgainstName(person, hits, only),
-            _ => Match(rowsWithAllIds, by, doubt: null),
+            _ => Match(rowsWithAllIds, matchedBy, doubt: null),
         };
     }
 
-    // The ids point to exactly one row. Checks whether the name casts doubt on that row.
+    // The ids point to exactly one row. Checks whether the name points to another row. If it doesn't, hit.DoubtAbout has the last word: it
+    // objects if the names agree too little for this kind of id, or if another id, such as the student number, differs.
     private PersonMatch<T> CheckAgainstName(Person person, List<IdHit> hits, int row)
     {
         var hit = hits[0];
-        string by = hit.Id.KindInWords;
+        string matchedBy = hit.Id.KindInWords;
 
-        // If only a folder's name is known, that text is both the person's name and the id. Once it has matched as an id, such as a login,
-        // it is not expected to resemble the row's name. But if it has letters, it could still be the name of another student.
+        // If only a folder's name is known, that text serves as both the person's name and the id. Here the text has matched as an id, such
+        // as a login, so it needn't resemble the row's name, and the likeness counts as Unknown. But a text with letters could still be
+        // another student's name.
         bool nameIsTheId = person.Name == hit.Id.Value;
         if (nameIsTheId && !person.Name.Any(char.IsLetter))
-            return Match([row], by, hit.DoubtAbout(person, _people[row], NameSimilarity.Unknown));
+            return Match([row], matchedBy, hit.DoubtAbout(person, _people[row], NameSimilarity.Unknown));
 
         var likeness = _names.LikenessOf(person.Name, row);
         int[] rivalRows = [.. RowsWithBetterName(person.Name, likeness, nameIsTheId)];
         if (rivalRows.Length > 0)
-            return Match([row, .. rivalRows], by, $"the {by} belongs to one student, but the name is that of another");
+            return Match([row, .. rivalRows], matchedBy, $"the {matchedBy} belongs to one student, but the name is that of another");
 
         string? doubt = hit.DoubtAbout(person, _people[row], nameIsTheId ? NameSimilarity.Unknown : likeness);
-        return Match([row], by, doubt) with { RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == NameSimilarity.Partly };
+        return Match([row], matchedBy, doubt) with
+        {
+            RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == NameSimilarity.Partly
+        };
     }
 
-    // Finds the rows that the name fits better than it fits the row found by id, whose likeness is toBeat. If the name is really an id,
-    // only rows with exactly the same letters in the same order count.
+    // Finds the rows whose likeness to the name exceeds toBeat, the likeness of the row found by id. Only rows of at least Within count
+    // (SimilarRows). If the name is really an id, a row must instead have the same letters in the same order.
     private IEnumerable<int> RowsWithBetterName(string name, NameSimilarity toBeat, bool nameIsTheId)
     {
         if (toBeat == NameSimilarity.Same) return [];
@@ -97,9 +105,10 @@ internal sealed class PersonIndex<T>
 
     private PersonMatch<T> FindByName(Person person, bool mayBeReordered)
     {
-        // The index ignores word boundaries, so compare the words too: 'Li Nan' is not 'Lin An'. Then prefer rows with the same word order.
+        // HitsOf compares letters and ignores word boundaries, so compare the words too: 'Li Nan' is not 'Lin An'.
         var hits = _names.HitsOf(person.Name)
             .FindAll(hit => _names.LikenessOf(person.Name, hit.Row) is NameSimilarity.Same or NameSimilarity.Unknown);
+        // Prefer the rows that have the words in the same order.
         if (!mayBeReordered && hits.Exists(hit => !hit.IsReordered))
             hits.RemoveAll(hit => hit.IsReordered);
 
@@ -109,6 +118,7 @@ internal sealed class PersonIndex<T>
 
     private string? DoubtAboutName(Person person, NameHit hit, bool mayBeReordered)
     {
+        // A conflict is a number or an e-mail address that both sides have, but with different values.
         if (person.ConflictWith(_people[hit.Row]) is { } conflict)
             return $"the name matches, but the {conflict.KindInWords} differs";
 
@@ -117,8 +127,8 @@ internal sealed class PersonIndex<T>
         return hit.IsReordered && orderMatters ? "the name matches only if its words are reordered" : null;
     }
 
-    private PersonMatch<T> Match(IEnumerable<int> rows, string by, string? doubt) =>
-        new([.. rows.Distinct().Select(row => _rows[row])], by) { Doubt = doubt };
+    private PersonMatch<T> Match(IEnumerable<int> rows, string matchedBy, string? doubt) =>
+        new([.. rows.Distinct().Select(row => _rows[row])], matchedBy) { Doubt = doubt };
 }
 
 /// <summary>The result of looking up a student in a table.</summary>

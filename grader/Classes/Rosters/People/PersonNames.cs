@@ -9,7 +9,8 @@ namespace Labs.Grader.Classes;
 /// words of the other, in any order. There is no edit distance, so a word with a typo doesn't match.</remarks>
 internal static class PersonNames
 {
-    // Only this many words of a name are tried in different orders, because the number of orders grows very quickly.
+    // Only this many words of a name are tried in different orders, because the number of orders grows very quickly. Each word also needs a
+    // bit in the int mask of CountWordsThatMakeUp.
     private const int WordsMax = 8;
 
     // The minimum lengths at which a word, or a whole name, counts as found inside a name without spaces. Anything shorter may occur by
@@ -46,6 +47,7 @@ internal static class PersonNames
         if (Ascii.IsValid(name)) return [name];
         string lower = name.ToLowerInvariant().Replace("ß", "ss", StringComparison.Ordinal).Replace("æ", "ae", StringComparison.Ordinal);
         string spelledOut = string.Concat(lower.Select(SpellOutUmlaut));
+        // Drop the accented Latin letters, but keep the letters of other scripts.
         string dropped = string.Concat(name.ToLowerInvariant().Where(letter => char.IsAscii(letter) || letter >= AfterLatin));
         string[] spellings = IsName(dropped) ? [lower, spelledOut, dropped] : [lower, spelledOut];
         return [.. spellings.Select(WithoutAccents).Distinct()];
@@ -87,7 +89,8 @@ internal static class PersonNames
         var (joined, separate) = isSecondJoined ? (second, first) : (first, second);
         string[] words = [.. separate.Take(WordsMax)];
 
-        // If assembling leaves words over, such as a middle name, at least two words must have been used. One shared word proves little.
+        // If the joined name needs all the words, the names are the same. If words are left over, such as a middle name, at least two must
+        // have been used, because one shared word proves little.
         int usedWords = CountWordsThatMakeUp(string.Join(' ', joined), words, usedMask: 0);
         if (usedWords == words.Length) return NameSimilarity.Same;
         if (usedWords > 1) return NameSimilarity.Within;
@@ -98,6 +101,7 @@ internal static class PersonNames
         return shareWord ? NameSimilarity.Partly : NameSimilarity.Different;
     }
 
+    // Whether a name that is written as a single word has something in common with the words of another name.
     private static bool JoinedNameSharesWord(string joined, string[] words)
     {
         if (words.Contains(joined)) return true;

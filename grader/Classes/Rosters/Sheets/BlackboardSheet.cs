@@ -7,6 +7,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Recognizes the gradebook that the learning platform Blackboard exports for offline work, and says which columns a file of
 /// scores needs for Blackboard to import it.</summary>
 /// <remarks>
+/// <para>The grader reads the export as a list of students. It then copies some columns to a new file and enters the scores, and the
+/// instructor imports that file into Blackboard.</para>
 /// <para>An assignment's heading looks like 'Raft [Total Pts: 100 Score] |4711', and such a heading identifies the file as Blackboard's. On
 /// import, Blackboard finds a student by the user name, and an assignment by the number after the bar.</para>
 /// <para>Headings are translated into the instructor's language. So the columns about students are found by heading where possible, and
@@ -24,15 +26,20 @@ internal sealed partial class BlackboardSheet : GradeSheet
     private readonly int _login;
     private readonly int? _number;
 
-    // In every language, an export begins with the last name, the first name, the user name and the student number. But the file may have
-    // been edited, so these positions are trusted only if no heading contradicts them.
+    // In every language, an export begins with the last name (column 0), the first name (1), the user name (2) and the student number (3).
+    // But the file may have been edited, so these positions are trusted only if no heading contradicts them.
     private BlackboardSheet(NamedColumns columns)
         : base(columns)
     {
         int? login = columns.IndexOf("Username", "Benutzername", "Nombre de usuario", "Nom d'utilisateur", "用户名");
+        // The order is not standard if the user name is elsewhere, if column 0 is headed as a login, e-mail address or student number
+        // (HasUniversityIds), or if one of the four columns holds grades.
         bool hasStandardOrder = login is null or 2 && !HasUniversityIds(0)
             && !columns.HeaderRow.Cells.Take(4).Any(GradeHeading().IsMatch);
         _login = login ?? (hasStandardOrder ? 2 : -1);
+        // Apart from the user name, only English headings are looked up. If 'Last Name' is missing but 'First Name' is there, the file is
+        // not translated, and column 0 is not taken for the last name. Likewise, an English file without 'Student ID' has no student
+        // number.
         _lastName = columns.IndexOf("Last Name") ?? (hasStandardOrder && columns.IndexOf("First Name") is null ? 0 : null);
         _firstName = columns.IndexOf("First Name") ?? (_lastName == 0 && hasStandardOrder ? 1 : null);
         _number = columns.IndexOf("Student ID") ?? (hasStandardOrder && columns.IndexOf("Last Name") is null ? 3 : null);
@@ -49,16 +56,20 @@ internal sealed partial class BlackboardSheet : GradeSheet
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, PointsOf(heading)),
     ];
 
+    // Tells the roster's reader where these fields are, in case it doesn't know their translated headings.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
-        [(RosterField.Login, _login), (RosterField.FirstName, _firstName), (RosterField.LastName, _lastName),
-            (RosterField.Number, _number)];
+    [
+        (RosterField.Login, _login), (RosterField.FirstName, _firstName), (RosterField.LastName, _lastName), (RosterField.Number, _number)
+    ];
 
-    // The columns that Blackboard itself adds, including totals. In a translated file, 'Last Access' and 'Availability' are recognized by
+    // The columns that Blackboard itself adds, so that the grader needn't ask the instructor what they mean. OtherColumns skips the
+    // assignments, so the grade headings that it finds are totals. In a translated file, 'Last Access' and 'Availability' are recognized by
     // their positions, right after the student number.
     public override IEnumerable<int> OwnColumns =>
         Indexes("Last Access", "Availability", "Child Course ID", "Grading Notes", "Notes Format", "Feedback to Learner", "Feedback Format")
             .Concat(OtherColumns((heading, column) => GradeHeading().IsMatch(heading) || (column is 4 or 5 && IsTranslated)));
 
+    // The file to import spells these headings exactly like this, however the export spelled them.
     public override IReadOnlyList<string> ExactNames => ["Last Name", "First Name", "Username", "Student ID"];
 
     private bool IsTranslated => Columns.IndexOf("Last Name") is null;
@@ -75,6 +86,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
     public override IEnumerable<int> ColumnsToImport(GradeColumn assignment) =>
         new[] { _lastName, _firstName, _login, _number, assignment.Index }.OfType<int>();
 
+    // Rejects the assignment chosen for the lab's scores if its column doesn't take plain points.
     public override void Check(string path, GradeColumn assignment)
     {
         string display = GradeHeading().Match(assignment.Heading).Groups["display"].Value.Trim();
@@ -83,9 +95,10 @@ internal sealed partial class BlackboardSheet : GradeSheet
             $"{path}: the column '{PlainText.Line(assignment.Name.Trim())}' shows '{display}', not points; make it show the score, then download the file again");
     }
 
-    // Returns the assignment's maximum points without a thousands separator, which depends on the language. In an English heading, a comma
-    // before three digits always separates thousands. In any language, so does the comma or period in '1,000' or '1.250', because
-    // Blackboard never writes trailing zeros in a fraction.
+    // Returns the assignment's maximum points without a thousands separator. A comma or period before three digits is ambiguous, because
+    // its meaning depends on the language. It is taken for a thousands separator in two cases:
+    // - It is a comma, and the heading is English.
+    // - The last digit is 0, as in '1,000' or '1.250'. Blackboard never writes trailing zeros in a fraction.
     private static string PointsOf(Match heading) => heading.Groups["points"].Value switch
     {
         var points when heading.Value.Contains("Total Pts", StringComparison.OrdinalIgnoreCase) && points is [_, .., ',', _, _, _] =>
