@@ -28,7 +28,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         Broadcasts = Request("broadcast", NewNumber, (server, value) => server.Broadcast(value));
         Deliveries = Upcall<int>("deliver");
         AddServers(Faults, node => Subject.Create<IBroadcastServer>(node, Deliveries.Record));
-        // The numbers of servers to test with. The first is the default.
+        // The numbers of servers to test with. Generated searches pick any of them, and labs run uses the first.
         GroupSizes = [3, 4, 5];
         // Generated faults last for times below, around and above this typical timeout of a solution.
         Timeout = 250.Milliseconds();
@@ -44,19 +44,19 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         Eventually("agreement", "If a correct server delivers a value, all correct servers deliver it within {}.", Limit, server =>
             RequireDelivered(server, Correct.SelectMany(Deliveries.At)));
 
-        // Each budget ends with its limit, its unit, and the counter to measure. The reference solution needs 6 calls for each value.
+        // The reference solution needs 6 calls for each value.
         BudgetPerRequest(
             "few-calls",
             "Without faults, a group of three servers makes a total of at most {} calls for each value that is broadcast.",
-            30,
-            "calls",
+            limit: 30,
+            unit: "calls",
             () => Network.Calls);
         BudgetPerSecond(
             "quiet",
             "If no server has stopped, the servers must eventually fall silent. Once 15 s have passed since both the last fault and "
             + "the last broadcast, they make {} calls.",
-            0,
-            "calls",
+            limit: 0,
+            unit: "calls",
             () => Network.Calls);
 
         FromPart("B");

@@ -5,20 +5,21 @@ namespace Labs.BroadcastLab.Tests;
 /// <remarks>
 /// <para>They need few assertions, because the <c>protocol</c> checks the rules of the scenario's part and of earlier parts. It checks the
 /// safety rules at each delivery. <c>FinishAsync</c> repairs all faults except stopped servers, and then checks that the <i>correct</i>
-/// servers (those that never stop) deliver every required value within 15 s. <c>SearchAsync</c> makes random broadcasts under random faults
-/// of the given kinds, and ends with the same check.</para>
+/// servers (those that never stop) deliver every required value in time. <c>SearchAsync</c> makes random broadcasts under random faults of
+/// the given kinds, and ends with the same check.</para>
 /// <para>The broadcast values are arbitrary, but none may be used twice in a trial. There are three servers, unless the seed picks a number
 /// from <c>ServersFrom</c>. <c>LimitSeconds</c> caps a trial's virtual time. If you change a scenario's steps, set its <c>ChangedIn</c> to
 /// the next release, because old seeds will give different trials.</para>
 /// </remarks>
 public sealed class Scenarios
 {
-    // The length of the long cut, and how much of it is simulated in full before the servers are paused: see PassHoursAsync.
+    // During the long cut, the servers run until they reach either maximum, and are then paused for CutHours.
     private const int CutHours = 12;
     private const int UnpausedMinutesMax = 60;
     private const int CallsDuringCutMax = 25_000;
 
-    // The values that are broadcast before and while the bytes are counted. A list of the earlier values must break Rules.FewBytes.
+    // The numbers of values that are broadcast before and while the bytes are counted. There must be so many earlier values that messages
+    // which list them all break Rules.FewBytes.
     private const int EarlierValues = 600;
     private const int MeasuredValues = 30;
 
@@ -140,9 +141,9 @@ public sealed class Scenarios
         Rules.FewBytes.Check(protocol.World, bytesPerValue, $"bytes for each of the last {MeasuredValues} values");
     }
 
-    // Lets hours pass without simulating all their retries, which would be slow. First the servers run normally, so that any that give up
-    // after many attempts do so. Then they are paused while their clocks advance by hours. Finally they run for another minute, so that any
-    // that give up after a long time do so too.
+    // Lets hours pass without simulating all their retries, which would be slow. First the servers run normally, which exposes a limit on
+    // the number of attempts. Then they are paused while their clocks advance by hours. Finally they run for another minute, which exposes
+    // a limit on the time for retries.
     private static async Task PassHoursAsync(BroadcastProtocol protocol)
     {
         for (int minute = 0; minute < UnpausedMinutesMax && protocol.Network.Calls < CallsDuringCutMax; minute++)

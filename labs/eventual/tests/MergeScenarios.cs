@@ -7,8 +7,7 @@ namespace Labs.EventualLab.Tests;
 /// within 5 s, with nothing lost, invented or counted twice. A change on a server that is down, or that crashes during the call, may or may
 /// not count.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links and the reliable
-/// network, cancels planned crashes, and restarts crashed servers. <c>Draw(random, n)</c> picks n different servers, and <c>Announce</c>
-/// names the current phase for a failure's report.</para>
+/// network, cancels planned crashes, and restarts crashed servers.</para>
 /// <para>There are three servers by default. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old
 /// seeds will give different trials.</para>
 /// </remarks>
@@ -39,7 +38,7 @@ public sealed class MergeScenarios
         {
             // Every server adds "common" twice, and must still show it only once.
             // Labs simplifies a failed trial by rerunning it with some changes left out. ShowsOnly below asserts that the server has
-            // exactly these changes, so isNeeded tells Labs to disregard that assertion in a rerun that lacks one of them.
+            // exactly these changes, so they are marked as needed: a failed assertion then doesn't count in a rerun that lacks one of them.
             string[] elements = [$"{server.Id} a", $"{server.Id} b", "common"];
             foreach (var element in elements)
                 await cluster.AddAsync(server, element, isNeeded: true);
@@ -147,7 +146,7 @@ public sealed class MergeScenarios
                 server.CrashAt(null, random.Next(1, 4), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.CountAsync(server, change);
             await cluster.AddAsync(server, $"element {round}");
-            // Crash at once, or after the changes have had time to spread, or not at all. Crash does nothing if the server is down.
+            // Crash at once, or after a pause in which the changes may spread, or not at all. Crash does nothing if the server is down.
             if (random.Next(2) == 0)
                 server.Crash();
             await cluster.PassAsync(pause);

@@ -7,13 +7,13 @@ namespace Labs.EventualLab.Tests;
 /// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, which may be refused. <c>GetsAsync</c> and <c>PutsAsync</c>
 /// retry until they succeed, and fail the trial after 5 s (30 s on a lossy network). <c>AgreeOnKeysAsync</c> fails it unless all servers
 /// show the winning puts within 5 s.</para>
-/// <para>Every get and put is recorded, even if its result is ignored here, and <c>History.Check</c> verifies the session guarantees. So
-/// that a submission can't pass by refusing requests, it also demands <c>least</c> successful gets of keys that their session had already
-/// seen. Every correct submission must reach that number.</para>
+/// <para>Every get and put is recorded, even if its result is ignored here, and <c>History.Check</c> verifies the session guarantees. That
+/// check also demands <c>least</c> successful gets of keys that their session had already seen, so that a submission can't pass by refusing
+/// requests. Every correct submission must reach that number.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers, but clients still reach every server.
 /// <c>Network.Heal</c> restores the links. <c>EndFaults</c> also makes the network reliable, and restarts crashed servers.</para>
-/// <para><c>Announce</c> names the current phase for a failure's report. The phase ends at the next call, or with a <c>using</c> block. If
-/// you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different trials.</para>
+/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
+/// trials.</para>
 /// </remarks>
 public sealed class SessionScenarios
 {

@@ -10,11 +10,10 @@ namespace Labs.EventualLab.Tests;
 /// every write, and <c>AgreeAsync</c> fails the trial unless, within 5 s, every server has exactly the values that no write has
 /// replaced.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts or
-/// resumes the servers. <c>Announce</c> names the current phase for a failure's report.</para>
+/// resumes the servers.</para>
 /// </remarks>
 public sealed class SiblingScenarios
 {
-    // The only key that these scenarios use.
     private const string Cart = "cart";
 
     /// <summary>A write replaces the values that its client has read, whichever server it read them from, and no other values.</summary>

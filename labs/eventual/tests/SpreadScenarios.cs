@@ -3,8 +3,7 @@ namespace Labs.EventualLab.Tests;
 /// <summary>Part A: changes must reach all servers, even indirectly, and without wasting requests or bytes.</summary>
 /// <remarks>
 /// <para>The servers replicate a set, to which <c>AddAsync</c> adds an element, and a total, to which <c>CountAsync</c> adds a number. The
-/// <c>AgreeOn...</c> methods fail the trial unless all servers have all these changes in time, by default within 5 s. <c>Announce</c> names
-/// the current phase for a failure's report.</para>
+/// <c>AgreeOn...</c> methods fail the trial unless all servers have all these changes in time, by default within 5 s.</para>
 /// <para>Sending all data to everyone all the time would make the servers agree too, so two scenarios measure the traffic. The budgets in
 /// <see cref="Rules"/> are for one second or one element. <c>Times</c> and <c>Plus</c> scale them, and <c>Check</c> fails the trial if the
 /// measured amount is higher.</para>
@@ -64,7 +63,6 @@ public sealed class SpreadScenarios
         // A correct server may resend an element until the receiver acknowledges it, even if the receiver already got it from a third
         // server. Let that finish before the partition, or these long elements would be counted when it ends.
         await cluster.PassAsync(2.Seconds());
-        // Two random servers form one side, and the remaining three the other.
         var half = cluster.Draw(cluster.RandomFor(0), 2);
         cluster.World.Announce("the servers are split for half a minute, and each side gets ten elements");
         cluster.Partition(half, cluster.Except(half));

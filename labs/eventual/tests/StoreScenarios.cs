@@ -9,8 +9,7 @@ namespace Labs.EventualLab.Tests;
 /// other and with that record within 5 s. <c>AgreeOnKeysAsync</c> also checks that each put got a new stamp, higher than the stamp that the
 /// key had on that server just before.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts
-/// crashed servers. <c>Draw(random, n)</c> picks n different servers, out of three by default. <c>Announce</c> names the current phase for
-/// a failure's report.</para>
+/// crashed servers. There are three servers by default.</para>
 /// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
 /// trials.</para>
 /// </remarks>
@@ -77,7 +76,7 @@ public sealed class StoreScenarios
             var random = cluster.RandomFor(round);
             foreach (var server in cluster.Servers)
             {
-                // Each time of day jumps by up to 5,000 s, and each clock runs up to 10 % fast or slow (the drift is in parts per million).
+                // Each server's time of day jumps by up to 5,000 s, and its clock runs up to 10 % fast or slow (in parts per million).
                 server.Node.JumpClock(random.Between(-5.Seconds(), 5.Seconds()) * 1000);
                 server.ClockDrift = random.Next(-100_000, 100_001);
             }

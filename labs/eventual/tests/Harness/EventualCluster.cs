@@ -7,12 +7,12 @@ namespace Labs.EventualLab.Tests;
 /// <remarks>
 /// <para>Agreement alone is not enough, since all servers could have lost the same change. So the cluster records every change, and
 /// compares the servers with that record. A change is <i>confirmed</i> if its call has returned, and must then end up on every server. If
-/// the server was down, or crashed during the call, the change is <i>uncertain</i>, and may or may not have happened. A server gives each
-/// put a number, its <i>stamp</i>, and the put with the highest stamp must win.</para>
+/// the server was down, or crashed during the call, the change is <i>uncertain</i>: it may or may not have happened, and both outcomes are
+/// accepted. A server gives each put a number, its <i>stamp</i>, and the put with the highest stamp must win.</para>
 /// <para>A failed trial is <i>shrunk</i> by repeating it with faults and changes left out. So each method that makes a change must first
 /// ask <see cref="ShouldInclude"/>, and must record nothing if the change is left out.</para>
-/// <para>The base class provides the network faults and the polling waits. Each wait takes its time limit from one of the lab's
-/// <see cref="Rules"/>, which a failure quotes. A <c>within</c> parameter overrides that limit.</para>
+/// <para>Each wait takes its time limit from one of the lab's <see cref="Rules"/>, which a failure quotes. A <c>within</c> parameter
+/// overrides that limit.</para>
 /// </remarks>
 public sealed class EventualCluster : Cluster<Server>
 {
@@ -26,7 +26,6 @@ public sealed class EventualCluster : Cluster<Server>
     private string? _problem;
     private Func<string>? _describeExpected;
 
-    // Whether this trial has called CountAsync.
     private bool _usesTotal;
 
     // The first link that was open for the time that Rules.Link allows, but failed to carry an element across.
@@ -236,8 +235,8 @@ public sealed class EventualCluster : Cluster<Server>
         return [.. Servers.Where(server => sets[server].Count < unionSize)];
     }
 
-    // The FindConvergenceProblem... methods describe why the servers have not converged yet, and give null once they have. An invented
-    // element fails the trial at once, because waiting can't make it right.
+    // The ProblemOf... methods describe why the servers have not converged yet, and give null once they have. An invented element fails the
+    // trial at once, because waiting can't make it right.
     private string? ProblemOfSet()
     {
         var invented = Servers.SelectMany(server => server.Elements ?? [])
