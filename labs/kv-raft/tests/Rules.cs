@@ -131,7 +131,7 @@ internal static class Rules
         60.Seconds(),
         "no-answer") with
     {
-        IsAdvice = true, // Breaking the rule only gives a warning, and costs no points.
+        IsAdvice = true, // Breaking the rule only gives a warning, unless a course demands the rule.
     };
 
     // ---- Part B --------------------------------------------------------------------------------------------------------------
@@ -326,8 +326,7 @@ internal static class Rules
     public static AmountRule LogSizeAt2000 => LogSize.Times(3);
 
     /// <summary>Maps the name of a check on the clients' history of operations to the rule that its failure cites.</summary>
-    /// <remarks>The history checker, <c>VersionedHistory</c>, is shared between labs, so it knows its checks only by these names. A
-    /// name that is not listed here is cited as a wrong answer.</remarks>
+    /// <remarks>The history checker, <c>VersionedHistory</c>, is shared between labs, so it knows its checks only by these names.</remarks>
     public static Rule OfHistory(string check) => check switch
     {
         "old-values" or "lost-keys" => NewestValue,

@@ -1,14 +1,13 @@
 namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Part B: tests the key/value service with deposed leaders, lost replies, client crashes and many faults at once.</summary>
-/// <remarks><para>A put succeeds only if it names the key's current version (0 for a new key), which it then raises. So a resent put may be
-/// refused because its own first request succeeded. The <i>clerk</i>, the student's client library, reports that doubt as Maybe.</para>
-/// <para><c>StartAsync(n)</c> starts n clients, and puts the key "greeting". <c>GetsAsync</c> and <c>PutsAsync</c>, with an s, also assert
-/// the result in their last arguments. <c>PatienceRule</c> sets the time limit for later operations, and <c>Patience = null</c> lifts it
-/// until the next setting. <c>RejoinAsync</c> and <c>ReturnAsync</c> await pending operations, with a time limit. <c>Announce</c> names a
-/// phase for reports. <c>ConcludeAsync</c> crashes two leaders in a row, reads all keys from each successor, and checks that the history is
-/// linearizable ("clients see one copy"). A <see cref="StressRun"/> keeps five clients busy, calls <c>Strike</c> at intervals in the range
-/// <c>Round</c>, demands <c>Least</c> completed operations (no more than <see cref="Rules.UnderFaults"/> states), and concludes.</para>
+/// <remarks>
+/// <para>A put succeeds only if it names the key's current version (0 for a new key), which it then raises. So a resent put may be refused
+/// because its own first request succeeded. The <i>clerk</i>, the student's client library, reports that doubt as Maybe.</para>
+/// <para><c>PatienceRule</c> sets the time limit for operations that start afterwards, and <c>Patience = null</c> lifts it.
+/// <c>GetsAsync</c> and <c>PutsAsync</c> (note the s) also assert the stated result. Each scenario ends with <c>ConcludeAsync</c>, directly
+/// or through <see cref="StressRun"/>. That method crashes two leaders in a row, reads all keys from each successor, and checks that the
+/// history is linearizable ("clients see one copy").</para>
 /// <para>Numbers such as (5.3) are sections of the Raft paper. If you change a scenario, set <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class ServiceFaultScenarios
@@ -33,7 +32,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(4);
+        var clients = await cluster.StartAsync(clients: 4); // Also puts the key "greeting".
         var (asker, writer) = (clients[0], clients[1]);
         var found = await asker.GetAsync("k");
         Asking[] timings =
@@ -72,7 +71,7 @@ public sealed class ServiceFaultScenarios
             Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
             cluster.World.Announce("the replaced leader and the client that waits for it are connected to the others again");
             cluster.EndFaults();
-            await cluster.RejoinAsync("one client", get, leader);
+            await cluster.RejoinAsync("one client", get, leader); // This and ReturnAsync fail the trial if the operations take too long.
             await cluster.ReturnAsync("two clients", earlier);
             found = await get;
         }
@@ -346,8 +345,8 @@ public sealed class ServiceFaultScenarios
     public Task Clients_see_one_copy_while_majorities_alternate(KvCluster cluster) => new StressRun(cluster)
     {
         Opening = ReplacedLeader.CutOffAsync, // Runs once, before the rounds: sends a get to a leader that has just been replaced.
-        Round = (200.Milliseconds(), 1200.Milliseconds()),
-        Least = 2,
+        Round = (200.Milliseconds(), 1200.Milliseconds()), // Each round calls Strike, and then lasts for a random time in this range.
+        Least = 2, // The operations that the five clients must complete during the faults. Don't exceed what Rules.UnderFaults states.
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {
@@ -489,7 +488,7 @@ public sealed class ServiceFaultScenarios
     // With the client paused during the election, its clerk finds the new leader among the first servers that it asks afterwards.
     private static async Task ReplaceLeaderWhileClientIsPausedAsync(KvCluster cluster, Server leader, KvClient client)
     {
-        await cluster.PassAsync(10.Milliseconds()); // Enough to commit the put, but usually not for the clerk to miss the reply.
+        await cluster.PassAsync(10.Milliseconds()); // Enough to commit the put, but usually too short for the clerk to time out.
         client.Node.Pause();
         leader.Crash();
         await cluster.LeaderAsync(cluster.Except(leader));

@@ -6,14 +6,14 @@ namespace Labs.EventualLab.Tests;
 /// <para>A session may ask a different server each time, but must never go back to older data. A server that lacks something the session
 /// has seen answers <c>Behind</c> instead. Each put has a <i>stamp</i>, a number by which the puts of a key are ordered.</para>
 /// <para>This class checks what a single answer reveals, such as a late answer or an unjustified <c>Behind</c>. It also records the
-/// operations in <see cref="StoreHistory"/>, which checks the guarantees that span several operations. An operation is entered there before
-/// it is sent, and completed with its result. The lab promises a session one operation at a time, so overlapping calls are queued.</para>
+/// operations in <see cref="StoreHistory"/>, which checks the guarantees that span several operations. The lab promises a session one
+/// operation at a time, so overlapping calls are queued.</para>
 /// </remarks>
 public sealed class SessionClient : NodeHandle
 {
     private readonly EventualCluster _cluster;
 
-    // The server that is known to have everything this session has seen, because it gave the last answer, an Ok; null if none is known.
+    // The server that is known to have everything this session has seen, because it gave the last Ok; null if none is known.
     private Server? _upToDateServer;
 
     // True until the first answer other than Behind. Until then, no server can be behind this session.
@@ -117,7 +117,8 @@ public sealed class SessionClient : NodeHandle
     {
         var incarnationAtCall = server.Node.Incarnation; // Grows with each restart.
         var pendingAnswer = Node.InvokeAsync(ask);
-        // Fails the trial after Limits.Answer, which is slightly above the rule's limit, in case that is the session's own timeout.
+        // Fail the trial if the answer is late. Limits.Answer adds a margin, because a session may use the rule's full limit as its
+        // timeout.
         await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "an operation to return", what, pendingAnswer);
         var answer = await pendingAnswer
             ?? throw Rules.Stamps.WithHints("no-answer").Fail(_cluster.World, $"{what} and is told null instead of an answer");

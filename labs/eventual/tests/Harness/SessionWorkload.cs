@@ -17,7 +17,8 @@ internal sealed class SessionWorkload(EventualCluster cluster) : Workload<Sessio
         var value = random.Next(6) switch { 0 => null, 1 => "", _ => $"{client.Id}.{++_lastValueNumber}" };
         var what = isGet ? $"gets \"{key}\" from {server}" : $"{EventualCluster.DescribePut(key, value)} on {server}";
         // ShouldInclude is false only during shrinking, which reruns a failed trial without some operations to simplify it. No check relies
-        // on this particular operation (isNeeded), but scenarios demand a minimum number of gets, so the history counts a skipped one.
+        // on this particular operation. But scenarios demand a minimum number of gets, so a skipped operation must count toward that
+        // minimum.
         if (ShouldInclude(client, what, isNeeded: false))
             await (isGet ? client.GetAsync(server, key) : client.PutAsync(server, key, value));
         else

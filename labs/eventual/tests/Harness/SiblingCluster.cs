@@ -7,8 +7,8 @@ namespace Labs.EventualLab.Tests;
 /// first, the key has both values. A client that then reads both and writes "book, lamp" replaces them.</para>
 /// <para>The cluster records the writes of each key in a <see cref="SiblingHistory"/>, which knows the values that must remain. So all
 /// writes must go through this class: any other value counts as invented by the server.</para>
-/// <para>An invented value fails the trial at once. A missing or outdated value fails it only in <see cref="AgreeAsync"/>, because the
-/// servers need time to exchange their writes.</para>
+/// <para>An invented value fails the trial at once. So does a server that doesn't show its own write. Other missing or outdated values fail
+/// it only in <see cref="AgreeAsync"/>, because the servers need time to exchange their writes.</para>
 /// </remarks>
 public sealed class SiblingCluster : Cluster<SiblingServer>
 {
@@ -53,7 +53,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     public async Task WriteAsync(SiblingServer server, string key, string value, SeenValues seen)
     {
         var what = $"{server} writes \"{value}\" in \"{key}\"";
-        // Shrinking reruns a failed trial without some writes, to simplify it. The checks stay valid without this write (isNeeded).
+        // Shrinking reruns a failed trial without some writes, to simplify it. The checks stay valid without this write.
         if (!World.ShouldInclude(server.Node.Address, () => what, isNeeded: false))
             return;
         // Until recordReturn is called, the history allows for both outcomes of the write.

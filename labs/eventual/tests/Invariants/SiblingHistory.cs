@@ -5,8 +5,8 @@ namespace Labs.EventualLab.Tests;
 /// <para>A write replaces the writes that its client has read, and those that they had replaced. All other values must remain side by side,
 /// as <i>siblings</i>.</para>
 /// <para>Two things can be unknown. A write whose server crashed before it returned may or may not have happened. And a read shows only
-/// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has the numbers of
-/// the writes that it certainly replaces (<c>Seen.Certain</c>), and a superset that it possibly replaces (<c>Seen.Possible</c>).</para>
+/// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has a set of writes
+/// that it certainly replaces (<c>CertainWrites</c>), and a superset that it possibly replaces (<c>PossibleWrites</c>).</para>
 /// <para>Any doubt must favor the submission: a value may be missing if it was possibly replaced, and may be present unless it was
 /// certainly replaced.</para>
 /// </remarks>
@@ -79,8 +79,8 @@ internal sealed class SiblingHistory
     private IEnumerable<Write> UnambiguousWrites(IEnumerable<string> values) =>
         values.Select(WritesOf).Where(sameValue => sameValue.Count() == 1).SelectMany(single => single);
 
-    // Happened sets HasHappened as soon as a server shows a unique value, so without the flag, such a write has left no trace. Happened
-    // can't identify a write that shares its value with another, so that write gets the benefit of the doubt.
+    // A write with a unique value gets HasHappened as soon as a server shows that value, so without the flag, it has left no trace. A write
+    // that shares its value with another can't be identified in this way, so it gets the benefit of the doubt.
     private bool MayHaveHappened(Write write) => write.HasHappened || WritesOf(write.Value).Count() > 1;
 
     private Write? CertainReplacementOf(Write write) =>

@@ -72,9 +72,7 @@ internal sealed class StoreHistory
         return new StoreCall(client, session, key, _world.NextMoment(), invokeEvent);
     }
 
-    /// <summary>
-    /// Records that a client is about to put a value. <see cref="EndPut"/> or <see cref="DiscardRefusedPut"/> ends the put.
-    /// </summary>
+    /// <summary>Records that a client is about to put a value.</summary>
     public StoreCall BeginPut(NodeHandle client, long session, string key, string? value, string what)
     {
         var call = Begin(client, session, key, what);

@@ -34,7 +34,7 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>The chance that all nodes are paused for a long time during a split, which tempts a server to forget old changes.</summary>
     public const int SleepInSplitPercent = 60;
 
-    /// <summary>The chance that a backlog of up to <see cref="BacklogMax"/> changes (a <i>crowd</i>) piles up during a split.</summary>
+    /// <summary>The chance that a backlog of up to <see cref="BacklogMax"/> changes piles up during a split.</summary>
     /// <remarks>The higher chance is for the search that adds elements to the replicated set, because those changes are cheapest.</remarks>
     public const int BacklogPercent = 3, SetBacklogPercent = 30;
 
@@ -44,11 +44,12 @@ internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
     /// <summary>The chance that a fault, unless it is an old message, is a crash with an immediate restart.</summary>
     public const int RestartPercent = 25;
 
-    // The fewest operations in a plan, the longest one-way exchange, the longest pause in a split, and the largest crowd.
+    // The fewest operations in a plan, the longest one-way exchange, the longest pause in a split, and the largest backlog.
     public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, SleepSecondsMax = 7200, BacklogMax = 300;
 
-    // One entry is picked at random from each of these lists, so a repeated entry is more likely. They give the most operations in a plan
-    // (at least OperationsMin), the extra operations at the start and again at the end of a split, and the longest wait after an operation.
+    // One entry is picked at random from each of these lists, so a repeated entry is more likely. They give the most operations outside a
+    // split (at least OperationsMin), the extra operations at the start and again at the end of a split, and the longest wait after an
+    // operation.
     public static readonly int[] OperationsMax = [8, 30, 30];
     public static readonly int[] OperationsInSplit = [0, 0, 4, 8];
     public static readonly int[] WaitMillisecondsMax = [60, 150, 150, 500];

@@ -27,7 +27,7 @@ internal abstract class ReplicaSearch : PlanSearch
         : base(cluster)
     {
         _servers = [.. servers.Select(server => server.Node)];
-        // Servers and their messages may suffer every kind of fault, except that a crashed server always comes back.
+        // Servers and their messages may suffer every kind of fault, but no server stops for good.
         Faults.Allow(Harm.All, _servers);
         // A typical solution's timeout. The durations of random faults are drawn below, around and above it.
         RandomFaults.Timeout = 600.Milliseconds();
@@ -40,7 +40,7 @@ internal abstract class ReplicaSearch : PlanSearch
             && _servers.Any(third => World.Network.IsConnected(one, third) && World.Network.IsConnected(third, other)))));
     }
 
-    /// <summary>The percentage of splits with a backlog (a <i>crowd</i>): more changes than fit into a small message.</summary>
+    /// <summary>The percentage of splits with a backlog: more changes than fit into a small message.</summary>
     protected virtual int BacklogPercent => ReplicaOdds.BacklogPercent;
 
     protected sealed override void Draw()

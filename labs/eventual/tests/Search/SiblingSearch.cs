@@ -35,7 +35,7 @@ internal sealed class SiblingSearch : ReplicaSearch
             Operate(server, async () => _lastReads[(client, key)] = await cluster.ReadAsync(server, key) ?? Seen(client, key)));
         _writeStep = Steps.Define("client {} writes {} in {} on {}", clients, text, text, servers, (client, value, key, server) =>
             Operate(server, () => cluster.WriteAsync(server, key, value, Seen(client, key))));
-        // A coverage goal: a situation that some trials should reach. DrawKey returns "k" in most trials.
+        // A coverage goal: a situation that some trials should reach. Most trials use the key "k".
         Sometimes("a server has three siblings", _ => cluster.Servers.Any(server => server.ValuesOf("k").Count >= 3));
         // The writes in FinishAsync could get a stuck exchange going again. So some trials demand agreement before these writes, too.
         Endings.Quiet(percent: 30, async () =>

@@ -7,8 +7,8 @@ namespace Labs.EventualLab.Tests;
 /// servers. With clients (part C), they go through the clients' <i>sessions</i>. A session moves between the servers, but must never go
 /// back to older data, so a server that lacks something the session has seen answers <c>Behind</c>.</para>
 /// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. They must act
-/// only through <i>steps</i>: <c>Time.Wait</c>, <c>Faults.Crash</c>, and the delegates from <c>Steps.Define</c>. A trial's steps form its
-/// <i>plan</i>, which is saved as text and replayed without the <c>Draw</c> methods, so don't reword a step.</para>
+/// only through <i>steps</i>, such as <c>Time.Wait</c>, <c>Faults.Crash</c>, and the delegates from <c>Steps.Define</c>. A trial's steps
+/// form its <i>plan</i>, which is saved as text and replayed without the <c>Draw</c> methods, so don't reword a step.</para>
 /// </remarks>
 internal sealed class StoreSearch : ReplicaSearch
 {
@@ -43,7 +43,7 @@ internal sealed class StoreSearch : ReplicaSearch
         // A client's messages may be lost or delayed, and its links cut. The lab promises that a session's messages are never duplicated.
         Faults.Allow(Harm.Lose | Harm.Hold | Harm.Cut, _clients);
         var (servers, sessions, text) = (StepWord.OneOf(cluster.Servers), StepWord.OneOf(_clients), StepWord.Text);
-        // Each {} is an argument of the step. Operate starts an operation in the background if its server or client IsReady, that is, up,
+        // Each {} is an argument of the step. Operate starts an operation in the background if its server or client is ready (IsReady): up,
         // not paused and not busy. Otherwise, the step does nothing.
         _put = Steps.Define(
             "{} puts {} in {}", servers, text, text, (server, value, key) => Operate(server, () => cluster.PutAsync(server, key, value)));
