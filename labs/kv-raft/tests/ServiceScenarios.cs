@@ -3,15 +3,15 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Part B: the basic tests of the key/value service, in which clients put and get values, first without faults and then with
 /// partitions, restarts and lost messages.</summary>
 /// <remarks>
-/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of <c>PutAsync(key,
-/// value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and <c>GetsAsync</c> (note
-/// the s) and <c>FindsNoKeyAsync</c> also fail the trial unless they get exactly the stated result.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of
+/// <c>PutAsync(key, value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and
+/// <c>GetsAsync</c> (note the s) and <c>FindsNoKeyAsync</c> also fail the trial unless they get exactly the stated result.</para>
 /// <para>Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which crashes two leaders in a row, reads all keys from each
 /// successor, and checks that the history is linearizable. That is what "see one copy" means below.</para>
 /// <para>A <see cref="StressRun"/> is a whole scenario, including that ending. Its clients (by default five, on two keys) do random
 /// operations under faults, up to <c>PauseMax</c> apart. The faults last five seconds, or longer until <c>Least</c> operations have
 /// completed. <c>Least</c> must not exceed the numbers that the text of <see cref="Rules.UnderFaults"/> promises to students.</para>
-/// <para>When you change what a scenario does, set its <c>ChangedIn</c> to the release, because old seeds then give different runs.
+/// <para>When you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give different runs.
 /// "6.5840:" names the matching test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceScenarios

@@ -2,16 +2,16 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Part C, with the key/value service: snapshots keep the logs short, and lose nothing that clients depend on.</summary>
 /// <remarks>
-/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of <c>PutAsync(key,
-/// value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and <c>GetsAsync</c> (note
-/// the s) also assert the stated result. <c>PatienceRule</c> sets the time limit for operations that start afterwards, and <c>Patience =
-/// null</c> lifts it. <c>EndFaults</c> restores all links, and also restarts crashed nodes.</para>
-/// <para>Each scenario has two final checks. <see cref="KvCluster.ConcludeAsync"/> crashes two leaders in a row, reads all keys from each
+/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of
+/// <c>PutAsync(key, value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and
+/// <c>GetsAsync</c> (note the s) also assert the stated result. <c>PatienceRule</c> sets the time limit for operations that start
+/// afterwards, and <c>Patience = null</c> lifts it. <c>EndFaults</c> restores all links, and also restarts crashed nodes.</para>
+/// <para>Each scenario includes two checks. <see cref="KvCluster.ConcludeAsync"/> crashes two leaders in a row, reads all keys from each
 /// successor, and checks that the history is linearizable ("see one copy"). <c>CheckLogsSoonAsync</c> fails the trial unless each server's
-/// saved Raft state shrinks to the rule's size within a second.</para>
-/// <para><c>Announce</c> names the current phase for failure reports; with <c>using</c>, the phase ends with its block. When you change
-/// what a scenario does, set its <c>ChangedIn</c> to the release, because old seeds then give different runs. "6.5840:" names the matching
-/// test in that MIT course.</para>
+/// saved Raft state shrinks to the rule's size within a second. Most scenarios end by restarting all servers from their snapshots, and
+/// reading all keys again.</para>
+/// <para>When you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give different runs.
+/// "6.5840:" names the matching test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceSnapshotScenarios
 {

@@ -13,8 +13,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <item><c>ExecutedAsync</c>: until the given machines have caught up. <c>AgreeAsync</c> first gets a new command answered.</item>
 /// <item><c>CheckLogsSoonAsync</c>: until each server's saved Raft state is within the rule's size, for at most a second.</item>
 /// </list>
-/// <para><c>Announce</c> names the current phase for failure reports. <c>ChangedIn</c> is the last release that changed what a scenario
-/// does. "(7)" refers to section 7 of the Raft paper, and "6.5840:" names the matching test in that MIT course.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release. "(7)" refers to section 7 of the Raft paper, and
+/// "6.5840:" names the matching test in that MIT course.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {

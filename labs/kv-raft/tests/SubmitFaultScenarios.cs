@@ -4,16 +4,16 @@ namespace Labs.KvRaftLab.Tests;
 /// null, and no command is executed twice.</summary>
 /// <remarks>
 /// <para>Each server replicates a state machine that the tests provide. The cluster checks both properties on every answer and execution,
-/// so the scenarios only set up dangerous situations and wait for progress. <c>Submit(server, n)</c> starts n calls in the background.
-/// <c>ConnectOnly</c> cuts off all servers but the given ones, and <c>EndFaults</c> restores all links and restarts crashed servers.</para>
+/// so the scenarios only set up dangerous situations and wait for progress. <c>Submit(server, n)</c> starts n calls in the
+/// background.</para>
 /// <para>These waits fail the trial if they take too long:</para>
 /// <list type="bullet">
 /// <item><c>AnswerAsync</c> submits new commands until one is answered. <c>AgreeAsync</c> also waits until the given servers have executed
 /// it, and <c>ConvergeAsync</c> does so for all servers after ending all faults.</item>
 /// <item><c>OverAsync</c> waits until each call has returned (perhaps null), or its server has crashed.</item>
 /// </list>
-/// <para><c>Announce</c> names the current phase for failure reports. <c>ChangedIn</c> is the last release that changed what a scenario
-/// does. Numbers such as (5.3) are sections of the Raft paper.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release. Numbers such as (5.3) are sections of the Raft
+/// paper.</para>
 /// </remarks>
 public sealed class SubmitFaultScenarios
 {
@@ -32,7 +32,7 @@ public sealed class SubmitFaultScenarios
             var others = cluster.Except(leader);
             using var phase = cluster.World.Announce(
                 "a leader is cut off and replaced; both leaders get commands, and are then connected again");
-            cluster.ConnectOnly(others);
+            cluster.ConnectOnly(others); // Cuts off every server that is not listed.
             await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
             // Both leaders put commands at the same indexes, but only the new leader can commit them.
             var lost = cluster.Submit(leader, random.Next(1, 10));
@@ -62,7 +62,7 @@ public sealed class SubmitFaultScenarios
             var leader = await cluster.LeaderAsync();
             var victim = random.Next(2) == 0 ? leader : cluster.Draw(random, 1)[0];
             // Plan a crash just before or after one of the victim's next five effects (externally visible actions) of some kind. EndFaults
-            // cancels the crash if it hasn't happened by then.
+            // restarts the victim, or cancels the crash if it hasn't happened by then.
             victim.CrashAt(PickEffectKind(random), random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             var commands = cluster.Submit(leader, random.Next(1, 5));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));

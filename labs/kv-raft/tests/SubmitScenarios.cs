@@ -11,8 +11,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <para><c>Submit</c> starts one call, or a given number, in the background. <c>OverAsync</c> waits until commands are over, and
 /// <c>AnsweredAsync</c> also fails on null. <c>ExecutedAsync</c> waits until the given machines have caught up, and <c>AgreeAsync</c> first
 /// gets a new command answered. Each wait fails the trial if it takes too long.</para>
-/// <para><c>Announce</c> names the current phase for failure reports. <c>ChangedIn</c> is the last release that changed what a scenario
-/// does. "6.5840" names the corresponding test in MIT's course of that number.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release. "6.5840" names the corresponding test in MIT's
+/// course of that number.</para>
 /// </remarks>
 public sealed class SubmitScenarios
 {

@@ -21,8 +21,6 @@ public sealed class DeployedRaft : IRaftHost
     private Proposal? _lastChange;
 
     /// <summary>Starts Raft with the user's options, and registers the handler for the operator's requests.</summary>
-    /// <param name="subject">The submission, from which the student's Raft is created.</param>
-    /// <param name="node">The server's node.</param>
     /// <param name="service">The student's service, which gets the committed entries.</param>
     /// <param name="options">The settings from the command line of <c>lab run</c>.</param>
     public DeployedRaft(Subject subject, INode node, IRaftHost service, ServiceOptions options)
@@ -80,8 +78,9 @@ public sealed class DeployedRaft : IRaftHost
 
     private GroupReply Answer(GroupRequest request)
     {
-        // Act only in the term in which the operator saw this server lead. The casts are safe: lab run refuses the commands whose interface
-        // the student's Raft lacks. ChangeMembers returns null if Raft declines the change; the operator then asks again.
+        // Act only in the term in which the operator saw this server lead. The casts are safe, because KvDeployment.FindMissing rules out
+        // the commands whose interface the student's Raft lacks. ChangeMembers returns null if Raft declines the change; the operator then
+        // asks again.
         if (Raft.Status.IsLeader && request.Term == Raft.Status.Term)
         {
             if (request.Successor is { } successor)

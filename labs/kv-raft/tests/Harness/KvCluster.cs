@@ -7,9 +7,9 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>A scenario begins with <see cref="StartAsync"/>, injects faults while the clients work, and ends with <see cref="ConcludeAsync"/>.
 /// Each client runs the student's client library, the <i>clerk</i>. The <see cref="History"/> records every operation, and checks each
 /// result as it arrives. The check of linearizability, which needs all operations together, comes at the end.</para>
-/// <para>The base class has the servers, the faults and the waits. It also has the time limit for operations that begin from now on, with
-/// two setters that overwrite each other: <c>PatienceRule</c> takes the limit from a rule, and <c>Patience = null</c> lifts it, for phases
-/// in which faults may prevent all progress. <c>WithinAsync</c> awaits a task, and fails the trial if a rule's time runs out.</para>
+/// <para>Two inherited setters, which overwrite each other, control the time limit for operations that begin afterwards:
+/// <c>PatienceRule</c> takes the limit from a rule, and <c>Patience = null</c> lifts it, for phases in which faults may prevent all
+/// progress. <c>WithinAsync</c> awaits a task, and fails the trial if a rule's time runs out.</para>
 /// </remarks>
 public sealed class KvCluster : ServiceCluster
 {

@@ -6,13 +6,13 @@ namespace Labs.KvRaftLab.Tests;
 /// <remarks>
 /// <para>The user can work with the service at a prompt, put it under load with faults, or run the listed <see cref="Scenarios"/> against
 /// it. Each server runs the student's service on the student's Raft, which <see cref="DeployedRaft"/> starts.</para>
-/// <para>Each process has its own instance of this class, and calls the <c>Start...</c> methods for its own node. Their <c>subject</c> is
-/// the loaded submission: <c>subject.Create&lt;T&gt;</c> constructs the student's class that implements <c>T</c>.</para>
+/// <para>Each process has its own instance of this class, and calls the <c>Start...</c> methods for the nodes that it runs. Their
+/// <c>subject</c> is the loaded submission: <c>subject.Create&lt;T&gt;</c> constructs the student's class that implements <c>T</c>.</para>
 /// </remarks>
 public sealed class KvDeployment : Deployment
 {
     // Values of --reads for gets that bypass the log. With Index, the leader asks a majority to confirm that it still leads (Raft's read
-    // index). With Lease, it relies on its clock instead.
+    // index). With LeaseReadMode, it relies on its clock instead.
     internal const string Index = "index";
     internal const string LeaseReadMode = "lease";
 
@@ -40,7 +40,7 @@ public sealed class KvDeployment : Deployment
                 nameof(ServiceFaultScenarios.A_deposed_leader_answers_no_get),
                 nameof(ServiceFaultScenarios.Clients_see_one_copy_while_majorities_alternate),
             ],
-            // The key alone enables the fault. No scenario of this lab changes the members; the suite of the raft lab does.
+            // Even an empty list enables the fault. No scenario of this lab changes the members; the suite of the raft lab does.
             [FaultKind.Members] = [],
         };
 
