@@ -66,8 +66,7 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
         return server;
     }
 
-    // Always true, except while a failed trial is being shrunk: rerun with some steps left out, to see which ones the failure needs. The
-    // text describes this step in the result.
+    // Always true, except during shrinking, which reruns a failed trial without some submissions to see which ones the failure needs.
     private bool ShouldInclude(Server server) =>
         cluster.World.ShouldInclude(server.Node.Address, () => $"a command is submitted to {server}");
 }

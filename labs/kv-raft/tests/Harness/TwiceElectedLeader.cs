@@ -9,8 +9,6 @@ namespace Labs.KvRaftLab.Tests;
 /// These callers must not get the older batch's answers, which the cluster checks.</para>
 /// <para>A change must keep the batches indistinguishable except by term. Both times, the leader has just restarted, has a log of the same
 /// length, and gets the same number of commands. So the entries have the same server, indexes and counters.</para>
-/// <para><c>ConnectOnly</c> connects the given servers and isolates each of the others. <c>Submit(server, n)</c> submits n commands without
-/// waiting for them. Every message arrives within <c>Limits.InFlight</c>. <c>RestartAll</c> starts only the servers that are down.</para>
 /// </remarks>
 internal static class TwiceElectedLeader
 {
@@ -33,9 +31,9 @@ internal static class TwiceElectedLeader
         // 1. Isolate all servers, and pad the leader's log with uncommitted entries. The padding makes room for the rival's entries in
         // phase 3, so that both batches start at the same index. The keeper is crashed so that it can't raise its term.
         keeper.Crash();
-        cluster.ConnectOnly([]);
-        await cluster.PassAsync(Limits.InFlight);
-        cluster.Submit(leader, paddingCount);
+        cluster.ConnectOnly([]); // Connects the listed servers, and isolates each of the others.
+        await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
+        cluster.Submit(leader, paddingCount); // Submits this many commands, without waiting for them.
         await cluster.PassAsync(Limits.InFlight);
 
         // 2. The leader wins its first election and gets the older batch, which reaches only the keeper.
@@ -48,7 +46,7 @@ internal static class TwiceElectedLeader
         // 3. The other three servers elect a rival. Its entries, as many as the padding, replace the padding and the older batch in the
         // leader's log.
         cluster.ConnectOnly(rest);
-        cluster.RestartAll();
+        cluster.RestartAll(); // Starts only the servers that are down.
         var rival = await cluster.LeaderAsync(rest);
         cluster.ConnectOnly(leader, rival);
         await cluster.PassAsync(Limits.InFlight);

@@ -35,7 +35,7 @@ internal sealed class CommittedLog
             $"Raft applied different entries at index {message.Index}: term {first.Term} on {first.By}, and term {message.Term} on {server}");
     }
 
-    // Checks the order of what one server applies, from a start to the next crash. Each Check fails the trial if its condition is false.
+    // Checks the order of what one server applies, from a start to the next crash.
     private sealed class Life(CommittedLog committedLog, Server server) : IRaftHost
     {
         // The last index that the server has applied, as an entry or in a snapshot.

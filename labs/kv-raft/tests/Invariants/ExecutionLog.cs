@@ -39,7 +39,6 @@ internal sealed class ExecutionLog(World world)
     /// <param name="before">The number that <see cref="Submit"/> returned for this caller's command.</param>
     public void Answer(Server server, string command, int before, string answer)
     {
-        // Fail ends the trial, and Command.Show only abbreviates a long text for the message.
         if (answer.Length == 0 && command.Length > 0)
             throw Rules.OwnAnswer.Fail(world, $"{server} answered {Command.Show(command)} with an empty answer instead of null: in C# 'condition ? answer : null' is an empty answer, so use an if statement");
         var positions = _submitted[command].Positions;
@@ -64,8 +63,8 @@ internal sealed class ExecutionLog(World world)
         {
             var first = _executed[position - 1];
             if (first.Command == command) return;
-            // Cite puts both executions into the failure report. Contrast formats its first argument so that it visibly differs from the
-            // second.
+            // Cite puts both executions into the failure report. ShowDifference formats its first argument so that it visibly differs from
+            // the second.
             first.By.Node.Cite(first.Event);
             server.Node.Cite(server.Node.CurrentEvent);
             if (first.By == server)

@@ -6,9 +6,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>Faults can do lasting damage that no wrong answer reveals, in a server or in a clerk (the submission's client library). So this
 /// class measures the lab's limits on time and requests again, with a client that has lived through the search. The order of the checks
 /// matters, because each starts from the state that the previous one has left.</para>
-/// <para>A rule's <c>Check</c> fails the trial if its limit or condition is broken. So do the cluster's waits (<c>LeaderAsync</c>,
-/// <c>WithinAsync</c>, <c>RejoinAsync</c> and <c>ReturnAsync</c>) if they take too long; their strings are for that message. The cluster
-/// checks the result of every operation itself. <c>Node.Calls</c> counts the requests that a node has sent.</para>
+/// <para>The cluster's waits, such as <c>WithinAsync</c> and <c>RejoinAsync</c>, fail the trial if they take too long. The cluster checks
+/// the result of every operation itself. <c>Node.Calls</c> counts the requests that a node has sent.</para>
 /// </remarks>
 /// <param name="cluster">The service. All faults must have ended, and no operation may be pending.</param>
 internal sealed class ServiceLimits(KvCluster cluster)
@@ -30,7 +29,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
         // The limits don't apply to a single server, which may commit only at its next heartbeat.
         if (cluster.Servers.Count == 1)
             return;
-        // The search may have slowed down the delivery of committed entries to the service. End that, and let delayed messages arrive.
+        // The scenario may have slowed down the delivery of committed entries to the service. End that, and let delayed messages arrive.
         foreach (var server in cluster.Servers)
             server.ApplyDelay = TimeSpan.Zero;
         await cluster.PassAsync(Limits.LateMessages);

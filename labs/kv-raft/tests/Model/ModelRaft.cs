@@ -164,7 +164,7 @@ internal class ModelRaft : IRaft
         (Status, _log.Terms[Node.Id]) = (new(term, isLeader), term);
     }
 
-    // A leader repeats its offer only in these cases, so that the diagram of a run isn't cluttered with heartbeats:
+    // A leader sends its periodic offer only in these cases, so that the diagram of a run isn't cluttered with heartbeats:
     // - It has an entry of its own term that it doesn't know to be committed.
     // - Some running server is in another term, has a lower commit index, or lacks entries.
     private bool NeedsToOffer() => (Copy.Last() is var last && last.Term == Status.Term && last.Index > Known)
