@@ -72,7 +72,7 @@ public sealed class FaultScenarios
         // These are ranges of one-way delays. The lab promises students that a slow link takes at most 2 s each way.
         clients[0].SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         clients[1].SlowDown(100.Milliseconds(), 2000.Milliseconds());
-        // Five steps in ten only get the key. The others also put it.
+        // GetsInTen is the number of steps in ten that only get the key, and don't put it.
         var load = new KvWorkload(cluster, "a") { PauseMax = 100.Milliseconds(), GetsInTen = 5 };
         load.Start(clients);
         // The delays of client 1 vary widely, so its requests can overtake each other.

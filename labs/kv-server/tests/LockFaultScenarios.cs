@@ -221,7 +221,7 @@ public sealed class LockFaultScenarios
         using var phase = cluster.World.Announce("a client releases a lock, and the replies to it are lost for a moment");
         // With a fixed delay, there is time to cut the link after one reply has arrived, and before the server sends the next.
         holder.SlowDown(5.Milliseconds(), 5.Milliseconds());
-        // A node's CallsAnswered counts the replies that it has received, and its Calls the requests that it has sent.
+        // A node's CallsAnswered counts the replies that it has received, and its Calls counts the requests that it has sent.
         long repliesAtCut = holder.Node.CallsAnswered + repliesBeforeLoss;
         var release = cluster.RunAsync(() => holder.ReleaseAsync(name));
         await cluster.PassUntilAsync(Limits.FreeLock, () => release.IsCompleted || holder.Node.CallsAnswered >= repliesAtCut);

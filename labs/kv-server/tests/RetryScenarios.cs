@@ -273,7 +273,6 @@ public sealed class RetryScenarios
             Rules.Maybe.Check(
                 result == PutResult.Ok,
                 $"a put with the current version {version} returned {result}, but only {clients[0]} writes");
-            // The writer and the other client take turns to read the value back.
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
             await outdatedPut;
         }

@@ -91,7 +91,8 @@ public sealed class ReadIndexScenarios
     {
         // LogLimit is the size of Raft's saved state, in bytes, at which a snapshot is due.
         (cluster.OffersReads, cluster.LogLimit) = (true, 1000);
-        // StressRun starts clients, injects these faults, and checks the history. At least ten operations must complete under the faults.
+        // StressRun starts clients, injects these faults, and checks the history. Least is the number of operations that must complete
+        // under the faults.
         await new StressRun(cluster) { IsUnreliable = true, HasPartitions = true, HasRestarts = true, Least = 10 }.RunAsync();
         await CheckGetsUseReadIndexAsync(cluster);
     }
@@ -102,8 +103,8 @@ public sealed class ReadIndexScenarios
     [Scenario(Part = "D", Needs = typeof(IReadIndexServer), ServersFrom = [3, 3, 3, 3, 3, 3, 3, 5, 4, 1])]
     public async Task Search_in_gets_by_read_index(KvCluster cluster)
     {
-        // In 30 % of the trials, Raft uses leases, which let a leader return a read index without asking a majority. A log limit of
-        // long.MaxValue means no snapshots, and a limit of 1 means a snapshot after every entry.
+        // Leases let a leader return a read index without asking a majority. A log limit of long.MaxValue means no snapshots, and a limit
+        // of 1 means a snapshot after every entry.
         var dice = new Dice(cluster.World.RandomFor("reads"));
         (cluster.OffersReads, cluster.UsesLeases, cluster.LogLimit) = (true, dice.Chance(30), dice.OneOf(long.MaxValue, 1, 400));
         await cluster.StartAsync(4);
@@ -121,7 +122,6 @@ public sealed class ReadIndexScenarios
         var callsBefore = ReadIndexCalls();
         for (var i = 0; i < 50; i++)
             await cluster.Clients[0].GetAsync("k");
-        // Fails the trial if the committed log has grown by more than the rule's few entries.
         Rules.EntriesForGets.Check(cluster.World, cluster.LastCommitted - committedBefore, "entries for 50 gets");
         if (ReadIndexCalls() == callsBefore)
             throw Rules.EntriesForGets.Broken("50 gets were answered, but no server called ReadIndexAsync");

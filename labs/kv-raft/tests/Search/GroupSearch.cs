@@ -32,10 +32,10 @@ internal abstract class GroupSearch : PlanSearch
     // made; null if there is none.
     private Server? _cutOwner;
 
-    // This round's percentages:
-    // - Race: of the points at which new work begins, or a held message is delivered.
-    // - Deposition: of the points at which the leader is cut off.
-    // - AskOldLeader: of the splits that are followed by the method of that name.
+    // This round's chances, in percent:
+    // - Race: that new work begins at a point, or that a held message is delivered there.
+    // - Deposition: that the leader is cut off at a point.
+    // - AskOldLeader: that a split is followed by the method of that name.
     private (int Race, int Deposition, int AskOldLeader) _percents;
 
     // The server, usually the leader, that Split has cut off during the current move, and the majority on the other side; null if there was
@@ -64,7 +64,8 @@ internal abstract class GroupSearch : PlanSearch
             [.. Servers.Select(server => server.Node)],
             away => Servers.Count - away.Count >= cluster.Majority,
             away => DemandProgressAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
-        // Sometimes declares a coverage goal, a situation that some trials should reach. LogLimit is long.MaxValue if snapshots are off.
+        // A call of Sometimes declares a coverage goal: a situation that some trials should reach. LogLimit is long.MaxValue if snapshots
+        // are off.
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
         if (cluster.LogLimit < long.MaxValue)
             Sometimes("a server that has a snapshot is down", _ => Servers.Any(server => server is { IsUp: false, Snapshots: > 0 }));

@@ -73,7 +73,7 @@ internal sealed class MachineSearch : GroupSearch
 
     protected override bool IsAllAnswered => _waiting.Count == 0;
 
-    // Runs at the start of each round. Dice.Pick chooses one value from a list, and Dice.Chance takes a percentage.
+    // Runs at the start of each round.
     protected override void DrawStyle()
     {
         base.DrawStyle();
@@ -166,7 +166,7 @@ internal sealed class MachineSearch : GroupSearch
         // leaderTerm is null if the server didn't lead when it got the command.
         var (server, leaderTerm) = (caller.Command.Server, caller.Term);
         var start = World.Now;
-        // Over completes when SubmitAsync returns, or when the server crashes.
+        // This completes when SubmitAsync returns, or when the server crashes.
         await caller.Command.Completion;
         _waiting.Remove(caller);
         if (World.Now - start >= PlausibleTimeoutMin)

@@ -7,8 +7,8 @@ namespace Labs.KvRaftLab.Tests;
 /// strike within a move, at <i>points</i>: just before a message arrives, or just after a node has sent or saved something. One search
 /// submits commands directly to the replicated state machine. The other tests the key/value service through <i>clerks</i>, the student's
 /// client library.</para>
-/// <para>A single number is a percentage, unless its name or comment says otherwise, and each chance is rolled separately. From a list, the
-/// search picks one value, so a value that is listed twice is twice as likely.</para>
+/// <para>A single number is a percentage, unless its name or comment says otherwise. From a list, the search picks one value, so a value
+/// that is listed twice is twice as likely.</para>
 /// <para>A change here changes the trial that each seed produces, and how often each bug is found. Afterwards, run the searches with
 /// <c>./lab mutants</c> to see that they still find the known bugs, and with <c>./lab soak</c> to see that they pass a correct
 /// solution.</para>
@@ -33,8 +33,8 @@ internal static class Odds
     // The chance that a reply to a leader which has just been cut off is held back. This finds a lease or a read that trusts late replies.
     public const int HoldLastRepliesPercent = 85;
 
-    // At a point where a reply is about to reach a server, the leader is this many times as likely to be cut off (see Depositions). That
-    // gives more replies to hold back.
+    // At a point where a reply is about to reach a server, the leader is this many times as likely to be cut off (see
+    // DeposeAtPointPercents). That gives more replies to hold back.
     public const int DepositionAtReplyFactor = 5;
 
     // The chance that a move which slows links aims at the leader rather than a random node.
@@ -46,12 +46,12 @@ internal static class Odds
     // How many of the latest messages that move chooses from.
     public const int OldMessagesMax = 400;
 
-    // A "question" is an operation that probes a deposed leader for a stale answer (see AskOldLeaderPercents). Up to this many begin before
-    // the leader's held replies arrive, and as many again afterwards.
+    // A "stale probe" is an operation that tries to get a stale answer from a deposed leader (see AskOldLeaderPercents). Up to this many
+    // begin before the leader's held replies arrive, and as many again afterwards.
     public const int StaleProbesMax = 3;
 
-    // The chance that a race (see Races) delivers a held message rather than starting new work. A message that arrives in the middle of
-    // other work finds state that two activities share.
+    // The chance that a race (see RacePercents) delivers a held message rather than starting new work. A message that arrives in the middle
+    // of other work finds state that two activities share.
     public const int RaceWithHeldPercent = 60;
 
     // The chance that a restart hits all servers rather than one node. This finds state that is neither in the log nor in a snapshot.
@@ -71,8 +71,8 @@ internal static class Odds
     public const int RestartsMax = 12;
     public const int AnswerAfterRestartMilliseconds = 700;
 
-    // The longest sleep, a move that pauses all nodes to find leases and sessions that expire. Large trials also let much time pass, but
-    // too few of them have the restart or the new leader that these bugs need as well.
+    // The longest sleep, a move that pauses all nodes to find leases and sessions that expire. Some large trials also let much time pass,
+    // but too few of them have the restart or the new leader that these bugs need as well.
     public const int SleepSecondsMax = 200;
 
     // The shares of the trials that end with a stricter check of progress. A trial gets at most one of these three:
@@ -110,11 +110,11 @@ internal static class Odds
     // The chance that a round uses all clients rather than a random subset.
     public const int AllClientsWorkPercent = 70;
 
-    // The chance that a question (see StaleProbesMax) is a get rather than a random operation.
+    // The chance that a stale probe (see StaleProbesMax) is a get rather than a random operation.
     public const int StaleProbeIsGetPercent = 50;
 
-    // The chance that a fault from ClientFaultPercents loses a reply, or a request. Otherwise, it delays the message. A lost reply makes a
-    // clerk resend a put that was executed, and a delayed request races with its own resend.
+    // The chance that a fault from ClientFaultPercents loses a reply, or a request. Otherwise, it usually delays the message. A lost reply
+    // makes a clerk resend a put that was executed, and a delayed request races with its own resend.
     public const int LoseReplyPercent = 60;
     public const int LoseRequestPercent = 20;
 
@@ -136,7 +136,8 @@ internal static class Odds
     public const int SleepBeforeResendPercent = 35;
     public const int SleepSecondsBeforeResendMax = 3600;
 
-    // Replaces LateResendPercent in a large trial with many repetitions or a long duration. These then fill the time before the resend.
+    // Replaces LateResendPercent in a large trial with many repetitions or a long duration. Those repetitions, or that duration, then come
+    // before the resend.
     public const int LargeLateResendPercent = 50;
 
     // The most puts before that resend in any other trial. The framework supports values from 100 to 3,000.
@@ -150,8 +151,8 @@ internal static class Odds
     // Picked per round: the chance of a random fault at a point, in thousandths. It is an average, because the points are weighted.
     public static readonly int[] FaultsPerMille = [0, 15, 40, 100];
 
-    // Picked per round: the percentage of the points at which new work races with the work in progress. This, like Depositions, finds
-    // callers that are registered late or mixed up.
+    // Picked per round: the percentage of the points at which new work races with the work in progress. This, like DeposeAtPointPercents,
+    // finds callers that are registered late or mixed up.
     public static readonly int[] RacePercents = [0, 1, 4];
 
     // Picked per round: the percentage of the points at which the leader is cut off from the majority while callers wait.

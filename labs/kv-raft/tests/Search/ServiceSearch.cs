@@ -13,8 +13,8 @@ namespace Labs.KvRaftLab.Tests;
 /// </remarks>
 internal sealed class ServiceSearch : GroupSearch
 {
-    // The most random operations in a trial, which keeps the history small enough for the linearizability check. A large trial may repeat
-    // an operation far more often, but those repetitions don't overlap, so they don't count.
+    // Caps the random operations of a trial, to keep the history small enough for the linearizability check. A large trial may repeat an
+    // operation far more often, but those repetitions don't overlap, so they don't count.
     private const int OperationsMax = 45;
 
     // The longest one-way delay in the final check over slow links. An operation takes four hops (client, leader, follower and back), which
@@ -26,7 +26,8 @@ internal sealed class ServiceSearch : GroupSearch
 
     private readonly KvCluster _cluster;
 
-    // The steps that begin a get or a put, without waiting for its result. A put names the newest version that any client knows.
+    // The steps that begin a get or a put, without waiting for its result. Its Put names the newest version that any client knows, but its
+    // Draw may choose a wrong version on purpose.
     private readonly VersionedSteps<GetReply, PutResult> _clientSteps;
 
     // The clients that do the random work of the current round.
@@ -73,7 +74,7 @@ internal sealed class ServiceSearch : GroupSearch
     // delayed, or overtaken by the reply to a duplicate.
     protected override void DrawAt(SearchPoint point)
     {
-        // The base class handles every point that isn't chosen for this extra fault. An idle message only repeats an earlier one.
+        // An idle message only repeats an earlier one.
         if (point is not { IsIdle: false, Message: { } message } || !IsClient(message.Caller) || !Dice.Chance(_messageFaultPercent))
         {
             base.DrawAt(point);
@@ -120,8 +121,8 @@ internal sealed class ServiceSearch : GroupSearch
     protected override async Task FinishAsync()
     {
         EndFaults();
-        // EndFaults doesn't reset Connected, which still lists one side of the plan's last partition. If that side is a majority, restore
-        // the partition: the pending operations (the inherited task Operations) must return without the minority.
+        // EndFaults doesn't reset LastConnected, which still lists one side of the plan's last partition. If that side is a majority,
+        // restore the partition: the pending operations (the inherited task Operations) must return without the minority.
         if (!IsAllAnswered && LastConnected.Count >= _cluster.Majority && LastConnected.Count < Servers.Count)
         {
             _cluster.ConnectOnly(LastConnected);
