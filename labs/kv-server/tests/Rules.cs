@@ -121,7 +121,7 @@ internal static class Rules
         20,
         "budget");
 
-    // IsAdvice: breaking this rule gives a warning, and costs no points.
+    // IsAdvice: breaking this rule gives a warning, and by default costs no points.
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
@@ -139,8 +139,8 @@ internal static class Rules
     public static readonly Rule Released = Rule.Safety(
         "released", "C", "`ReleaseAsync` returns only after the server has executed the release.", "no-lock");
 
-    // Reference: 0.002 s for a free lock. Set LoosenedIn to the release of Labs whenever you relax a check. Verifying an older grade then
-    // allows for trials that failed at the time and pass now.
+    // Reference: 0.002 s for a free lock. Set LoosenedIn to the next release of Labs whenever you relax a check. Verifying an older grade
+    // then allows for trials that failed at the time and pass now.
     public static readonly TimeRule FreeLock = Rule.Within(
         "fast-lock",
         "C",

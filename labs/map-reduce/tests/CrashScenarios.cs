@@ -140,8 +140,8 @@ public sealed class CrashScenarios
         }
 
         // Upper bound: the first worker's attempts, plus one for each timeout that runs out before the task is reported. The extra second
-        // allows for writing the result and reporting it. OneWorker allows one attempt, so Times(n) allows n. Search builds a hint for the
-        // message.
+        // allows for writing the result and reporting it. OneWorker allows one attempt, so Times(n) allows n. JobCluster.Search builds a
+        // hint for the message.
         long startsMax = (isRestarted ? 2 : 1) + ((timeUntilRestart + taskTime + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
         Rules.OneWorker.Times(startsMax).Check(
             cluster.World, starts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slowTask));
@@ -199,7 +199,6 @@ public sealed class CrashScenarios
             foreach (var worker in cluster.Workers)
                 worker.Crash();
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 15.Seconds()));
-            // After the last crash, only one randomly drawn worker restarts.
             foreach (var worker in round < 3 ? cluster.Workers : [cluster.Draw(random)])
                 worker.Restart();
         }

@@ -26,9 +26,9 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public Task<PutResult> PutByNewClerkAsync(string key, string value, long version) =>
         PutAsync(key, value, version, (ClientProgram client) => client.CreateClerk().PutAsync(key, value, version));
 
-    // True makes the history check that a put that returned VersionMismatch was not executed. The base class drops this check on networks
-    // that duplicate requests, where the mismatch could be the reply to the put's own duplicate. This lab keeps the check, because it
-    // promises that the reply to a duplicate never overtakes the reply to the original.
+    // If this is true, the history checks that a put which returned VersionMismatch was not executed. The base class drops this check on
+    // networks that duplicate requests, where the mismatch could be the reply to the put's own duplicate. This lab keeps the check, because
+    // it promises that the reply to a duplicate never overtakes the reply to the original.
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------

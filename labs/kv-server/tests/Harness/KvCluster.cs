@@ -122,7 +122,7 @@ public sealed class KvCluster : Cluster
             Draw(random).SlowDown(least, least + random.Between(0.Milliseconds(), 1000.Milliseconds()));
         }
 
-        // Both of the last two are lossy. LabrpcSilent reveals a loss only by a timeout, and Late also delays some messages.
+        // All but Reliable are lossy. LabrpcSilent reveals a loss only by a timeout, and Late also delays some messages.
         void ChangeNetwork(Random random) => Profile = random.Next(4) switch
         {
             0 => Reliable,

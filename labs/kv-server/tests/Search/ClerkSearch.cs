@@ -6,9 +6,9 @@ namespace Labs.KvServerLab.Tests;
 /// <para>A put names the version that it replaces (0 creates the key). The cluster's history checks the results, and this class checks time
 /// limits and budgets. An operation that meets no fault must be fast, even if earlier operations of its clerk are stuck. Once a fault may
 /// have affected an operation, it is <i>excused</i> from that limit, and only has to return after the faults have ended.</para>
-/// <para>The base class calls <see cref="DrawLargeOpening"/> once, and then in each round <see cref="DrawStyle"/> once and
-/// <see cref="DrawWork"/> repeatedly. These methods choose <i>steps</i> at random and run them, and the steps are recorded as the trial's
-/// <i>plan</i>. A replay runs only the steps, so any state that the final checks read must be set by a step.</para>
+/// <para>The <c>Draw…</c> methods, which the base class calls in a few rounds, choose <i>steps</i> at random and run them, and the steps
+/// are recorded as the trial's <i>plan</i>. A replay runs only the steps, so any state that the final checks read must be set by a
+/// step.</para>
 /// <para>The final checks are <see cref="DemandProgressAsync"/> (in some trials), <see cref="FinishAsync"/> (always), and
 /// <see cref="CheckBudgetsAsync"/> (in some trials), in this order. Their time limits come from <c>WithinAsync</c>, which fails the trial
 /// if a task exceeds a rule's limit, and from <c>PatienceRule</c>, which does the same for every later get and put (null: no limit).</para>
@@ -64,8 +64,8 @@ internal sealed class ClerkSearch : ClientSearch
         }
 
         // Enables DemandProgressAsync and CheckBudgetsAsync, and makes some trials "large": stress tests with many repetitions, many losses
-        // in a row, long texts or a long duration. No extra check is needed for progress without new operations, because FinishAsync begins
-        // with one.
+        // in a row, long texts or a long duration. Progress without new operations needs no extra check, because FinishAsync demands it
+        // first.
         DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrialPercent);
     }
 
@@ -109,8 +109,8 @@ internal sealed class ClerkSearch : ClientSearch
         LiftTimeLimits(node => node == client.Node);
     }
 
-    // Ends all faults. Every operation begun so far (Begun) must then return, and the clients must fall silent. Finally, one client reads
-    // all keys, and the whole history must be linearizable.
+    // Ends all faults. Every operation begun so far must then return, and the clients must fall silent. Finally, one client reads all keys,
+    // and the whole history must be linearizable.
     protected override async Task FinishAsync()
     {
         Repair();

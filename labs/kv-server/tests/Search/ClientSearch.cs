@@ -236,7 +236,6 @@ internal abstract class ClientSearch : PlanSearch
             Messages.Deliver(old);
     }
 
-    // Picks one of the current faults, and ends the faults of its node.
     private void Recover()
     {
         if (Faults.InForce.ToList() is { Count: > 0 } faults)

@@ -14,7 +14,6 @@ internal static class Odds
 {
     public const int Rounds = 3;
 
-    // The range of the number of moves in a round.
     public const int MovesMin = 3;
     public const int MovesMax = 14;
 
@@ -30,8 +29,8 @@ internal static class Odds
     public const int AcquisitionsMax = 30;
     public const int BusyHoldersMax = 4;
 
-    // After a round, one node after another recovers from its faults, until this chance fails. The value is high so that the clients still
-    // get answers in later rounds.
+    // After a round, the search recovers one faulty node with this chance, and repeats that until the roll fails. The value is high so that
+    // the clients still get answers in later rounds.
     public const int Recovery = 80;
 
     // The chance that a round picks anew how callers learn of a loss. Some clerks treat a timeout differently from an immediate failure.
@@ -49,8 +48,8 @@ internal static class Odds
     // The chance of the ending that checks the budgets of a fault-free system. It finds needless requests or timers.
     public const int HealthyAgain = 4;
 
-    // The chance of the ending in which holders keep their locks. It finds holders that keep sending requests. A trial gets at most one of
-    // this ending, ClientAwayPercent and BadLinkPercent, so keep their sum within 100.
+    // The chance of the ending in which holders keep their locks. It finds holders that keep sending requests. This ending and those of
+    // ClientAwayPercent and BadLinkPercent exclude each other, so keep the sum of the three chances within 100.
     public const int KeepLocksPercent = 15;
 
     // The share of trials that are large, that is, stress tests. They find tables that are full, texts that are cut off, entries that
