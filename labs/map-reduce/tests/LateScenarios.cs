@@ -28,7 +28,7 @@ public sealed class LateScenarios
         late.PauseOrResume();
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
 
-        // Resume the worker, and pause it again while it is probably writing: it has a file for each of the 8 reduces, and each operation
+        // Resume the worker, and pause it again while it is probably writing: it typically has a file for each reduce, and each operation
         // now takes a second. Keep it paused while the reduces read those files, and finally let it finish.
         cluster.Files.Latency = 1.Seconds();
         var random = cluster.RandomFor(1);
@@ -157,8 +157,7 @@ public sealed class LateScenarios
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 20, reduces: 8));
         var faults = cluster.Faults();
-        // Each round injects one random fault or repair, and then lets up to 1.5 s pass. The faults are crashes, pauses, cut links, clock
-        // drift, a slow folder and bad networks.
+        // Each round injects one random fault or repair, and then lets up to 1.5 s pass.
         for (int round = 1; round <= 60 && cluster.Watch.Missing.Count > 0; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
         cluster.EndFaults();

@@ -5,8 +5,8 @@ internal static class Networks
 {
     /// <summary>A network that loses nothing, but may deliver requests and replies twice, or long after their call has ended.</summary>
     /// <remarks>It tests that a duplicated or stale report of a task does no harm. <c>Labrpc</c> is the reliable profile. The longest delay
-    /// of a request exceeds 10 s, the timeout of both a call and a task, so a report can arrive after its task has been reassigned. A late
-    /// reply takes <c>LateReplyMin</c> longer, plus up to <c>LateReplySpread</c>.</remarks>
+    /// of a request exceeds 10 s, the timeout of both a call and a task, so a report can arrive after its task has been
+    /// reassigned.</remarks>
     public static readonly NetworkProfile TwiceAndLate = NetworkProfile.Labrpc with
     {
         DuplicateRequestPerMille = 400,

@@ -10,7 +10,7 @@ namespace Labs.MapReduceLab.Tests;
 /// </remarks>
 internal sealed class TimedApplication(INode node, SimulatedNode worker, JobPlan plan, JobWatch watch) : IApplication
 {
-    // A restart raises the worker's number. Keeping this one lets the watch recognize calls from a worker that has crashed.
+    // A restart raises the worker's incarnation. Keeping the old value lets the watch recognize calls from a worker that has crashed.
     private readonly int _incarnation = worker.Incarnation;
 
     public async Task<IReadOnlyList<Pair>> MapAsync(string file, string text)

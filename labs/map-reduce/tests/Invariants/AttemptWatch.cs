@@ -39,8 +39,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         set => _latencyMax = value > _latencyMax ? value : _latencyMax;
     }
 
-    // A generous bound on the time from getting a task to the first call of the application: a second, plus two file operations for each
-    // task of the job and two to spare.
+    // A generous bound on the time from getting a task to the first call of the application, including the file operations in between.
     private TimeSpan StartDelayMax => 1.Seconds() + (2 * (plan.Inputs.Count + plan.Reduces + 1) * _latencyMax);
 
     /// <summary>Records that a fault of a worker begins or ends.</summary>

@@ -12,8 +12,7 @@ namespace Labs.MapReduceLab.Tests;
 /// coordinator has known since 1.1 s at the latest that map 0 is done. Worker 2 is busy until 1.2 s, asks, and begins map 0. It can't have
 /// asked before 1.2 s, so that breaks the rule.</para>
 /// <para>The inference assumes that a worker does one thing at a time. Once any worker is seen to overlap its tasks or requests, this check
-/// stays off for the rest of the trial.</para>
-/// <para>In the names below, <i>calls</i> are requests to the coordinator, except in <c>RunningApplicationCalls</c>.</para>
+/// stays off for the rest of the trial. Only the checks that count attempts then enforce the rule.</para>
 /// </remarks>
 internal sealed class DoneTaskWatch(World world, SharedFolder files)
 {

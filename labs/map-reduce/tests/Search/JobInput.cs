@@ -79,8 +79,8 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     private static JobPlan WithFirstFile(JobPlan job, IEnumerable<Pair> pairs) =>
         WithPairs(job, file => file == 0 ? pairs : [new("key", "other")]);
 
-    // Rewrites the input so that the map of each file returns exactly the pairs that pairsOf gives for the file's index. Collect's map
-    // function parses each line back into a pair. Keys are reduced quickly, because there may be thousands.
+    // Rewrites the input so that the map of each file returns exactly the pairs that pairsOf gives for the file's index. The map function
+    // of CollectValues parses each line back into a pair. Keys are reduced quickly, because there may be thousands.
     private static JobPlan WithPairs(JobPlan job, Func<int, IEnumerable<Pair>> pairsOf) => job with
     {
         Functions = Functions.CollectValues,

@@ -33,7 +33,7 @@ internal sealed class JobSearch : PlanSearch
     private Action? _inputStep;
 
     // Two inputs need special treatment. A BusyJob is a long job that checks whether all workers are busy again after the faults.
-    // JobInput.HundredsOfKeys has hundreds of keys, each of which adds a point.
+    // With JobInput.HundredsOfKeys, each key adds a point.
     private bool _isBusyJob;
     private bool _hasManyKeys;
 
@@ -54,11 +54,15 @@ internal sealed class JobSearch : PlanSearch
         _cluster = cluster;
         cluster.DemandsEndOfWorkers = true;
         // Turn a percentage of the trials into stress tests, each in one dimension, which Scale.Drawn then names. Lengths stands for any
-        // large input. The framework handles Losses (many lost messages in a row) and Durations (minutes or hours between two steps).
+        // large input. The framework handles Losses (many lost messages in a row) and Durations (a long time between two steps).
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
-            harms switch { Harm.None => Odds.LargeWithoutFaultsPercent, Harm.Crash => Odds.LargeWithCrashesPercent,
-                _ => Odds.LargeWithAllFaultsPercent });
+            harms switch
+            {
+                Harm.None => Odds.LargeWithoutFaultsPercent,
+                Harm.Crash => Odds.LargeWithCrashesPercent,
+                _ => Odds.LargeWithAllFaultsPercent
+            });
         var job = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
         World.Tell($"the job has {job.Inputs.Count} input files and {job.Reduces} reduces");
         cluster.Start(job, pollInterval: 500.Milliseconds());
@@ -161,8 +165,9 @@ internal sealed class JobSearch : PlanSearch
     {
         // Only a saved plan can make the folder slower than its default of 1 ms.
         bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isFaultFree = isFolderFast && Faults.Allowed == Harm.None;
-        // First, the time limits. A busy job checks that the workers are back to full speed once Repair has ended all faults. Any other job
-        // without faults must be done if the plan has used up its time limit. Grace is the extra time for a large input.
+        // First, the time limits. A busy job checks that the workers are back to full speed once Repair has ended all faults.
+        // Endings.HealthyAgain can't do that in this lab, because it runs after this method, when the job is over. Any other job without
+        // faults must be done if it has already run for its whole time limit. Grace is the extra time for a large input.
         if (_isBusyJob && isFolderFast)
         {
             Repair();
@@ -198,8 +203,8 @@ internal sealed class JobSearch : PlanSearch
             _attempts.CheckCostOfCrashes();
     }
 
-    // A plan that stops early gets one ending, chosen by the given percentages. The ending runs before FinishAsync: the framework repairs
-    // all faults, sets up a condition, and runs the callback, which demands the rest of the job. The conditions are:
+    // A plan that stops early gets at most one ending, chosen by the given percentages. The ending runs before FinishAsync: the framework
+    // repairs all faults, sets up a condition, and runs the callback, which demands the rest of the job. The conditions are:
     // - Quiet: no faults at all.
     // - WithoutMinority: despite the name, all workers but one stay down, paused or cut off.
     // - OverBadLinks: the links of one worker stay slow or lossy.
@@ -257,7 +262,8 @@ internal sealed class JobSearch : PlanSearch
             RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
     }
 
-    // Crashes a worker, which restarts after a random time. The last crash of the series is permanent, if KeepsJobFinishable allows that.
+    // Crashes a worker, which restarts after a random time. The last crash of the series is permanent, so it doesn't happen at all if
+    // KeepsJobFinishable vetoes it.
     private void CrashAttempt(SimulatedNode worker) =>
         Faults.Crash(worker, --_attemptCrashesLeft == 0 ? SearchFaults.Forever : Dice.Between(Odds.DownTime.Min, Odds.DownTime.Max));
 
@@ -278,7 +284,7 @@ internal sealed class JobSearch : PlanSearch
         List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
         var drawn = DrawInput(large, busy, harms);
         _hasManyKeys = drawn == JobInput.HundredsOfKeys;
-        // Middling gets extra time like the large inputs. It is added only here, so that DrawInput doesn't pick it as one of them.
+        // HundredsOfKeys gets extra time like the large inputs. It is added only here, so that DrawInput doesn't pick it as one of them.
         large.Add(JobInput.HundredsOfKeys);
         var job = usual;
         foreach (var input in large.Append(JobInput.Unusual).Append(busy))
@@ -309,8 +315,12 @@ internal sealed class JobSearch : PlanSearch
             return null;
         if (dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaultsPercent : Odds.BusyWithFaultsPercent))
             return busy;
-        int middling = harms switch { Harm.None => 0, Harm.Crash => Odds.ManyKeysWithCrashesPercent,
-            _ => Odds.ManyKeysWithAllFaultsPercent };
+        int middling = harms switch
+        {
+            Harm.None => 0,
+            Harm.Crash => Odds.ManyKeysWithCrashesPercent,
+            _ => Odds.ManyKeysWithAllFaultsPercent
+        };
         return dice.Chance(middling) ? JobInput.HundredsOfKeys : null;
     }
 
