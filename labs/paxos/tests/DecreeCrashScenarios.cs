@@ -9,7 +9,8 @@ namespace Labs.PaxosLab.Tests;
 /// checks that no two different values are decided. So a changed delay can disarm a scenario without failing it. After changing a scenario,
 /// set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// <list type="bullet">
-/// <item><c>StartAsync</c> makes each given server propose a new value, without waiting. A 0 is the instance's number.</item>
+/// <item><c>StartAsync</c> makes each given server propose a new value, without waiting. An argument of 0 is the number of the Paxos
+/// instance.</item>
 /// <item><c>DecidesAsync</c> fails unless the servers learn the decision in time. <c>PassUntilAsync</c> just returns at its limit.</item>
 /// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
 /// <item><c>Renew</c> replaces the servers with a fresh group. Short waits after it, and after <c>Restart</c>, let servers boot.</item>

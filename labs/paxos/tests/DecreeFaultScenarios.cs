@@ -9,8 +9,9 @@ namespace Labs.PaxosLab.Tests;
 /// <c>ChangedIn</c> to the next release, since old seeds may give other runs. Numbers such as 2.2 refer to Lamport's <i>Paxos Made
 /// Simple</i>.</para>
 /// <list type="bullet">
-/// <item><c>StartAsync</c> makes servers propose new values, and keep trying until they learn the decision or crash. A 0 is the instance's
-/// number. <c>isNeeded: false</c> marks a proposal that no check relies on, so shrinking a failed trial may drop it.</item>
+/// <item><c>StartAsync</c> makes servers propose new values, and keep trying until they learn the decision or crash. An argument of 0 is
+/// the number of the Paxos instance. <c>isNeeded: false</c> marks a proposal that no check relies on, so shrinking a failed trial may drop
+/// it.</item>
 /// <item><c>DecidesAsync</c> fails unless the servers learn the decision in time. <c>PassUntilAsync</c> just returns at its limit.</item>
 /// <item><c>ConnectOnly</c> and <c>Partition</c> replace all earlier cuts. Messages in flight still arrive. On a fast link, waiting for
 /// <c>Durations.InFlight</c> gets them out of the way.</item>
@@ -136,7 +137,7 @@ public sealed class DecreeFaultScenarios
         var (partner, proposer, last) = (others[0], others[1], others[2]);
         await cluster.PassAsync(10.Milliseconds());
         cluster.ConnectOnly(shared, proposer, last);
-        await CrashInPhase2Async(cluster, victim: shared, Boundary.After, proposer: shared); // Only shared votes, for A.
+        await CrashInPhase2Async(cluster, victim: shared, Boundary.After, proposer: shared); // Only the shared server votes, for A.
         cluster.ConnectOnly(rival, partner, last);
         await CrashInPhase2Async(cluster, victim: last, Boundary.Before, proposer: rival); // Only rival and partner vote, for B.
         cluster.ConnectOnly(shared, proposer, last);

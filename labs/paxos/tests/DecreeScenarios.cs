@@ -61,7 +61,7 @@ public sealed class DecreeScenarios
         await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
         // Without the proposer, the only trace of the chosen value is that vote. The third server's proposal must not replace it.
         servers[0].Crash();
-        // Another design may not have sent a second reply. Its crash must not hit the next proposal.
+        // Another design may not have sent a second reply. The scheduled crash must not hit the next proposal.
         servers[1].Node.CancelPlannedCrash();
         servers[1].Restart();
         servers[2].Restart();

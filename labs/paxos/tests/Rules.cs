@@ -12,8 +12,8 @@ namespace Labs.PaxosLab.Tests;
 /// tables with <c>./lab rules paxos --write</c>.</para>
 /// <list type="bullet">
 /// <item>Set <c>LoosenedIn</c> to the next release when you relax a check. Older grades can then still be verified.</item>
-/// <item><c>OnlyStaged</c> says why only scripted scenarios check the rule, and the random <i>searches</i> don't. A <i>plan</i> is a
-/// search's steps.</item>
+/// <item><c>OnlyStaged</c> says why only scripted scenarios check the rule, and the random <i>searches</i> don't. A <i>plan</i> is the list
+/// of a search's steps.</item>
 /// <item>Breaking a rule with <c>IsAdvice</c> costs no points by default.</item>
 /// </list>
 /// <para>'Reference' in a comment gives the reference solution's worst value in at least 200 trials of each scripted scenario, which shows
@@ -232,7 +232,8 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // Reference: completes the required operations within 3.4 s. The 30 in the sentence is computed as three times the limit.
+    // Reference: completes the required operations within 3.4 s. The sentence's 30 is plain text, and must equal three times the limit,
+    // which is what the scenario demands.
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
         "work-during-faults",
         "C",

@@ -253,7 +253,6 @@ public sealed class SequenceFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var sequence = cluster.Next();
-            // Of the five servers, 0 and 1 are on the left, 3 and 4 are on the right, and 2 switches between the sides.
             var (left, right) = (cluster.Servers.Take(2).ToList(), cluster.Servers.Skip(3).ToList());
             var switcher = cluster.Servers[2];
             // Both sides propose, but only the left side has a majority. A short wait tends to interrupt its ballot.

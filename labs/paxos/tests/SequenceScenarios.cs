@@ -53,7 +53,7 @@ public sealed class SequenceScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         var random = cluster.RandomFor(0);
-        // Allocate fifty instance numbers. Each instance gets one to three random proposers.
+        // Next allocates unused instance numbers.
         var sequences = cluster.Next(50);
         foreach (var sequence in sequences)
             await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence);

@@ -78,7 +78,7 @@ public sealed class ServiceCrashScenarios
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
-        // Start 25 clients. StartAsync also puts the key "greeting".
+        // StartAsync starts the clients, and also puts the key "greeting".
         var clients = await cluster.StartAsync(25);
         var appended = "";
         Retry[] retries = [Retry.AfterLongCut, Retry.AfterManyClients, Retry.Soon];
@@ -109,7 +109,7 @@ public sealed class ServiceCrashScenarios
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 25; i++)
             {
-                // Pause once, so that the servers can call Done. Servers hear of each other's Done only through Paxos messages, so the
+                // Pause once, so that the servers can call Done. Servers may hear of each other's Done only through Paxos messages, so the
                 // remaining puts are needed before the instances of the two pending operations can be forgotten.
                 if (i == 15)
                     await cluster.PassAsync(retry == Retry.AfterLongCut ? Durations.LongFault : 300.Milliseconds());

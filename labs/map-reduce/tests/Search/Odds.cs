@@ -39,7 +39,8 @@ internal static class Odds
 
     // ---- Special jobs, which replace the usual one ---------------------------------------------------------------------------
 
-    // A trial gets at most one special job. The chances are tried in the order Large, UnusualInputPercent, Busy, Middling.
+    // A trial gets at most one special job. The chances are tried in this order: a large input, an unusual input, a BusyJob, hundreds of
+    // keys.
 
     // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFilePercent is the
     // chance for each file of such an input.
@@ -100,7 +101,7 @@ internal static class Odds
     public const int CrashAtWritePercent = 60;
 
     // A trial without such a series may get one fault at a random time instead of at a point, so that idle workers are hit too. That fault
-    // is a LongCutPercent, or else a ClockJumpPercent, or else a random fault of a worker.
+    // is a long cut, or else a jump of the clock, or else a random fault of a worker.
     public const int FaultAtAnyTimePercent = 25;
 
     // The coordinator's clock jumps by one of JumpSeconds, which exposes timeouts that are measured by the time of day.
@@ -128,7 +129,7 @@ internal static class Odds
     public static readonly int[] WordsPerFile = [3, 5, 9];
 
     // A map takes from MapTimeMin to one of MapMillisecondsMax. A reduce takes one of KeyMilliseconds for each of its keys. Such tasks must
-    // end within the task timeout, because part A demands that no task runs twice. The Slow values are for a SlowJobPercent.
+    // end within the task timeout, because part A demands that no task runs twice. The Slow values are for slow jobs (see SlowJobPercent).
     public static readonly int[] MapMillisecondsMax = [100, 1500];
     public static readonly int[] KeyMilliseconds = [1, 20, 200];
     public static readonly int[] SlowKeyMilliseconds = [20, 2000];
@@ -147,7 +148,7 @@ internal static class Odds
 
     public static readonly int[] JumpSeconds = [-3600, -15, 15, 3600];
 
-    // The longest pause that PauseAtReturnPercent causes.
+    // The longest pause of a worker that is paused in exchange for another (see PauseAtReturnPercent).
     public static readonly int[] PauseMillisecondsMax = [5, 1000, 5000];
 
     public static readonly TimeSpan ShortRunTime = 100.Milliseconds();
@@ -158,7 +159,7 @@ internal static class Odds
     // How long a worker stays down after a crashed attempt. This exceeds the task timeout, so another worker can get the task meanwhile.
     public static readonly (TimeSpan Min, TimeSpan Max) DownTime = (11.Seconds(), 18.Seconds());
 
-    // The longest wait before the fault of FaultAtAnyTimePercent.
+    // The longest wait before the fault at a random time (see FaultAtAnyTimePercent).
     public static readonly TimeSpan FaultTimeMax = 4.Seconds();
 
     public static readonly (TimeSpan Min, TimeSpan Max) LongCutTime = (60.Seconds(), 130.Seconds());
