@@ -33,7 +33,7 @@ internal sealed record WrongAppend(string Text, int BeginEventId, int EndEventId
     /// <remarks>A doubled append is preferred to a missing one.</remarks>
     public static WrongAppend? FindIn(FailureScene scene)
     {
-        // The events of a client's operation have its key in Type. Event IDs increase with time.
+        // The events of a client's operation have its key in Type.
         if (scene.Operation is not { IsRead: true, Begin.Type: { } key, End: { Operation.Value: { } valueRead } end } get)
             return null;
         var ofKey = scene.Index.Operations.Where(operation => operation.Begin.Type == key && operation.Begin.Id < end.Id);

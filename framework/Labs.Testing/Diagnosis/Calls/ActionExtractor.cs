@@ -56,8 +56,8 @@ internal sealed class ActionExtractor(RunIndex index)
     private static bool IsAction(TraceEvent happened) =>
         happened.Event is EventKind.Send or EventKind.Read or EventKind.Write or EventKind.Rename;
 
-    // "end" is the event at which the operation or handler finished; null if it never did. A call is NotAwaited if it was still open then,
-    // with neither a reply nor a timeout.
+    // "end" is the event at which the operation or handler finished; null if it never did. A call that was still open then is NotAwaited,
+    // unless it was lost.
     private static CallFate FateOf(TracedCall call, TraceEvent? end)
     {
         if (call.ReplyArrival is { } arrival)
@@ -72,7 +72,6 @@ internal sealed class ActionExtractor(RunIndex index)
         return call.Receive is null ? CallFate.UnderWay : CallFate.Unanswered;
     }
 
-    // The reason is AtCut for a cut link, and AtCrash for a target that is down or has crashed. Any other loss is a dropped message.
     private static CallFate FateOfLost(TracedCall call, EventVariant reason)
     {
         if (call.Reply is not null)
@@ -165,8 +164,8 @@ internal sealed class ActionExtractor(RunIndex index)
         return new OperationAction(happened) { Call = call, Fate = FateOf(call, end), Reply = answered.Reply, Writes = [.. writeRequest] };
     }
 
-    // Follows the data that an event read back through any renames to the write that produced it, latest first. WrittenIn is the ID of the
-    // previous event in that chain, or 0 at its end, for which Find returns null.
+    // Lists the events that produced the data which an event read, latest first: any renames, and then the write. WrittenIn is the ID of
+    // the previous event in that chain, or 0 at its end, for which Find returns null.
     private IEnumerable<TraceEvent> WritesOf(TraceEvent? read)
     {
         for (var write = index.Find(read?.WrittenIn ?? 0); write is not null; write = index.Find(write.WrittenIn))

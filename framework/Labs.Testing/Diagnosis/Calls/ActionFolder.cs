@@ -18,8 +18,8 @@ internal sealed class ActionFolder
     // Must be above 2, because random message loss often produces two equal rounds by chance.
     private const int RoundsMin = 3;
 
-    // Maps a message's text to its form: a key that keeps member names, Booleans and enums, but ignores other data. For example, Vote {
-    // Term = 3, Granted = true } has the same form with another term, but not with Granted = false.
+    // Maps a message's text to its form: a key that keeps member names, Booleans and enums, but ignores other data. For example,
+    // Vote { Term = 3, Granted = true } has the same form with another term, but not with Granted = false.
     private readonly Dictionary<string, string> _forms = new(StringComparer.Ordinal);
 
     /// <summary>Folds actions that have the same request, target and reply, so that only their times are lost.</summary>
@@ -87,8 +87,7 @@ internal sealed class ActionFolder
         return end - first >= RoundsMin * length ? end - first : 1;
     }
 
-    // The shape of the request or file access alone. The first three parts are the kind of event (send, read, ...), the message's type and
-    // its form. The last part keeps apart the calls whose reply has a row of its own, which is what CallFate.None means.
+    // The shape of the request or file access alone. A call whose reply has a row of its own (CallFate.None) is kept apart from the others.
     private object RequestKeyOf(OperationAction action)
     {
         var happened = action.Event;

@@ -9,9 +9,8 @@ namespace Labs.Testing;
 /// <para>A row of calls gives the request, its targets, what became of it (its <see cref="CallFate"/>), any late arrival, and the pauses
 /// between the calls. For example: <c>sends Get(Key="k") to server 0, 5 times in all, until 1.200 s; no reply after 100 ms: the target is
 /// down; pauses 200 ms</c>. An optional clause comes with its leading punctuation, or else is an empty string.</para>
-/// <para>An action's <c>Event</c> is the sending of its request, or the file access, in which case its <c>Call</c> is null. The event's
-/// <c>Peer</c> is the target, its <c>Type</c> and <c>Content</c> are the request's type and hash, and its <c>Text</c> is the file's name.
-/// If a long trace has dropped events, <c>FormatCount</c> gives only a lower bound, and <c>InAllSuffix</c> (" in all") is empty.</para>
+/// <para>An action's <c>Event</c> is the sending of its request, or the file access, in which case its <c>Call</c> is null. If a long trace
+/// has dropped events, <c>FormatCount</c> gives only a lower bound, and <c>InAllSuffix</c> (" in all") is empty.</para>
 /// <para>The class is stateful: a request that the previous row has spelled out is shortened to <c>the same Get</c>. So use one instance
 /// per list of actions, and ask for the rows in chronological order.</para>
 /// </remarks>
@@ -26,7 +25,7 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     // Durations are printed to the millisecond.
     private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(1);
 
-    // An answered call mentions its duration only if it took at least this long.
+    // A row gives an answered call's duration only if the call took at least this long.
     private static readonly TimeSpan SlowReply = TimeSpan.FromMilliseconds(100);
 
     // The request that was last spelled out. Null if there is none to refer back to, as after a line with differing requests.
@@ -78,7 +77,7 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         _ => "files",
     };
 
-    // For example: "reads a.txt and b.txt", or "writes 8 files: out-0, ..., out-7"
+    // For example: "reads a.txt and b.txt", or "writes 8 files: out-0, ..., out-7". An event's Text is the file's name.
     private string DescribeFileActions(List<OperationAction> actions)
     {
         List<string> names = [.. actions.Select(action => action.Event.Text).Distinct()];
@@ -190,7 +189,7 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     // Merges the replies into one text, which marks the members that vary, as in "Ack(Round=<0 to 47>)".
     private static string Replies(List<OperationAction> actions) => MessageSeries.Summarize(actions.Select(action => action.Reply!));
 
-    // Has a side effect: it remembers the request, so that the next line can say "the same Get".
+    // Has a side effect: it remembers the request, so that the next line can say "the same Get". Content is a hash of the request.
     private string DescribeAndRememberRequest(List<OperationAction> actions)
     {
         var first = actions[0].Event;

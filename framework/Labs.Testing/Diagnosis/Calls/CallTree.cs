@@ -29,10 +29,10 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
     // Must be at least 2, because Rows takes a group of one for a single fold.
     private const int FoldsInStretchMin = 4;
 
-    // A server's handlers get only a summary row if they broadcast and need more folds than this.
+    // If a server's handlers broadcast, and need more folds than this, they get a single summary row instead.
     private const int BroadcastFoldsMax = 2;
 
-    // Even a verbose report summarizes all but this many of the last rows that one row expands to.
+    // In a verbose report, one row expands to at most this many folds. Any earlier folds share a summary row.
     private const int VerboseFoldsMax = 1000;
 
     private readonly ActionExtractor _extractor = new(index);

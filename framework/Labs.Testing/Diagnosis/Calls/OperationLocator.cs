@@ -8,8 +8,7 @@ namespace Labs.Testing;
 /// <para>When a check rejects a result, <see cref="FailureLocator"/> identifies the operation. This class covers other cases: a failed
 /// task, an exception, an exceeded budget, and the earlier write that a wrong result contradicts.</para>
 /// <para>Not all such work is recorded as an operation, so some of it is reconstructed from the events of an <i>activity</i>, which is one
-/// logical thread of a node. An event's <c>Activity</c> is 0 outside any activity. Event IDs increase with time, and an event's
-/// <c>Cause</c> is the ID of the event that led to it.</para>
+/// logical thread of a node. An event's <c>Activity</c> is 0 outside any activity.</para>
 /// </remarks>
 internal static class OperationLocator
 {

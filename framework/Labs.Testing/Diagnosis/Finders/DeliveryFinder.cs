@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// s</c>.</para>
 /// <para>The value is recognized only by its text, and a long trace drops events and truncates messages. So a row may claim that the value
 /// never arrived only if the trace proves that. <c>IsIn</c> says that a message visibly has the value, and <c>MayBeIn</c> that this can't
-/// be ruled out. A row's <c>Kind</c> lets the report rank it as a cause of the failure.</para>
+/// be ruled out.</para>
 /// </remarks>
 /// <param name="lagging">The address of the server that has not met the demand.</param>
 internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, string lagging)

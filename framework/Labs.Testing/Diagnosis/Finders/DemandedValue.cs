@@ -28,9 +28,8 @@ internal sealed record DemandedValue(string Text, string? Member)
     public bool MayBeIn(TraceEvent message) => HasWord(message, Text) || RecordText.IsShortened(message.Value ?? "");
 
     /// <summary>Lists the places in a node's fields that hold the value, either as a value or as a key, as in <c>_seen[4711]</c>.</summary>
-    /// <remarks>Each place is a <i>path</i>, an index into <see cref="FieldHistory.Paths"/>. A path's <c>Name</c> is a field's name, or an
-    /// item's key in square brackets. For a value inside an item, such as <c>_log[0].Number</c>, the innermost such item is
-    /// listed.</remarks>
+    /// <remarks>Each place is a <i>path</i>, an index into <see cref="FieldHistory.Paths"/>. For a value inside an item, such as
+    /// <c>_log[0].Number</c>, the innermost such item is listed.</remarks>
     public IEnumerable<int> HoldersIn(NodeState state)
     {
         var fields = state.History;

@@ -81,8 +81,8 @@ internal sealed class EndStateFinder(FailureScene scene)
 
         // If a request got through a cut, the cut is one-way, and a plain "cut off" would mislead.
         string direction = group.Exists(node => run.HasOneWayCut(node, lagging)) ? " in at least one direction" : "";
-        // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. It comes last, because OrderBy puts
-        // the nodes that are not running first, and the clauses are joined with semicolons.
+        // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. Put it last, by listing the running
+        // nodes last, and join the clauses with semicolons.
         var clauses = group.OrderBy(run.IsRunning).GroupBy(FaultOf).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Formatter.NameNodes(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
@@ -128,8 +128,7 @@ internal sealed class EndStateFinder(FailureScene scene)
         return new Evidence(text, scene.FailureEvent) { Node = node, FieldPaths = paths };
     }
 
-    // A field that holds an object, such as a log class, is replaced by that object's fields. Any other field stands for itself. PartsOf
-    // lists an object's fields or a collection's items, and IsItem is true for the latter.
+    // A field that holds an object, such as a log class, is replaced by that object's fields. Any other field stands for itself.
     private IEnumerable<int> Members(int field) => _fields.PartsOf(field).Where(part => !_fields.IsItem(part)).DefaultIfEmpty(field);
 
     // Returns the absolute difference between a value's sizes on two servers; 0 if one of the servers has no size for it.

@@ -28,10 +28,11 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
             // The row is about several nodes, so clear the node and the line that it would take from the event.
             Node = "",
             Source = null,
-            // Keeps the report from describing these fields twice.
+            // Tells the run's diagram which fields the row is about.
             FieldPaths = trail.Entries,
             Origin = EvidenceOrigin.TestedLab,
-            // A write often returns a wrong result although all servers hold correct data. Only a verbose report shows an Aside.
+            // A write often returns a wrong result although all servers hold correct data. So for a write, the row is an Aside, which only
+            // a verbose report shows.
             Relevance = scene.Operation!.IsWrite ? Relevance.Aside : Relevance.Background,
         };
     }

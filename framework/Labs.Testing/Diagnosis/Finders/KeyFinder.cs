@@ -77,7 +77,7 @@ internal sealed class KeyFinder(FailureScene scene)
     // Whether the operation's only mistake is that it returned at all, in which case no loss of the key explains the failure. For example,
     // a server that is cut off from the majority answers a get that it should leave waiting. This is assumed in two cases:
     // - A read got the last value written, and the check didn't mark that write as wrong.
-    // - Another operation's method returns no value. Exit is the event of that return.
+    // - The operation is not a read, and its method returns no value. Exit is the event of that return.
     private bool IsWrongOnlyByReturning()
     {
         if (Failing.IsRead)

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <para>For such a <i>stall</i>, the <see cref="WaitChain"/> already tells who was waiting for whom, as a list of clues. This class adds
 /// what the servers did with their messages. Each row of the report describes an <see cref="InputTurn"/>, the handling of one message, such
 /// as <c>handles that reply of server 1</c>, with the change <c>_highestSeen: 15 -> 20</c>. Only <i>notable</i> changes count, which
-/// excludes Booleans, times and tasks. <c>Background</c> rows are dropped from a long report.</para>
+/// excludes Booleans, times and tasks.</para>
 /// <para>If the last reply in the chain is between two servers of one group, the rows are about both servers. Otherwise they are about the
 /// failure's most important node. A call's events are <c>Send</c> at the caller, <c>Receive</c> and <c>Reply</c> at the target, and
 /// <c>ReplyArrival</c> (of the kind <c>Answer</c>) back at the caller.</para>

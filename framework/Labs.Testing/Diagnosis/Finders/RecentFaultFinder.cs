@@ -8,9 +8,8 @@ namespace Labs.Testing;
 /// <see cref="FailureScene.FocusEvent"/>, the moment that the report examines, are shown. A pause or a cut is shown only if the node's code
 /// can have noticed it, and <c>FaultPeriod.FindLast</c> skips one that ended well before the failing work began.</para>
 /// <para>Most faults are found by comparing a node's successive <see cref="NodeCondition"/>s, which say whether it is up, paused or
-/// leading. A condition's <c>Since</c> is the event that brought it about. <c>scene.Nodes</c> has the most important node first. The rows
-/// of later nodes are <c>Background</c>, which a long report drops. A <i>stall</i> is a failure by timeout, and its <c>Chain</c> of clues
-/// already tells who was waiting for whom.</para>
+/// leading. A condition's <c>Since</c> is the event that brought it about. A <i>stall</i> is a failure by timeout, and its <c>Chain</c> of
+/// clues already tells who was waiting for whom.</para>
 /// </remarks>
 internal static class RecentFaultFinder
 {
@@ -32,8 +31,9 @@ internal static class RecentFaultFinder
         {
             foreach (var row in RowsOfNode(scene, node).OfType<Evidence>().Where(row => !IsInChain(scene, row)))
             {
+                // The first node is the most important. A long report drops Background rows.
                 var relevance = node == scene.Nodes[0] ? row.Relevance : Relevance.Background;
-                // A fault is the test's doing, so the row has no source line and reveals nobody's code.
+                // The row says only what the suite did or saw, so it has no source line and reveals nobody's code.
                 yield return row with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
             }
         }
