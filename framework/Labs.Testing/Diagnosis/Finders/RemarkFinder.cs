@@ -42,7 +42,7 @@ internal static class RemarkFinder
     private static Evidence? LargestCollections(FailureScene scene, string node)
     {
         // A path is a number that identifies a field or anything nested in it, such as _log[2].Term. PartsOf lists a path's direct
-        // children, and TreeOf the path with all its descendants. StateOf gives the node's values at the time of the failure.
+        // children, and TreeOf the path with all its descendants.
         var fields = scene.Fields;
         var state = scene.StateOf(node);
         var collections =

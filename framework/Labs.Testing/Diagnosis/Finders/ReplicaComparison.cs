@@ -65,8 +65,7 @@ internal sealed class ReplicaComparison(FailureScene scene, IEnumerable<string> 
     // Whether the machine may have been given a command without getting the chance to execute it. There are two cases:
     // - The recording ended at the instant of this state, and only the log index had advanced (IsChange is false). FullAt is the time at
     //   which the recording ran out of room, if it did.
-    // - The server crashed or was paused right after this state, at the same instant. A condition is a period of the server's status, and
-    //   Since is the event that began that period.
+    // - The server crashed or was paused right after this state, at the same instant.
     private bool IsInterrupted(MachineState state)
     {
         var step = scene.Fields.Steps[state.StepIndex];

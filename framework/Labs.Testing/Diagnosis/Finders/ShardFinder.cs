@@ -93,7 +93,6 @@ internal sealed class ShardFinder(FailureScene scene)
             Origin = EvidenceOrigin.TestedLab,
             Details = [.. nodes.Select(scene.StateOf).Where(state => Entries.Exists(state.Has)).Select(HoldingsOf)],
             FieldPaths = Entries,
-            // Unless the failure is a timeout, a long report may leave this row out.
             Relevance = scene.IsStall ? Relevance.Supporting : Relevance.Background,
         };
 

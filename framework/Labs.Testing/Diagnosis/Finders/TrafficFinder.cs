@@ -23,8 +23,8 @@ internal static class TrafficFinder
     {
         if (scene.Run.Traffic is not { Rows: [var largest, ..] } traffic)
             yield break;
-        // The input doesn't say which kind of budget it is for, but only a budget of bytes counts replies. One that has counted no reply is
-        // treated like a budget of calls.
+        // The input doesn't say which kind of budget it is for, but only a budget of bytes counts replies. A budget of bytes that has
+        // counted no reply is treated like a budget of calls.
         bool countsBytes = traffic.Rows.Any(row => row.IsReply);
         foreach (var flow in traffic.Rows.GroupBy(row => (row.Sender, row.Type, row.IsReply)).Take(FlowsMax))
         {
@@ -33,11 +33,10 @@ internal static class TrafficFinder
             if (!countsBytes && IsCoveredByOperation(scene, traffic, row))
                 continue;
             var example = TypicalMessageOf(scene.Index, traffic, row) ?? scene.FailureEvent;
-            // Source is the line that sent the messages, and Caller is the line that called its method.
             var fact = new Evidence(DescribeTotal(traffic, sum), example) { Node = row.Sender, Source = row.Source, Caller = row.Caller };
             bool isSmall = countsBytes && LargestToSmallRatio * sum.Bytes < largest.Bytes;
             // Show only the total, at the end of the period, in three cases: this is not the largest flow, no example message was found (so
-            // there is no Peer, or recipient), or the report lists the calls of an operation, which include the example already.
+            // Peer is null), or the report lists the calls of an operation, which include the example already.
             if (row != largest || example.Peer is null || scene.FollowedOperation is not null)
             {
                 var relevance = row == largest ? Relevance.Supporting : Relevance.Background;

@@ -11,8 +11,8 @@ namespace Labs.Testing;
 /// <para>Rows of the kinds <c>Loss</c>, <c>Delivery</c> and <c>Revival</c> may be marked as the likely bug. Correct code also drops values,
 /// in compactions and crashes, so much of this class rules out harmless losses.</para>
 /// <para>A <see cref="ValueTrail"/> finds the <i>places</i> in the student's fields that hold the value, such as <c>_log[2]</c>. A
-/// <c>lossIndex</c> or <c>gainIndex</c> identifies a <i>step</i>, one recorded set of changes to a node's fields. A <c>Declared</c> event
-/// is a request, upcall or view change in a lab whose tests are generated from a declaration of its protocol.</para>
+/// <c>lossIndex</c> or <c>gainIndex</c> identifies a <i>step</i>, one recorded set of changes to a node's fields. A <c>Declared</c> event,
+/// such as a request or a delivery, belongs to a lab whose tests are generated from a declaration of its protocol.</para>
 /// </remarks>
 internal sealed class ValueFinder(FailureScene scene)
 {

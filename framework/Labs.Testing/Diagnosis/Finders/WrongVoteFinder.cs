@@ -9,9 +9,9 @@ namespace Labs.Testing;
 /// represented by its whole call, whose events are <c>Send</c>, <c>Receive</c>, <c>Reply</c> and <c>ReplyArrival</c>. Its row shows the
 /// voter's <i>turn</i> (its handling of one input): <c>gets RequestVote(Term=2, ...) from server 1; answers VoteGranted=true</c>.</para>
 /// <para>The failed check <i>cites</i> the events that it is about, each with or without a value. The decision is the latest citation
-/// without a value, or else the event that the check rejects. The other citations tell which vote is suspect. One without a value is a
-/// rival decision, such as a second leader in the same term, so some peer has voted twice. One with a value, such as a command that the new
-/// leader lacks, points to a voter that held this value.</para>
+/// without a value, or else the event that the check rejects. The other citations tell which vote is suspect. A citation without a value is
+/// a rival decision, such as a second leader in the same term, so some peer has voted twice. A citation with a value, such as a command
+/// that the new leader lacks, points to a voter that held this value.</para>
 /// <para>Rows of the kinds <c>Vote</c> and <c>Reset</c> may be marked as the likely bug, so a harmless vote must not get them.</para>
 /// </remarks>
 internal sealed class WrongVoteFinder(FailureScene scene)
@@ -85,8 +85,7 @@ internal sealed class WrongVoteFinder(FailureScene scene)
     }
 
     // Whether the voter lost the value before it voted. A loss in a crash counts only if the voter held the value when it last communicated
-    // (LastRevealedState), because correct code also loses what it has received just before a crash. lossIndex identifies a step, which is
-    // one recorded set of changes to a node's fields.
+    // (LastRevealedState), because correct code also loses what it has received just before a crash.
     private bool HasLostRevealedValue(ValueTrail trail, NodeState voter) => trail.GainsAndLossesUpTo(voter) is [.., int lossIndex]
         && (Restart.FindInStep(scene, lossIndex) is not { } restart || trail.IsIn(restart.LastRevealedState));
 

@@ -13,7 +13,7 @@ namespace Labs.Testing;
 /// </remarks>
 internal sealed class BackwardSlice(FailureScene scene)
 {
-    // Just enough to cross one message, as in the example above.
+    // Just enough for the example above.
     private const int DistanceMax = 3;
 
     // Limits the work for a submission with a large state.

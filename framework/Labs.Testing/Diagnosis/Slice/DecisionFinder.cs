@@ -8,9 +8,8 @@ namespace Labs.Testing;
 /// <para>For example, if a server keeps rejecting a client, one row of the failure report says <c>for that reply, reads _isLeader =
 /// false</c>, and another row shows the <i>turn</i> (the handling of one message, call or timer) that set this field. Unlike
 /// <see cref="SliceFinder"/>, this class goes back only to the direct setters.</para>
-/// <para>A <i>path</i> is a number that identifies a field or anything nested in it. <c>FieldOf</c> gives its top-level field,
-/// <c>AncestryOf</c> the path and all that contain it, and <c>TreeOf</c> the path and all inside it. A <i>step</i> is a recorded set of
-/// changes within a turn.</para>
+/// <para>A <i>path</i> is a number that identifies a field or anything nested in it. A <i>step</i> is a recorded set of changes within a
+/// turn.</para>
 /// </remarks>
 internal sealed class DecisionFinder(FailureScene scene)
 {

@@ -4,7 +4,7 @@ namespace Labs.Testing;
 /// _match[1] = 5</c>.</summary>
 /// <remarks>Only a few reads fit. Related numbers, such as <c>_match[0]</c> and <c>_match[1]</c>, form a group that counts as one read, so
 /// that they appear side by side and don't crowd out the other fields. A read names its value by a <i>path</i>, a number that identifies a
-/// field or anything nested in it. An <i>item</i> is a path for an element of a collection.</remarks>
+/// field or anything nested in it.</remarks>
 internal sealed class ReadText(FieldHistory fields)
 {
     private const int GroupsMax = 5;

@@ -150,7 +150,7 @@ internal sealed class SliceFinder(FailureScene scene)
 
     // Whether an answer only reports what an earlier turn decided, so that the setter is of interest. All of these must hold:
     // - The answering turn changed nothing but Booleans, times and tasks.
-    // - The operation is not a get, put or append. Here such an operation's key was never stored, so the last change was for another key.
+    // - The operation is not a get, put or append. Those get here only if the key was never stored, so the last change was for another key.
     // - The operation made at most one call. Of several calls, any may be the wrong one.
     private bool IsPlainQuery(TraceEvent answer)
     {

@@ -17,8 +17,8 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return From(SliceGoal.Action, [scene.ThrowEvent]);
-        // An operation has a wrong result, so start from the server's reply or the operation's end (FocusEvent). But skip this case if a
-        // probe, the student's hook for showing state, saw a wrong state earlier (an Explanation), because that is a better start.
+        // An operation has a wrong result, so start from the server's reply or the operation's end (FocusEvent). But if a probe (the
+        // student's hook for showing state) saw a wrong state earlier, that Explanation event is a better start.
         if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
         // The check rejected a MapReduce worker's task as a whole, so the mistake need not be at the task's end.
