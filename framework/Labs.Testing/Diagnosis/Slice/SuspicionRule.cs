@@ -53,7 +53,7 @@ internal sealed class SuspicionRule(FailureScene scene)
     private bool MayBeShifted(FieldChange change)
     {
         bool isRemovedItem = _fields.IsItem(change.Path) && !change.After.Has(change.Path);
-        // AncestryOf lists the path itself, and then the paths that contain it. PartsOf lists a collection's items.
+        // AncestryOf lists the path itself, and then the paths that contain it.
         var items = _fields.AncestryOf(change.Path).Skip(isRemovedItem ? 1 : 0).Where(_fields.IsItem);
         return items.Select(item => _fields.Paths[item].Parent)
             .Any(list => change.After.PartsOf(list).Count < change.Before.PartsOf(list).Count);
@@ -67,8 +67,8 @@ internal sealed class SuspicionRule(FailureScene scene)
         return hasNewEpoch || HasNewRole(turn) || _fields.Steps[stepIndex].Method is not null;
     }
 
-    // A condition is a node's role, epoch and other status from the event Since until the next change. These two compare by time, so they
-    // see the net effect of all turns at one instant.
+    // A condition is a node's role, epoch and other status from the event Since until the next change. These two methods compare by time,
+    // so they see the net effect of all turns at one instant.
     private NodeCondition? ConditionBefore(InputTurn turn) =>
         scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At < turn.At);
 

@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>A stretch of one activity (a logical thread, such as a request handler) in a run that made no progress. It picks out the calls
 /// and waits that could explain the stall.</summary>
 /// <remarks><i>The stall</i> is the period in which progress was due, from the time <c>Run.Begin</c> to the failure at <c>Run.End</c>. The
-/// span may begin before it. Event IDs increase through the run.</remarks>
+/// span may begin before it.</remarks>
 /// <param name="Begin">The first event of the span, which also identifies the activity.</param>
 /// <param name="Until">The last event to consider, or null for the end of the run.</param>
 internal sealed record ActivitySpan(StalledRun Run, TraceEvent Begin, TraceEvent? Until = null)

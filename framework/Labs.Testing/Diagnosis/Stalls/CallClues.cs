@@ -38,7 +38,7 @@ internal sealed class CallClues(StalledRun run, PhraseFormatter words, TargetClu
         .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
 
     /// <summary>Describes all the calls behind one awaited task, such as a <c>Task.WhenAll</c>, and then what became of the slow calls
-    /// among them.</summary>
+    /// among them. The last slow call decides whether the report may blame the calls.</summary>
     public IEnumerable<Evidence> DescribeAwaited(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
         .Select(ofType => _tree.Row(ofType) with { Kind = _selector.FactKindOf(slow[^1]) })
         .Concat(targets.Explain(slow));
@@ -56,7 +56,6 @@ internal sealed class CallClues(StalledRun run, PhraseFormatter words, TargetClu
         var bestExample = _selector.CallsToBestTarget(series)[^1];
         var row = _tree.Row(series);
         row = row with { Text = prefix + row.Text, Kind = _selector.FactKindOf(bestExample) };
-        // Send.Value is the request as text.
         if (series.Any(call => call.Send.Value != last.Send.Value))
             row = row.WithDetail(
                 $"at {FormatTime(bestExample.Send)}, it sends {FormatMessage(bestExample.Send)} to {words.NameNode(bestExample.Target)}");

@@ -9,8 +9,7 @@ namespace Labs.Testing;
 /// the reply reaches the caller (or <c>LateReply</c>, if the caller has given up). <c>End</c> is the reply's arrival or the timeout. An
 /// event that didn't happen is null. Every array of calls must be non-empty and in the order of sending.</para>
 /// <para><i>The stall</i> is the period in which progress was due, up to the failure at <c>run.End</c>. "Recent" means in its second half,
-/// and <c>run.LongWaitThreshold</c> is a fixed fraction of its length. Links and leaders are judged as of the failure. A <i>group</i> is a
-/// set of peers, such as the servers of one Raft cluster.</para>
+/// and <c>run.LongWaitThreshold</c> is a fixed fraction of its length. Links and leaders are judged as of the failure.</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, and so can't help each other.</param>
 internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string[] lagging)

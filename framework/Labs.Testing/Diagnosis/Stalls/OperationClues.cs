@@ -7,12 +7,11 @@ namespace Labs.Testing;
 /// <para>The report rows name the operation, list its remote calls, and end with what holds it up: a wait in its own code, or a server (the
 /// <i>blocker</i>) that delays its reply or keeps refusing. For example: "begins its operation on "k", which doesn't return in time",
 /// "sends Put(Number=7) to server 0, 39 times in all", "answers the last Put with PutReply(Done=false)".</para>
-/// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last row that can be blamed to be nearest to the bug. A
-/// <see cref="FactKind.Circumstance"/> is never blamed.</para>
+/// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last <see cref="FactKind.Wait"/>, the default kind here, to
+/// be nearest to the bug. A <see cref="FactKind.Circumstance"/> is never blamed.</para>
 /// <para><i>The stall</i> is the period in which progress was due, from <c>run.Begin</c> to the failure at <c>run.End</c>. What happens in
 /// its second half counts as still going on, and <c>run.LongWaitThreshold</c> is a fixed fraction of its length. An operation's
-/// <i>actions</i> are its remote calls and file accesses. A call's <c>End</c> is its reply's arrival or its timeout, or null if
-/// open.</para>
+/// <i>actions</i> are its remote calls and file accesses.</para>
 /// </remarks>
 internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
 {
@@ -30,7 +29,7 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
         if (EndsWithFreshCall(actions))
             actions.RemoveAt(actions.Count - 1);
         TracedCall[] calls = [.. actions.Select(action => action.Call).OfType<TracedCall>()];
-        // Without calls, the cause must be in the operation's own activity (logical thread). The empty string is a prefix for the rows.
+        // Without calls, the cause must be in the operation's own activity (logical thread).
         Evidence[] chain = calls.Length == 0 ? [.. _activities.Follow("", pending)] : [.. DescribeCallsAndCause(actions, calls, pending)];
 
         string text = $"begins {words.NameOperation(operation)}, which doesn't return in time";
@@ -57,7 +56,8 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
     // Explains an operation that has made calls: first what it sent, then its waits and the blocker's rows, with the likely cause last.
     private IEnumerable<Evidence> DescribeCallsAndCause(List<OperationAction> actions, TracedCall[] calls, TraceEvent pending)
     {
-        // The targets and request types that the operation is still trying. It has presumably got past the others.
+        // The targets and request types that the operation is still trying. It has presumably got past the others. A call's End is its
+        // reply's arrival or its timeout, and is null while the call is open.
         var ongoing = calls.Where(call => run.InSecondHalf(call.End ?? run.Failure))
             .Select(call => (call.Target, call.Send.Type)).ToHashSet();
         // The last calls to the blocker, or null if there is none. IsHeldUp tells a delayed reply from a refusal.

@@ -10,11 +10,10 @@ namespace Labs.Testing;
 /// obstacle in the server's own code. A strategy that doesn't apply returns null. Any other result ends the search, even an empty
 /// one.</para>
 /// <para>The results are report rows that lead towards the cause. A row marked as a circumstance is shown but not blamed.
-/// <see cref="SenderClues"/> describes the chosen node's calls, or why they have stopped. It takes a prefix for the rows, often "".</para>
+/// <see cref="SenderClues"/> describes the chosen node's calls, or why they have stopped.</para>
 /// <para><i>The stall</i> is the period in which progress was due. A node counts as still calling if it sent a request in the second half
 /// of the stall. Leaders and links are judged as of the failure, and <c>InLiveIncarnation</c> excludes events of stopped nodes and from
-/// before a restart. A <i>group</i> is a set of peers, such as one Raft cluster. <c>HasPeers</c> says whether its nodes call each
-/// other.</para>
+/// before a restart. <c>HasPeers</c> says whether the nodes of a group, such as one Raft cluster, call each other.</para>
 /// </remarks>
 internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {

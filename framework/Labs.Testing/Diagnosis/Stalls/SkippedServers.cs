@@ -4,8 +4,7 @@ namespace Labs.Testing;
 /// that made no progress.</summary>
 /// <remarks>A server is <i>skipped</i> if the caller can reach it, but has sent it no request of the loop's type since the middle of the
 /// loop's calls. Correct code skips servers too, so a skipped server is reported only where it could explain the stall. Links and leaders
-/// are judged as of the failure. A call is <c>IsWithinGroup</c> if a server calls one of its peers, as opposed to a client calling a
-/// server.</remarks>
+/// are judged as of the failure.</remarks>
 internal sealed class SkippedServers(StalledRun run, PhraseFormatter words)
 {
     // Even a server that picks its peers at random is unlikely to miss the same peer this many times in a row.
@@ -37,7 +36,7 @@ internal sealed class SkippedServers(StalledRun run, PhraseFormatter words)
         var asked = sent.Where(call => call.Send.Id >= ofType[ofType.Length / 2].Send.Id).Select(call => call.Target).ToHashSet();
         string[] skipped =
             [.. run.NodesInGroupOf(ofType[^1].Target).Except([caller, .. asked]).Where(other => run.AreConnected(caller, other))];
-        // Skipping the newest leader that the caller can reach is always reported.
+        // Skipping the newest leader that the caller can reach needs no further condition.
         if (run.LeaderOf(ofType[^1].Target, caller) is { } leader && skipped.Contains(leader))
             return $"{NeverOrNoLonger([leader])} to {AsLeader(leader)}";
 

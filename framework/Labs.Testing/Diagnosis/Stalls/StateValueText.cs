@@ -28,7 +28,7 @@ internal static class StateValueText
     /// the two differ.</summary>
     public static string FormatAmong(StateValue? value, List<StateValue?> all)
     {
-        // Only a set has Elements. It is described by its size and by a few elements that tell it from the other sets.
+        // Only a set has Elements.
         if (value?.Elements is { } elements)
             return new SetContrast(all.Select(set => set?.Elements ?? [])).Describe(elements);
         string key = ComparisonKeyOf(value);

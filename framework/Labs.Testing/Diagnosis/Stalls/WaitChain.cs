@@ -11,10 +11,10 @@ namespace Labs.Testing;
 /// <para>This class chooses where the chain starts, mostly from <c>Run.ScenarioWait</c>, the event of the scenario's wait that timed out.
 /// That event's <c>Wait</c> is the suite's optional <i>hint</i>: <c>Nodes</c> names the lagging nodes, and <c>State</c> names the values
 /// that they lack. If a liveness property required one server to react to an event (a <i>demand</i>), <c>Event</c> is its ID.</para>
-/// <para>Each class named <c>...Clues</c> adds one kind of link. Their <c>lagging</c> argument is empty if no server is known to be behind,
-/// and a <c>""</c> is an empty prefix for their rows. If a chain stops too early or goes astray, change that class, and add the bug to
-/// <c>StallTests</c>. A chain can't enter a method that merely changes state, because such a method records no events. To support a new way
-/// of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
+/// <para>Each class named <c>...Clues</c> adds one kind of link. If a chain stops too early or goes astray, change that class, and add the
+/// bug to <c>StallTests</c>. A chain can't enter a method that merely changes state, because such a method records no events. Listing the
+/// code that a stalled server no longer reaches wouldn't help, because healthy code also skips most of its lines. To support a new way of
+/// waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
 /// </remarks>
 internal sealed class WaitChain
 {
@@ -150,7 +150,7 @@ internal sealed class WaitChain
     private IEnumerable<Evidence> FromDemand(TraceEvent origin, string obliged)
     {
         var row = new Evidence(origin.Text, origin);
-        // The origin's node is down at the end, since the event stopped.Since. The origin's row comes last, as the end of the chain.
+        // If the origin's node has crashed for good, say so first. The origin's row comes last, as the end of the chain.
         if (Run.FinalConditionOf(origin.Node) is { IsDown: true } stopped)
             return [new("stops for good, but what it did before still counts", stopped.Since) { Source = null }, row];
         if (origin.Node != obliged)
@@ -171,8 +171,8 @@ internal sealed class WaitChain
         string sender = origin.Event.Node;
         var last = Run.Calls.LastOrDefault(call => call.Caller == sender && call.Target == obliged);
         // In gossip, most pairs of servers never call each other. Say so in the origin's own row. A separate row would be dated at the
-        // server's start, and the run's space-time diagram would open there instead of at the origin. GapCaveat qualifies "never" if the
-        // trace has dropped events.
+        // sender's last change of status, usually its start, and the run's space-time diagram would open there instead of at the origin.
+        // GapCaveat qualifies "never" if the trace has dropped events.
         if (last is null)
             return [origin with { Text = $"{origin.Text}, and never sends a request to {_words.NameNode(obliged)}{_words.GapCaveat}" }];
         // If the last call got its reply, it was about something else, and explains nothing.

@@ -10,10 +10,10 @@ namespace Labs.Testing;
 /// helper whose explanation doesn't apply returns null, so that the next explanation is tried.</para>
 /// <para>Throughout, <c>begin</c> is the event from which the waiting activity (logical thread) is being followed, and <c>calls</c> are
 /// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed. Its
-/// <c>Variant</c> says what it is for; <c>None</c> is an ordinary task, and <c>ForRoom</c> is room in a full channel.</para>
+/// <c>Variant</c> says what it is for: <c>None</c> is an ordinary task, and <c>ForRoom</c> is room in a full channel.</para>
 /// <para><c>FindStallingException</c> returns the row of a swallowed exception that cut the work short, or null. <c>activities.Calls</c>
 /// sums calls up and follows them into their handlers, which can lead back here. Put the likeliest cause last, because the report takes the
-/// last row that can be blamed to be nearest to the bug.</para>
+/// last row of kind <see cref="FactKind.Wait"/>, the default here, to be nearest to the bug.</para>
 /// </remarks>
 internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityClues activities)
 {
