@@ -19,7 +19,6 @@ internal static class CodeScenario
     public static Scenario Create(ScenarioDefinition definition, LabScenario entry, IReadOnlyList<int>? groupSizes, Lab lab, string labPath)
     {
         var attribute = definition.Attribute;
-        // From also throws if the method, its class or its parameter has the wrong form.
         var scenario = Scenario.From(definition.Method, attribute, entry, groupSizes);
 
         // ChangedIn is the release in which the author last changed the scenario. Labs compares it with the releases of stored grades.

@@ -40,7 +40,7 @@ internal static class PlanScenario
         if (plan.Attempt.Servers > search.PlanServersMax)
             throw new LabException($"{file.Path}: {search.Name} has at most {search.PlanServersMax} servers; change the line 'servers'.");
 
-        // ForSavedPlan creates the new scenario from the search. Lines has the line number of each step, for messages about a wrong step.
+        // Lines has the line number of each step, for messages about a wrong step.
         return search.ForSavedPlan(file, plan.Attempt, plan.Lines, hiddenEntry);
     }
 

@@ -61,7 +61,7 @@ internal sealed class SuiteLoader
                 .Select(entry => CodeScenario.Create(_catalog.Kept[entry.Name], entry, _catalog.Generated.GroupSizes, _lab, _path)),
         ];
 
-        // The other entries name plans, which are files with the steps of one trial. Each file names the scenario whose code executes its
+        // Other entries name plans, which are files with the steps of one trial. Each file names the scenario whose code executes its
         // steps. So plans come second, and get a temporary suite in which to look up that scenario.
         var fromPlans = _catalog.Plans.CreateScenarios(new Suite(_lab, fromCode), _catalog.Dropped.Keys);
         return fromCode.Concat(fromPlans).ToDictionary(scenario => scenario.Name);
@@ -93,7 +93,8 @@ internal sealed class SuiteLoader
 
             // The author sets ChangedIn on a scenario's attribute. A plan is not in Kept, so its changedIn is null.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
-            // The grader compares DrawnSince with the release of a stored grade, to tell whether its seeds still give the same runs.
+            // Despite its name, which is public and must stay, DrawnSince holds the release of the last change. The grader compares it with
+            // the release of a stored grade, to tell whether its seeds still give the same runs.
             scenario.DrawnSince = LastChange.FindRelease(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
     }

@@ -27,7 +27,7 @@ internal sealed class DebugSession(SubmissionLocation place, string lab, DebugEn
         var options = new TrialOptions
         {
             Probing = Probing.Never,
-            // An attempt is all that determines a run: the seed, the number of servers, and the schedule of the faults that may happen.
+            // An attempt holds a run's seed, its number of servers, and the schedule of the faults that may happen.
             Schedule = trial.Attempt.Schedule,
             Servers = trial.Attempt.Servers,
             // The shown run may have reduced its load for a slow submission. Without instrumentation, this run can't find that point again.

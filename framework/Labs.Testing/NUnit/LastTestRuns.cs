@@ -50,7 +50,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
     }
 
     // Whether a new outcome must not replace the known outcome for the same sources, which is NotRun if there is none:
-    // - A pass with fewer trials than grading runs adds nothing to any earlier result.
+    // - A pass of only a few trials adds nothing to any earlier result.
     // - A pass with a seed of the student's choice doesn't disprove an earlier failure. Unwritten is a failure for lack of code.
     private static bool IsWeakerEvidence(TestOutcome outcome, TestOutcome known, bool isSeedChosen) => outcome switch
     {

@@ -14,7 +14,6 @@ public sealed partial class ScenarioAttribute : ITestBuilder, IWrapTestMethod, I
     {
         var test = new TestMethod(method, suite);
         test.Properties.Add(PropertyNames.Category, Part);
-        // The scenario's position in lab.json, the lab's list of scenarios. Unlisted scenarios come last.
         int position = HandoutOrder.PositionOf(method.MethodInfo);
         // Here "suite" is NUnit's fixture for the method's class. The fixture takes the position of its earliest scenario.
         if (suite is not null && (suite.Properties.Get(PropertyNames.Order) is not int earliest || earliest > position))

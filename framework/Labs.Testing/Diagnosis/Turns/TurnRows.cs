@@ -98,8 +98,7 @@ internal sealed class TurnRows(FailureScene scene)
         if (turn.Input is { Event: EventKind.Receive } arrival)
             return ReplyCreatedAt(turn.At, arrival) is { } reply ? reply.Source : FirstLineOfSteps(turn);
 
-        // If the input is a reply or a timeout, the last resort is the line that sent the request. CallOf finds the remote call (a request
-        // with its reply) to which an event belongs, and returns null for the other inputs.
+        // If the input is a reply or a timeout, the last resort is the line that sent the request. Other inputs belong to no call.
         var call = turn.Input is null ? null : _trace.CallOf(turn.Input);
         return FirstLineOfSteps(turn) ?? call?.Send.Source;
     }

@@ -12,7 +12,7 @@ namespace Labs.Testing;
 /// <para>Many bugs involve stale or duplicate messages. So the text for a message has three optional parts: the receiver's <i>epoch</i>
 /// (its term, view or ballot), whether the message is a repeat, and its age. For example: <c>in term 3, gets Push(Number=7) from server 1
 /// again, late: it was sent 200 ms earlier</c>.</para>
-/// <para>Tests match these phrases, and <c>RowClaims</c> in the grader's tests parses them to check them against the trace.</para>
+/// <para>Before rewording a phrase, see whether <c>RowClaims</c> in the grader's tests parses it to check it against the trace.</para>
 /// </remarks>
 internal sealed class TurnTriggerText(FailureScene scene)
 {
