@@ -5,13 +5,13 @@ namespace Labs.PaxosLab.Tests;
 /// <remarks>
 /// <para>The servers order the operations in Paxos <i>instances</i>, each of which decides one value. A <i>clerk</i> is the student's
 /// client library, which asks one server after the other until it gets an answer.</para>
-/// <para><c>StartAsync(n)</c> starts n clients. The cluster records their operations, and <c>ConcludeAsync</c> ends all faults, reads each
-/// key from each server, and checks that the operations are linearizable. A <see cref="StressRun"/> does both around its rounds of faults,
-/// during which its clients (four by default) must complete <c>Least</c> random operations.</para>
+/// <para>The cluster records the clients' operations, and <c>ConcludeAsync</c> ends all faults, reads each key from each server, and checks
+/// that the operations are linearizable. A <see cref="StressRun"/> starts its own clients, demands that they complete <c>Least</c> random
+/// operations during its rounds of faults, and ends with the same check.</para>
 /// <para><c>PatienceRule</c> sets the time limit for operations that begin afterwards. <c>Patience = null</c> removes the limit, for
 /// operations that may block; <c>ReturnAsync</c> then demands that they return in time after the faults.</para>
 /// <para><c>Partition</c> and <c>ConnectOnly</c> set the links between servers, and <c>ReachOnly</c> sets a client's links. Without
-/// arguments, <c>ConnectOnly</c> and <c>ReachOnly</c> cut all of these links. <c>Draw(random, n)</c> picks n servers.</para>
+/// arguments, <c>ConnectOnly</c> and <c>ReachOnly</c> cut all of these links.</para>
 /// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course. <c>ChangedIn</c> is the last
 /// release of Labs that changed what a scenario does, and so what its seeds produce.</para>
 /// </remarks>
@@ -22,9 +22,9 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.7.0")]
     public async Task A_minority_completes_no_operation(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         await clients[0].PutAsync("k", "before");
-        var minority = cluster.Draw(cluster.RandomFor(0), 2);
+        var minority = cluster.Draw(cluster.RandomFor(0), count: 2);
         var majority = cluster.Except(minority);
         cluster.World.Announce("the servers are split: two clients ask the minority, and one asks the majority");
         cluster.Partition(minority, majority);
@@ -113,7 +113,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "C")]
     public async Task A_request_that_waits_at_every_server_is_executed_once(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         var (other, wanderer) = (clients[0], clients[1]);
         for (var round = 0; round < 4; round++)
         {
@@ -149,7 +149,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "C", Servers = 5)]
     public async Task A_blocked_operation_does_not_delay_others(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
@@ -195,10 +195,10 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.9.0")]
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         cluster.World.Announce("a client reaches only one server, whose messages from and to the others take 5 ms");
         await AskFarServerAsync(cluster, clients[0]);
-        var quick = cluster.Draw(cluster.RandomFor(0), 3);
+        var quick = cluster.Draw(cluster.RandomFor(0), count: 3);
         cluster.World.Announce("clients use three servers, while messages from and to the other two take seconds");
         cluster.SlowDownAllBut(quick);
         foreach (var client in clients)
@@ -208,7 +208,7 @@ public sealed class ServiceFaultScenarios
         cluster.PatienceRule = Rules.OtherServer;
         await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
         cluster.PatienceRule = Rules.OperationWithSlowMinority;
-        // From now on, every operation must be fast. The pauses spread the appends over about three seconds.
+        // From now on, every operation must be fast.
         for (var i = 0; i < 6; i++)
         {
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{i};")));
@@ -223,7 +223,7 @@ public sealed class ServiceFaultScenarios
     // hear of an instance, they beat the far server every time, and its client starves.
     private static async Task AskFarServerAsync(KvCluster cluster, KvClient client)
     {
-        var far = cluster.Draw(cluster.RandomFor(1), 1)[0];
+        var far = cluster.Draw(cluster.RandomFor(1), count: 1)[0];
         foreach (var other in cluster.Except(far))
         {
             cluster.Network.SetLatency(far.Node, other.Node, 5.Milliseconds(), 5.Milliseconds());
@@ -248,11 +248,11 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "C", Servers = 5)]
     public async Task Clients_leave_servers_that_are_cut_off(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(5);
+        var clients = await cluster.StartAsync(clients: 5);
         for (var round = 0; round < 4; round++)
         {
             cluster.World.Announce("five clients append while two of five servers are cut off from the other servers");
-            cluster.ConnectOnly([.. cluster.Draw(cluster.RandomFor(round), 3)]);
+            cluster.ConnectOnly([.. cluster.Draw(cluster.RandomFor(round), count: 3)]);
             // A server that was cut off in the previous round gets extra time to learn the decisions that it missed.
             cluster.PatienceRule = Rules.OtherServer.Plus(cluster.CatchUpTime);
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{round};")));
@@ -264,7 +264,7 @@ public sealed class ServiceFaultScenarios
 
         cluster.World.Announce("a client gets a key while its messages from and to all servers take 40 ms");
         // The opposite mistake: a clerk whose timeout is too short abandons servers that are merely far away, and never gets an answer. The
-        // round trip of about 80 ms must stay well below 200 ms, the shortest timeout that the README allows.
+        // round trip of about 80 ms must stay within the 100 ms that the README gives for a reply on a slow link.
         foreach (var server in cluster.Servers)
         {
             cluster.Network.SetLatency(clients[0].Node, server.Node, 40.Milliseconds(), 41.Milliseconds());

@@ -7,10 +7,9 @@ namespace Labs.PaxosLab.Tests;
 /// passes a <i>snapshot</i> of its data. Once all servers have done so, Paxos must drop these instances from its <i>saved state</i> on
 /// disk. A server without clients has to keep up, too, and may propose an <i>empty operation</i> (a no-op) to learn a missed
 /// decision.</para>
-/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. <c>ConcludeAsync</c> ends all
-/// faults, reads each key from each server, and checks that the operations of all clients together are linearizable. <c>GetsAsync</c> is a
-/// get that fails the trial unless it returns the given value. <c>PatienceRule</c> sets the time limit for later operations,
-/// <c>ReachOnly</c> limits a client to the given servers, and <c>Draw(random, n)</c> picks n servers.</para>
+/// <para>Each client uses the student's client library, the <i>clerk</i>. <c>ConcludeAsync</c> ends all faults, reads each key from each
+/// server, and checks that the operations of all clients together are linearizable. <c>PatienceRule</c> sets the time limit for later
+/// operations.</para>
 /// <para><c>SettleAsync</c> does ten short operations at each of the given servers, so that the Done values spread. It then fails the trial
 /// unless the saved state of these servers is small. <c>PutLongAsync</c> puts more bytes in total than that check allows.</para>
 /// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course. <c>AddedIn</c> and
@@ -24,7 +23,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task Clients_get_what_others_have_put(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         string[] expected = ["", "", ""];
         for (var round = 0; round < 20; round++)
         {
@@ -33,6 +32,7 @@ public sealed class ServiceScenarios
             var isPut = random.Next(3) == 0;
             await (isPut ? writer.PutAsync($"key {key}", text) : writer.AppendAsync($"key {key}", text));
             expected[key] = isPut ? text : expected[key] + text;
+            // Unlike GetAsync, GetsAsync fails the trial unless it gets the given value.
             await clients[random.Next(3)].GetsAsync($"key {key}", expected[key]);
         }
 
@@ -46,7 +46,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         const string signs = "|,:;/\t\n\"\\'";
         var expected = new SortedDictionary<string, string>(StringComparer.Ordinal)
         {
@@ -106,7 +106,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C")]
     public async Task An_operation_takes_a_few_milliseconds(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         await ServiceLimits.CheckSpeedAsync(cluster, clients);
         await cluster.ConcludeAsync();
     }
@@ -117,7 +117,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", Servers = 5)]
     public async Task An_operation_costs_few_messages(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         await ServiceLimits.CheckCallsAsync(cluster, clients);
         await cluster.ConcludeAsync();
     }
@@ -129,13 +129,14 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Executed_instances_free_memory(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         for (var round = 0; round < 2; round++)
         {
-            var asked = cluster.Draw(cluster.RandomFor(round), 1);
+            var asked = cluster.Draw(cluster.RandomFor(round), count: 1);
             client.ReachOnly(asked);
-            // Slow down one server's replies, so that they always arrive after the proposer has its majority. Others take up to 0.5 ms.
+            // Slow down one server's replies, so that they always arrive after the proposer has its majority. The other links take at most
+            // 0.5 ms.
             cluster.Network.SetLatency(cluster.Except(asked)[round].Node, asked[0].Node, 3.Milliseconds(), 3.Milliseconds());
             var beginsIdle = round == 1;
             cluster.World.Announce(beginsIdle
@@ -167,12 +168,12 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_returning_server_catches_up_before_the_others_forget(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         for (var round = 0; round < 2; round++)
         {
             var random = cluster.RandomFor(round);
-            var absent = cluster.Draw(random, 1)[0];
+            var absent = cluster.Draw(random, count: 1)[0];
             var others = cluster.Except(absent);
             // One server misses twelve long values, which the other servers must keep for it.
             if (random.Next(2) == 0)
@@ -197,7 +198,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", AddedIn = "1.4.0")]
     public async Task An_idle_server_learns_the_last_decision(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         for (var round = 0; round < 3; round++)
         {
@@ -229,7 +230,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_snapshot_is_as_small_as_the_data(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         cluster.World.Announce("clients get a long, missing key, and overwrite short values until each server needs its snapshot");
         // This key alone exceeds the limit on a snapshot's size, so the get must leave no trace of it.
         await clients[0].GetsAsync("missing".PadRight(2000, '.'), "");

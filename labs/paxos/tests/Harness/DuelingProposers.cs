@@ -7,7 +7,7 @@ namespace Labs.PaxosLab.Tests;
 /// ballot, and is then refused. To achieve that, time is divided into <i>slots</i> of <see cref="SlotLength"/>. The first proposer's phase
 /// 2 arrives just after the start of an even slot, and the second proposer's just after the start of an odd slot.</para>
 /// <para>Students design their own messages, so the adversary can't read them. It infers the phase from the timing: calls that a proposer
-/// sends as soon as the replies to phase 1 can have arrived are its phase 2. Messages in flight keep their old delay.</para>
+/// sends as soon as the replies to phase 1 can have arrived are its phase 2.</para>
 /// </remarks>
 internal sealed class DuelingProposers
 {
@@ -64,9 +64,7 @@ internal sealed class DuelingProposers
 
     // Follows a proposer through its phases. A delay must be set before the message is sent, so the proposer's links are slowed down as
     // soon as it has sent phase 1. The links become quick again once the proposer has sent phase 2, or has stayed silent because it was
-    // refused. Either way, its next calls are expected to be another phase 1. The time 'now' counts from the start of the duel. They become
-    // quick again once it has sent phase 2, or has stayed silent because it was refused. Either
-    // way, its next calls are expected to be another phase 1.
+    // refused. Either way, its next calls are expected to be another phase 1. The time 'now' counts from the start of the duel.
     private void AdjustDelay(Proposer proposer, TimeSpan now)
     {
         var hasSent = proposer.Server.Node.Calls != proposer.Calls;

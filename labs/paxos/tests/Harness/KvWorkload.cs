@@ -22,7 +22,6 @@ internal sealed class KvWorkload(KvCluster cluster) : Workload<KvClient>(cluster
         // particular operation. All random choices were made above, so leaving it out doesn't change later operations.
         if (ShouldInclude(client, $"uses \"{key}\"", isNeeded: false))
             await DoAsync(client, kind, key, value);
-        // Scenarios read this count of finished operations to measure progress.
         Done++;
         // Always let some time pass. Otherwise, a client whose operations are left out could loop forever at one instant.
         await cluster.PassAsync(pause + 100.Microseconds());

@@ -94,8 +94,8 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
 
     /// <summary>Creates a fault injector with a random mix of cuts, pauses, crashes and other faults. Every mix also has the two repairs:
     /// healing the network, and restarting all servers.</summary>
-    /// <remarks>Each fault in the second list has a 50 % chance of being in the mix. The injector never undoes a fault by itself. Changing
-    /// either list changes the runs that existing seeds produce.</remarks>
+    /// <remarks>Each fault in the second list has a 50 % chance of being in the mix. A fault has no time limit: it lasts until a later
+    /// action undoes it. Changing either list changes the runs that existing seeds produce.</remarks>
     /// <param name="round">Selects the sequence of random numbers that decides the mix.</param>
     public FaultInjector Faults(int round = 0)
     {
@@ -125,7 +125,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
             Network.SetLatency(pair[0].Node, pair[1].Node, minDelay, minDelay + random.Between(TimeSpan.Zero, 1.Seconds()));
         }
 
-        // Plans a crash of one random server, just before or after one of its next 19 effects (actions such as a send or a save). The null
+        // Plans a crash of one random server, just before or after one of its next effects (actions such as a send or a save). The null
         // stands for any kind of effect.
         void CrashAtEffect(Random random)
         {

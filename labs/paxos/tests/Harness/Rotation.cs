@@ -19,8 +19,8 @@ internal static class Rotation
         foreach (var server in majority)
         {
             server.Node.CancelPlannedCrash();
-            // Restart does nothing to a server that is up, so crash some of those first. A restarted server proposes at once when it is
-            // asked to, whereas a refused proposer may still be backing off.
+            // Restart does nothing to a server that is up, so crash some of those first. After a restart, Start begins a new attempt,
+            // whereas a refused proposer may still be backing off.
             if (random.Next(3) == 0)
                 server.Crash();
             server.Restart();

@@ -6,9 +6,7 @@ namespace Labs.PaxosLab.Tests;
 /// instances below its <c>Min</c>, which is one more than the lowest Done of all servers. A solution needs no extra messages to spread the
 /// Done values, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</para>
 /// <para>The inherited <c>StartAsync</c> makes each given server propose a new value, without waiting. <c>DecidesAsync</c> and
-/// <c>UntilAsync</c> wait, and fail the trial at a rule's time limit. <c>AllHave</c> works like <c>All</c>, but also tells a timeout's
-/// report which servers lag, and which part of their state to compare. <c>DecisionLog.BegunInstances</c> has the instances in which any
-/// server has proposed.</para>
+/// <c>UntilAsync</c> wait, and fail the trial at a rule's time limit.</para>
 /// </remarks>
 public sealed class SequenceCluster : PaxosCluster
 {
@@ -76,6 +74,8 @@ public sealed class SequenceCluster : PaxosCluster
     }
 
     /// <summary>Waits until Min has this value on every server.</summary>
+    /// <remarks><c>AllHave</c> works like <c>All</c>, but also tells a timeout's report which servers lag, and which part of their state to
+    /// compare.</remarks>
     public Task MinIsAsync(int min) => UntilAsync(
         Rules.MinRises,
         "every server to report the right Min",

@@ -14,7 +14,7 @@ internal static class ShownState
 
     /// <summary>Reads the values to show; <paramref name="isSequence"/> is false in part A, where Min isn't implemented yet.</summary>
     /// <remarks>This runs after each event of a server in a run that is traced for a report, and must not change anything.
-    /// <c>server.Look</c> reads the student's Paxos, and returns the default value while the server is down.</remarks>
+    /// <c>server.Inspect</c> reads the student's Paxos, and returns the default value while the server is down.</remarks>
     public static IEnumerable<StateValue> Of(PaxosServer server, DecisionLog decisions, bool isSequence)
     {
         if (isSequence)

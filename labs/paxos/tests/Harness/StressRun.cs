@@ -58,7 +58,7 @@ internal sealed class StressRun(KvCluster cluster)
         var rule = Rules.WorkDuringFaults;
         // Check the rule with Least in place of its usual limit.
         rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations completed during the faults");
-        // Only for statistics: records how near this trial came to the time limit.
+        // This records how near the trial came to the time limit, and checks nothing.
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Durations.Faults);
         await cluster.ConcludeAsync(load);
     }

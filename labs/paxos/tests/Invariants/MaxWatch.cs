@@ -13,7 +13,6 @@ internal sealed class MaxWatch(SequenceCluster cluster)
     public void Check(SimulatedNode node)
     {
         var server = cluster.Servers[node.Id];
-        // Skip a server that is down, or that hasn't created its Paxos yet.
         if (!node.IsRunning || server.Paxos is null || server.Max is not { } max)
             return;
         var before = _lastSeen[node.Id];
