@@ -3,8 +3,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part B: checks that no answered operation is lost or repeated when servers crash and others take their place.</summary>
 /// <remarks>
 /// <para>Servers ping a view service, which names the primary and the backup in numbered <i>views</i>, and replaces a server after 500 ms
-/// of silence. A client's <i>clerk</i> (client library) asks it for the primary, remembers the answer, and retries each operation until it
-/// returns.</para>
+/// of silence. A client's <i>clerk</i> (client library) asks the view service for the primary, remembers the answer, and retries each
+/// operation until it returns.</para>
 /// <para>A server has no disk, so it is empty after a restart. Even a correct service therefore stops forever if the primary crashes before
 /// it has acknowledged that its backup has the data. To avoid that, a round begins with <see cref="Service.SettleAsync"/>, which waits for
 /// a stable view whose primary and backup both have the data.</para>

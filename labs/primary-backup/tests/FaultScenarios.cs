@@ -81,8 +81,7 @@ public sealed class FaultScenarios
             var random = cluster.RandomFor(round);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             var view = await service.ViewAsync();
-            // Cut one server off from the view service, in both directions, and usually for long enough to count as dead. Pick the primary
-            // or the backup at random, or the primary if there is no backup.
+            // Cut the primary or the backup off from the view service, in both directions, and usually for long enough to count as dead.
             service.Cut(service.Node(random.Next(2) == 0 ? view.Primary : view.Backup ?? view.Primary), service.ViewService);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 1500.Milliseconds()));
             cluster.Network.Heal();
@@ -154,8 +153,8 @@ public sealed class FaultScenarios
     /// <summary>The service recovers each time after a random mix of cut links, one-way cuts, pauses, drifting clocks, bad networks and a
     /// crash.</summary>
     /// <remarks>Servers have no disk, so losing the only copy of the data would stop even a correct service. The storm therefore runs in
-    /// <i>epochs</i>: each begins with a server's crash, while two servers have the data, and the other faults come afterwards. Any bug of
-    /// part B can show up here.</remarks>
+    /// <i>epochs</i>: a server crashes only at the start of an epoch, when two servers have the data, and the other faults come afterwards.
+    /// Any bug of part B can show up here.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_service_survives_a_storm(PbCluster cluster)
     {
@@ -164,11 +163,12 @@ public sealed class FaultScenarios
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b", "c") { PauseMax = 100.Milliseconds() };
         load.Start(clients);
-        // Each InjectAsync causes one random fault, never a server's crash, and then lets some time pass.
+        // Each InjectAsync causes one random fault or repair, and then lets some time pass. It never crashes a server.
         var faults = service.Faults();
         for (var epoch = 0; epoch < 4; epoch++)
         {
-            // This waits until primary and backup both have the data, crashes one of them, and waits until it has left the view.
+            // This waits until primary and backup both have the data, usually crashes one of them, and waits until that one has left the
+            // view.
             await service.CrashOneAsync(cluster.World.RandomFor("crash", epoch));
             // RandomFor gives the same numbers for the same key, so more than 10 rounds would repeat the keys of the next epoch.
             for (var round = 1; round <= 8; round++)

@@ -11,7 +11,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item><c>SettleAsync</c> waits until primary and backup both have the data. An operation lets each clerk find the primary.</item>
 /// <item>The primary is cut off from the view service, which promotes the backup. There, the client <c>writer</c> changes a value.</item>
 /// <item>The client <c>staleClient</c> reaches no server but the old primary (<c>ReachOnly</c>), and hears nothing from the view service.
-/// <c>StaysOpenAsync</c> waits for <c>Durations.NoAnswer</c> (3 s), and fails the trial if this client's operation has returned.</item>
+/// <c>StaysOpenAsync</c> waits for a few seconds, and fails the trial if this client's operation has returned.</item>
 /// <item><c>EndFaults</c> repairs the network, and restarts or resumes all nodes. <c>FinishAsync</c> demands that the operation
 /// returns.</item>
 /// </list>

@@ -3,9 +3,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>The requirements that this lab's tests enforce, each defined once for the checks, the failure reports and the README.</summary>
 /// <remarks>
 /// <para>A rule's arguments are its ID, the part of the lab, its sentence, its limit if it has one, and the section of FAILURES.md with its
-/// usual causes (by default, the ID). <c>Safety</c> forbids something, and <c>Progress</c> demands something without a limit of its own.
-/// <c>Within</c> limits a virtual time, and <c>AtMost</c> and <c>AtLeast</c> limit a count. The checks themselves are in the scenarios and
-/// their helpers.</para>
+/// usual causes (by default, the ID). The checks themselves are in the scenarios and their helpers.</para>
 /// <para><c>{}</c> in the sentence stands for the limit. Any other number in a sentence is plain text, and must be kept in step with the
 /// checks by hand. The README's tables are generated from the rules, so run <c>labs rules --write</c> after a change here.</para>
 /// <para>If you relax a rule or its check, set its <c>LoosenedIn</c> to the next release. When the grader verifies an older result, it then
@@ -163,7 +161,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // IsAdvice: breaking this rule gives only a warning, and costs no points.
+    // IsAdvice: breaking this rule gives only a warning, and costs no points unless a course demands the rule.
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",

@@ -9,11 +9,10 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Every scenario also checks that the operations of all clients together are linearizable (<c>CheckHistory</c>). The tests can't
 /// look inside a backup, so they check its data by crashing the primary and reading from its successor. <see cref="Service.ConcludeAsync"/>
 /// does this twice in a row, for every key, and then checks the history.</para>
-/// <para><c>GetsAsync</c> is a get that fails the trial unless it returns the given value; a third argument names a section of FAILURES.md.
-/// An operation also fails the trial if it exceeds the limit of the <c>PatienceRule</c> under which it began, at first
-/// <c>Rules.Operation</c>. <c>EndFaults</c> repairs the network and restarts crashed nodes. <c>Announce</c> names the current phase for
-/// failure reports.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>An operation fails the trial if it exceeds the limit of the <c>PatienceRule</c> under which it began, at first
+/// <c>Rules.Operation</c>. <c>EndFaults</c> repairs the network and restarts crashed nodes.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. <c>LimitSeconds</c>
+/// raises the limit on a trial's virtual time.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -25,6 +24,7 @@ public sealed class ServiceScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 1, clients: 2);
+        // GetsAsync fails the trial unless it gets the given value. An optional third argument names a section of FAILURES.md.
         await clients[0].GetsAsync("a", "");
         await clients[0].PutAsync("a", "1");
         await clients[1].AppendAsync("a", "2");
@@ -68,7 +68,7 @@ public sealed class ServiceScenarios
     }
 
     /// <summary>A new backup gets all existing data, and can take over with it when the primary crashes.</summary>
-    /// <remarks><c>LimitSeconds</c> raises the limit on a trial's virtual time. Usual bugs:
+    /// <remarks>Usual bugs:
     /// <list type="bullet">
     /// <item>A new backup gets only new operations.</item>
     /// <item>A new backup gets the data only with the next operation.</item>

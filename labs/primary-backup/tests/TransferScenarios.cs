@@ -8,9 +8,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <i>clerk</i> (client library) numbers its operations, and retries each until it returns.</para>
 /// <para>The tests can't look inside a backup. So a scenario disturbs a transfer, and then crashes the primary to see what the backup has.
 /// The crash usually follows <see cref="Service.SettleAsync"/>, which waits for an acknowledged view; an earlier crash would stop even a
-/// correct service. <c>CheckAppends</c> demands that a value has every answered append once, and each client's appends in order. Each
-/// append needs a unique text from <see cref="Appends"/>. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every
-/// key after each crash, and checks that all operations were linearizable.</para>
+/// correct service. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that
+/// all operations were linearizable.</para>
 /// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>Network.Heal</c> undoes cuts and
 /// <c>SetLatency</c>; <c>EndFaults</c> also restores the reliable profile and restarts crashed nodes. <c>PatienceRule</c> sets the time
 /// limit for operations that begin from then on. <c>Patience = null</c> removes the limit, and <c>FinishAsync</c> later demands that such
@@ -98,6 +97,8 @@ public sealed class TransferScenarios
             cluster.EndFaults();
             await service.FinishAsync(append, get);
             cluster.PatienceRule = Rules.AfterFaults;
+            // CheckAppends demands that the value has every answered append once, and each client's appends in order. Each append needs a
+            // unique text from Appends.
             service.CheckAppends("k", await clients[1].GetAsync("k"));
             cluster.PatienceRule = Rules.Operation;
         }

@@ -4,7 +4,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// duplicated.</summary>
 /// <remarks>
 /// <para>The view service names a primary and a backup in numbered <i>views</i>. Servers ping it every <c>Pace.Ping</c> (100 ms), and count
-/// as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to replace a dead server or add a missing backup
+/// as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to drop a dead server or add a missing backup
 /// (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i> the view, by
 /// pinging with the view's number (<c>Rules.Acknowledged</c>). <c>Rules.NextView</c> limits the time for a change; <c>NextViewAfterStep</c>
 /// adds <c>Pace.Death</c>.</para>

@@ -4,8 +4,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// network.</summary>
 /// <remarks>
 /// <para>The view service names a primary and a backup in numbered <i>views</i>; any other live server is <i>idle</i>. Servers ping it
-/// every 100 ms, and count as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to replace a dead server or add
-/// a missing backup (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i>
+/// every 100 ms, and count as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to drop a dead server or add a
+/// missing backup (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i>
 /// the view, by pinging with the view's number (<c>Rules.Acknowledged</c>). A change is due within <c>Rules.NextView</c>;
 /// <c>NextViewAfterStep</c> adds <c>Pace.Death</c>.</para>
 /// <para>The servers are <see cref="Pinger"/>s, which only send pings, and are silent until <c>IsPinging</c> is set. <c>Freeze(n)</c> keeps
