@@ -7,8 +7,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Each method ends the previous phase's faults, starts a new service, and crashes its primary in one particular situation. A
 /// <i>view</i> is the view service's choice of a primary and a backup. A new backup first gets a copy of all data: the <i>state
 /// transfer</i>.</para>
-/// <para><c>SettleAsync</c> waits for a view whose two servers have the data. <c>CheckAppends</c> fails the trial unless a value contains
-/// every answered append to the key once, and in order.</para>
 /// <para>Two limits from the README decide how long to wait before a crash. Without faults, the backup must have an operation within
 /// <c>Durations.Lag</c> (1 s). After faults, it must catch up within <c>Rules.Settled</c> (15 s). Client operations have a time limit, too:
 /// <c>PatienceRule = Rules.Failover</c> raises it so that a client can find the new primary, and <c>Patience = null</c> removes it.</para>
@@ -22,6 +20,7 @@ internal static class AsynchronousFailovers
         cluster.EndFaults();
         var service = cluster.NewService(ReplicationMode.Asynchronous);
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
+        // SettleAsync waits for a view whose two servers have the data.
         var view = await service.SettleAsync();
         await client.GetAsync("k");
         // Network.Cut cuts one direction, here that of the replies. So the primary still gets the append, well within the 10 ms below.
@@ -36,6 +35,7 @@ internal static class AsynchronousFailovers
         cluster.EndFaults();
         await service.FinishAsync(append);
         cluster.PatienceRule = Rules.Failover;
+        // CheckAppends fails the trial unless the value contains every answered append to the key once, and in order.
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 

@@ -5,7 +5,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal static class Durations
 {
     /// <summary>A pause in a server's pings that is too short for it to count as dead: it misses three pings.</summary>
-    /// <remarks>Keep this plus one <see cref="Pace.Ping"/> below <see cref="Pace.Death"/>.</remarks>
+    /// <remarks>Don't raise it: a longer pause can cover a fourth ping, and the server may then count as dead.</remarks>
     public static readonly TimeSpan Silence = 300.Milliseconds();
 
     /// <summary>A wait after which every message that <see cref="Networks.TwiceAndLate"/> has delayed or duplicated has arrived.</summary>

@@ -44,7 +44,6 @@ internal sealed class KvWorkload(Service service, params IReadOnlyList<string> k
         // so later operations stay the same. "isNeeded: false" says that the scenario's checks remain valid without this operation.
         if (ShouldInclude(client, description, isNeeded: false))
             await perform();
-        // Scenarios read this inherited count to check that the clients make progress.
         Done++;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class PingProgram
     private readonly IPeer _viewService;
     private readonly Pinger _pinger;
 
-    // The numbers of all views that Known has held, in ascending order. There can be gaps, because a server can miss a view, and a ping
+    // The numbers of all views that KnownView has held, in ascending order. There can be gaps, because a server can miss a view, and a ping
     // must never name a view that the server has not seen.
     private readonly List<long> _knownNumbers = [View.None.Number];
 
@@ -40,14 +40,14 @@ internal sealed class PingProgram
     {
         if (!_pinger.IsPinging)
             return;
-        // Normally, acknowledge the newest known view. If the scenario has stopped that, Frozen is the highest number that may be sent.
-        var ping =
-            new Ping(Id, _pinger.IsAcknowledging ? KnownView.Number : _knownNumbers.FindLast(number => number <= _pinger.FrozenViewNumber));
-        // Watch.Pings records the ping, and returns the highest view number seen so far. Views never go back, so the reply can't be older.
+        // Normally, acknowledge the newest known view. If the scenario has stopped that, send the newest known number that is at most
+        // FrozenViewNumber.
+        var ping = new Ping(
+            Id, _pinger.IsAcknowledging ? KnownView.Number : _knownNumbers.FindLast(number => number <= _pinger.FrozenViewNumber));
+        // RecordPing returns the highest view number seen so far. Views never go back, so the reply can't be older.
         var (lowestValidNumber, sentAt) = (_pinger.Watch.RecordPing(ping), _pinger.Node.World.Now);
         if (await _viewService.CallAsync(ping, 1.Seconds()) is { } view)
         {
-            // Record that the ping has arrived. Then Told checks the view, and fails the trial if it breaks a rule.
             _pinger.Watch.LifeWatch.RecordPingReply(ping, sentAt);
             _pinger.Watch.RecordAndCheckView(view, lowestValidNumber, sentAt, _pinger.Node.Address);
             // Replies can arrive out of order.

@@ -2,8 +2,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Checks that an append which was lost in an asynchronous failover stays lost when the old primary takes over again.</summary>
 /// <remarks>
-/// <para>An asynchronous primary answers a client first, and sends the operation to its backup within <see cref="Durations.Lag"/>. The view
-/// service assigns both roles in a <i>view</i>, and promotes a backup only after the primary has <i>acknowledged</i> that view.</para>
+/// <para>An asynchronous primary answers a client first, and sends the operation to its backup later: without faults, within
+/// <see cref="Durations.Lag"/>. The view service assigns both roles in a <i>view</i>, and promotes a backup only after the primary has
+/// <i>acknowledged</i> that view.</para>
 /// <para>Primary A is cut off, and answers an append that never reaches its backup B. B takes over, and A returns as B's backup. Then B
 /// crashes, so A is the primary again, with a third server C as its backup. Finally A crashes, and C takes over. A submission fails if A
 /// keeps its old data, or sends its old queue of unsent operations to C.</para>

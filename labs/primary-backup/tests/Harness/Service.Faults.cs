@@ -6,7 +6,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 public sealed partial class Service
 {
     /// <summary>Creates an injector for a random mix of network faults, pauses, clock drift and client crashes.</summary>
-    /// <remarks>Each call of the injector runs one action of the mix. The injector itself never undoes a fault, so end with
+    /// <remarks>Each call of the injector runs one action of the mix. A fault lasts until a later action happens to undo it, so end with
     /// <c>EndFaults</c>. It never crashes a server: use <see cref="CrashOneAsync"/> for that.</remarks>
     public FaultInjector Faults()
     {

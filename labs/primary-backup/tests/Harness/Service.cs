@@ -11,9 +11,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Servers have no disk. If a primary crashes before it has <i>acknowledged</i> its view, by pinging with the view's number once its
 /// backup has the data, even a correct service stops for good. Call <see cref="SettleAsync"/> before a crash that the service must
 /// survive.</para>
-/// <para><see cref="Rules"/> holds the README's requirements. The cluster's <c>UntilAsync</c> and <c>WithinAsync</c> fail the trial if a
-/// wait exceeds the given rule's time limit. Several methods change the cluster's <c>Patience</c> or <c>PatienceRule</c>, the time limit
-/// for each client operation that begins afterwards. Null means no limit.</para>
+/// <para>The cluster's <c>UntilAsync</c> and <c>WithinAsync</c> fail the trial if a wait exceeds the given rule's time limit. Several
+/// methods change the cluster's <c>Patience</c> or <c>PatienceRule</c>, the time limit for each client operation that begins afterwards.
+/// Null means no limit.</para>
 /// </remarks>
 public sealed partial class Service
 {

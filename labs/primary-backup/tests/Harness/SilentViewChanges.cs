@@ -83,7 +83,7 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
 
     // Waits for a view that has a backup, and doesn't contain the departing server (null if no server has to leave). The view service may
     // first need the primary to acknowledge a view without a backup. So this polls with the time limit of Rules.Settled, which allows for
-    // the primary's work, instead of the shorter limit of service.ViewAsync(what, condition). ViewWatch.Describe formats the last view.
+    // the primary's work, instead of the shorter limit of service.ViewAsync(what, condition).
     private Task<View> WaitForNewBackupAsync(ServerId? departing) => Cluster.UntilAsync(
         Rules.Settled,
         "a view with a new backup",

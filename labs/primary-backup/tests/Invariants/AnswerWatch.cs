@@ -38,7 +38,7 @@ internal sealed class AnswerWatch(Service service)
         UpdateExcuse();
     }
 
-    /// <summary>Records that a fault of a node has begun or ended; <paramref name="harm"/> is the kind of fault.</summary>
+    /// <summary>Records that a fault of a node has begun or ended.</summary>
     public void RecordFaultChange(Harm harm, SimulatedNode node)
     {
         UpdateExcuse();

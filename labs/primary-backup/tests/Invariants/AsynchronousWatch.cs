@@ -33,9 +33,9 @@ internal sealed class AsynchronousWatch(Service service)
     public bool HasFirstPrimary => _tenures.Count == 1;
 
     /// <summary>The time that the primary gets, after the end of all faults, to send everything that its backup lacks.</summary>
-    /// <remarks>The first two terms are the README's limits for recovery and for the lag. <c>Grace</c> is zero, except in a stress test,
-    /// where it grows by 400 ms per repeated operation. A sixteenth of that allows 25 ms for sending each operation, which is also what the
-    /// scripted test of a large backlog allows: 15 s for 600 appends.</remarks>
+    /// <remarks>The first two terms are the README's limits for recovery and for the lag. <c>Grace</c> is the extra time that waits get in
+    /// a trial with much data, and grows by 400 ms per repeated operation. A sixteenth of that allows 25 ms for sending each operation,
+    /// which is also what the scripted test of a large backlog allows: 15 s for 600 appends.</remarks>
     public TimeSpan CatchUp => Rules.Settled.Limit + Durations.Lag + (service.Cluster.Grace / 16);
 
     /// <summary>Records that a fault has begun or ended.</summary>

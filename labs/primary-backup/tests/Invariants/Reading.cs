@@ -7,8 +7,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// "[1]", "[2]" and "[3]" have returned, and a get then returns "[1][3]", two writes were kept and "[2]" was lost.</para>
 /// <para>An operation's <c>Value</c> is the text that it wrote or read. <c>Called</c> and <c>Returned</c> are times. <c>Returned</c> is
 /// null while the operation is pending, which makes every &lt; comparison with it false.</para>
-/// <para>Both lists hold only what is certain. If several writes have the same text, a value that contains the text doesn't show which of
-/// them survived, so they count as neither kept nor lost.</para>
+/// <para><c>Kept</c> and <c>Lost</c> hold only what is certain. If several writes have the same text, a value that contains the text
+/// doesn't show which of them survived, so they count as neither kept nor lost.</para>
 /// </remarks>
 /// <param name="Get">A get that has returned.</param>
 /// <param name="Kept">The writes that the value contains, in the order of its pieces.</param>
