@@ -101,7 +101,7 @@ public abstract partial class Cluster
     /// others, and a second call for the same round starts the same sequence again.</remarks>
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
 
-    /// <summary>Runs a delegate that the lab's author wrote on the submission's object <paramref name="target"/>.</summary>
+    /// <summary>Runs one of the lab's delegates on the submission's object <paramref name="target"/>.</summary>
     /// <remarks>If the delegate throws, the cause may be a bad value from the submission, such as null. The trial is then rerun with a spy,
     /// which records what the submission returns to the delegate. <paramref name="kind"/> and <paramref name="name"/> only identify the
     /// delegate in messages, as in "the view 'leader'".</remarks>
