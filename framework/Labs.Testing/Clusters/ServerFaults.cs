@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>The usual faults and repairs of a group of servers, from which a scenario picks those for its
 /// <see cref="FaultInjector"/>.</summary>
 /// <remarks>The injector takes any <c>Action&lt;Random&gt;</c>, so each method has that signature even if it needs no random numbers, and a
-/// lab can add its own faults. Changing how a method uses its random numbers changes the trials of stored seeds. Most
-/// methods choose their victims with <c>cluster.Draw(random, n)</c>, which picks n distinct servers and sorts them by id.</remarks>
+/// lab can add its own faults. Changing how a method uses its random numbers changes the trials of stored seeds.
+/// <c>cluster.Draw(random, n)</c> picks n distinct servers, and sorts them by id.</remarks>
 /// <typeparam name="TServer">The lab's handle on a server.</typeparam>
 public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
     where TServer : NodeHandle

@@ -3,7 +3,8 @@ namespace Labs.Testing;
 /// <summary>Calculates when one wait of a scenario times out, allowing for stress tests and for elections that fail by chance.</summary>
 /// <remarks>
 /// <para>Even correct servers can split their votes, so a fixed limit would sometimes fail them. Each election therefore restarts the
-/// limit, unless it succeeds at the first attempt; <c>elections.RestartsSince</c> lists those that count, oldest first.</para>
+/// limit, unless it succeeds at the first attempt. <c>elections.RestartsSince</c> lists the elections that count, oldest first and up to a
+/// maximum.</para>
 /// <para>The deadline is the wait's start, plus its usual limit, plus the <see cref="Cluster.Grace"/> of a large trial (a stress test),
 /// plus an <i>extension</i>: the time from the start to the last election that restarted the limit. For example, a wait of 5 s with a grace
 /// of 2 s ends after 7 s. If an election restarts its limit 3 s into the wait, the extension is 3 s, and the wait ends after 10 s.</para>

@@ -10,12 +10,11 @@ namespace Labs.Testing;
 /// it, <see cref="ScenarioLadder"/> generates the lab's scenarios. Each is a <i>search</i>: a scenario with random steps, which are
 /// recorded as a <i>plan</i> that can be replayed and edited. The scenarios differ mainly in the faults that they allow.</para>
 /// <para>Each trial has its own instance, which is used in this order: the author's class adds nodes and sets properties, the subclass
-/// calls <see cref="CheckSettings"/>, and the search calls <see cref="ConfigureSearch"/>. <see cref="Harm"/> is a set of kinds of
-/// fault.</para>
+/// calls <see cref="CheckSettings"/>, and the search calls <see cref="ConfigureSearch"/>.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
 /// points. So add a new pattern of faults to the existing scenarios (see <see cref="PlanGenerator"/>), and not as a new scenario. If a seed
-/// then gives other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. Give a new kind of
-/// fault or load an entry in <see cref="Stress"/>, so that it is also tried in combination with the others.</para>
+/// then gives other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. A new kind of fault
+/// or load also needs an entry in <see cref="Stress"/>, so that it is tried in combination with the others.</para>
 /// </remarks>
 /// <param name="cluster">The instance of the author's class, which is also the trial's cluster.</param>
 /// <param name="size">The number of servers in this trial.</param>

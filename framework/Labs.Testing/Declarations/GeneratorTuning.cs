@@ -2,10 +2,10 @@ namespace Labs.Testing;
 
 /// <summary>The main tuning values of the random scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
 /// <remarks>
-/// <para>Each trial runs random steps: a start, a main part that one randomly chosen <i>strategy</i> generates (Rounds, Pairs, or a dense
-/// one), and an end with failovers, restarts and checks. The last scenario, the <i>final search</i>, has the most trials, and makes some of
-/// them <i>large</i>: they repeat steps many times, for example, or let hours pass. A <i>point</i> is a moment within a step, just before a
-/// message arrives or just after a node has sent or saved something.</para>
+/// <para>Each trial runs random steps: a start, a main part that one randomly chosen <i>strategy</i> generates, and an end with failovers,
+/// restarts and checks. The last scenario, the <i>final search</i>, has the most trials, and makes some of them <i>large</i>: they repeat
+/// steps many times, for example, or let hours pass. A <i>point</i> is a moment within a step, just before a message arrives or just after
+/// a node has sent or saved something.</para>
 /// <para>A value is a probability in percent, unless its name or comment says that it is a count or has another unit. From an array, one
 /// value is picked at random, so a value that is listed twice is twice as likely. <see cref="ClientTuning"/> has the values for keys, texts
 /// and the clients' messages, and many more are literals in the subclasses of <see cref="Moves"/>.</para>
@@ -52,18 +52,19 @@ internal static class GeneratorTuning
     public const int DensePercent = 25;
     public const int DenseWithAllFaults = 55;
 
-    // The most calls in a trial of the Storm or Pairs strategy.
+    // Once a trial has this many calls, the Storm strategy ends, and the Pairs strategy begins no further pair.
     public const int DenseCallsMax = 50;
 
-    // Storm delays, loses and duplicates many messages: its most steps, and the most messages that it disturbs.
+    // Storm delays, loses and duplicates many messages: the limits on its steps, and on the messages that it considers for a fault.
     public const int StormStepsMax = 150;
     public const int StormMessagesMax = 1500;
 
-    // Churn makes links and servers fail again and again: its steps, and its most faults. It also delays up to StormMessagesMax messages.
+    // Churn makes links and servers fail again and again: its number of steps, and the limit on the faults that messages trigger. It also
+    // delays up to StormMessagesMax messages.
     public const int ChurnSteps = 50;
     public const int ChurnFaultsMax = 150;
 
-    // The number of writes of the PartialWrites strategy, which lets a write reach only some servers.
+    // The number of rounds of the PartialWrites strategy, most of which let a write reach only some servers.
     public const int PartialWriteCount = 20;
 
     // The chance of the Pairs strategy, which combines two stresses (faults or loads) at a time in an otherwise calm run.

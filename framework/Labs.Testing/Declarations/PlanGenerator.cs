@@ -8,15 +8,15 @@ namespace Labs.Testing;
 /// lose many messages in a row, or use long texts (see <see cref="SearchScale"/>).</para>
 /// <para><c>Profile</c> has the settings of the scenario; the last and hardest scenario is the <i>final search</i>. <c>Scale</c> makes
 /// trials large, and has already chosen how this one grows (<c>Scale.Drawn</c>). <c>HasClients</c> is true for a service, and false for a
-/// protocol, which has only servers. <c>WriteAndWait(t)</c> lets a client begin a write, and waits at most t for the answer.</para>
+/// protocol, which has only servers.</para>
 /// <para>To <i>draw</i> is to choose steps at random and run them at once. Adding, removing or reordering a use of <c>Dice</c> changes the
 /// plan that a seed produces, and then <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
 /// </remarks>
 internal sealed class PlanGenerator(MoveContext context) : Moves(context)
 {
     /// <summary>Defines the steps that make a trial large, if the scenario needs them.</summary>
-    /// <remarks>Call it once, when all nodes exist. Every scenario with the <see cref="Pairs"/> strategy needs these steps, but only the
-    /// final search picks trials to be large.</remarks>
+    /// <remarks>Call it once, at the end of the search's constructor. Every scenario with the <see cref="Pairs"/> strategy needs these
+    /// steps, but only the final search picks trials to be large.</remarks>
     public void AllowLargeSteps()
     {
         if (!Profile.HasPairs)

@@ -9,9 +9,9 @@ namespace Labs.Testing;
 /// <para>A <i>move</i> is a method that <i>draws</i> steps: it chooses them at random and runs them at once. The steps are recorded as the
 /// trial's <i>plan</i>. A replay runs only the plan, so a move must change the world only through steps, such as those of
 /// <see cref="Faults"/>, <see cref="Messages"/> and <see cref="Time"/>. A step does nothing if the scenario forbids its fault, and a fault
-/// with a duration ends by itself while later steps run. <c>Harm.Cut</c> is a partition, and <c>Harm.Hold</c> delays a message.</para>
+/// with a duration ends by itself while later steps run. <c>Harm.Cut</c> is a partition.</para>
 /// <para>To act in the middle of a step, a move installs a hook, which is called at each <i>point</i>: just before a message arrives, or
-/// just after a node has sent or saved something. <c>Messages.Hold</c> names no message, because it delays that of the current point. A
+/// just after a node has sent or saved something. <c>Messages.Hold</c> delays the message that is about to arrive at the current point. A
 /// fault of a request or of its reply is allowed if it is allowed for the <c>Caller</c>, the node that sent the request.</para>
 /// <para>This class has no state of its own, so subclasses can create each other freely. They all share one random sequence: adding,
 /// removing or reordering a use of <see cref="Dice"/> changes the plan of a seed, and then <see cref="Release.SameDeclaredPlansSince"/>

@@ -5,9 +5,9 @@ namespace Labs.Testing;
 /// <summary>Generates random patterns of faults for protocols that have only servers and no clients, such as broadcast or membership, and
 /// for servers that stop for good (crash-stop).</summary>
 /// <remarks>
-/// <para>In a protocol, the test gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers. <c>BeginAnyCall</c>
-/// gives a random server a request. <c>PickTarget</c> usually returns the server that seems to be the leader. <c>MakeUnavailable</c>
-/// partitions, crashes or pauses a server, and with <c>Forever</c>, that lasts until <c>Faults.Recover</c>.</para>
+/// <para>In a protocol, the test gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers. <c>PickTarget</c>
+/// usually returns the server that seems to be the leader. <c>MakeUnavailable</c> partitions, crashes or pauses a server, and with
+/// <c>Forever</c>, that lasts until <c>Faults.Recover</c>.</para>
 /// <para>A <i>point</i> is a moment in the middle of a server's work: just before a message arrives, or just after an effect such as a
 /// send. Any change in the use of <c>Dice</c> changes the steps of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>

@@ -5,9 +5,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>The test can't make a client retry. It loses or holds messages, and the submission's own client code then retries.</para>
 /// <para>To <i>draw</i> is to choose a step at random and run it at once. <c>Calls.DrawCall</c> begins a random call and usually lets
-/// its first messages arrive, but does nothing if the client is still busy. <c>Calls.Await</c> waits for a client's call,
-/// <c>WriteAndWait</c> lets any client write, and <c>ReadBack</c> reads a key of the latest write. These three wait at most the given time.
-/// <c>FailoverTime</c> is the time that a typical solution needs to work around a fault.</para>
+/// its first messages arrive, but does nothing if the client is still busy. <c>ReadBack</c> reads a key of the latest write. Each wait for
+/// an answer lasts at most the given time. <c>FailoverTime</c> is the time that a typical solution needs to work around a fault.</para>
 /// <para>Any change in the random choices changes the steps of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class RetryMoves(MoveContext context) : Moves(context)

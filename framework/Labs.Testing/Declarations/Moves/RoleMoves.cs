@@ -11,8 +11,8 @@ namespace Labs.Testing;
 /// <c>Faults.Separate</c>, that is the first node of the first group. Some patterns leave faults in force for the following steps.</para>
 /// <para><c>Calls.DrawCall</c>, <c>WriteAndWait</c> and <c>ReadBack</c> (which reads a key of the latest write) begin a client's call, and
 /// wait at most the given time for the answer. A typical solution gives up on a peer after <c>Timeout</c>, and works around a fault within
-/// the longer <c>FailoverTime</c>. A <i>point</i> is a moment within a call: just before a message arrives, or just after a send or a save.
-/// A <see cref="FaultCountdown"/> injects its fault at the n-th matching point; <c>NewFaultCountdown</c> picks a small n.</para>
+/// the longer <c>FailoverTime</c>. A <i>point</i> is a moment within a call: just before a message arrives, or just after a send or a
+/// save.</para>
 /// <para><c>Dice.Chance</c> takes a percentage. Adding, removing or reordering a random choice changes the steps of a seed, and then
 /// <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
 /// </remarks>
@@ -37,13 +37,14 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         var server = PickTarget();
         bool isDeposed = false;
 
-        // Often choose the first reply to the server, because a server that awaits its peers' replies is about to decide something.
+        // A FaultCountdown injects its fault at the n-th matching point, and NewFaultCountdown picks a small n. Often choose the first
+        // reply to the server instead, because a server that awaits its peers' replies is about to decide something.
         var countdown = Dice.Chance(50) ? new FaultCountdown(1, IsReplyToServer, DeposeAt) : NewFaultCountdown(DeposeAt);
         BeginCallWithHook(point =>
         {
             countdown.OnPoint(point);
             // Hold back replies that were already under way, so that they reach the server long after it has been replaced.
-            // ShouldInject rolls the given percentage, if the scenario allows the fault. Hold delays the message of this point.
+            // ShouldInject is true with the given chance, if the scenario allows the fault. Hold delays the message of this point.
             if (isDeposed && IsReplyToServer(point) && ShouldInject(GeneratorTuning.HoldLastReply, Harm.Hold, server))
                 Messages.Hold(Forever);
         });
@@ -214,8 +215,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         return staleClients;
     }
 
-    // Cuts a server off from other nodes, but not from the clients. Its "peers" are the other servers, and the extra nodes that the lab
-    // provides, such as a master. The branches, in order: fall back on any outage, cut only the extra nodes, cut some peers, cut all peers.
+    // Cuts a server off from some or all of its peers, but not from the clients. Its peers are the other servers, and the extra nodes that
+    // the lab provides, such as a master. Occasionally, or if no cut is possible, it makes the server unavailable altogether.
     private void Isolate(SimulatedNode server)
     {
         var peers = PeersOf(server);
