@@ -61,7 +61,6 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         var protocol = CreateDeclaration(type, subject, node.GroupSize);
-        // Print the upcalls, and create the student's server.
         protocol.Recorder.Print = Console.WriteLine;
         object server = protocol.Servers.Start(node);
         node.Handle((TypedRequest typed) => PerformAsync(protocol, server, node.Id, typed));
@@ -75,7 +74,6 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) => async call =>
     {
-        // Read parses a text, and returns whether it is valid (IsRight) and its value.
         var (isServer, id) = StepWord.Number(0, servers.Count - 1).Read(call.Arguments[0]);
         if (!isServer)
             return new CommandReply(CommandOutcome.Invalid, $"'{call.Arguments[0]}' is not a server; write 0 to {servers.Count - 1}");

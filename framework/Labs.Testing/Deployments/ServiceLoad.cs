@@ -44,7 +44,8 @@ internal sealed class ServiceLoad
     private readonly List<string> _keysBeingChanged = [];
 
     // At the end, FinalReads reads back the stored data with inputs taken from earlier calls. There are too many calls to keep, so this
-    // remembers only the first FirstCallsRemembered calls, and then the first call with each new combination of keys.
+    // remembers only the first FirstCallsRemembered calls, and then the first call with each new combination of keys, up to RememberedMax
+    // calls.
     private readonly HashSet<string> _keyCombinations = [];
     private readonly List<PastCall> _rememberedCalls = [];
     private int _callsBegun;

@@ -65,7 +65,7 @@ internal sealed class PairCoverageMeter(MoveContext context)
     }
 
     // Classifies a fault. For a loss, Amount is the number of further losses in a row. For a clock jump, it is the signed seconds.
-    // Apart from drifts and stops, Stress.All must have a short and a long variant of each other kind of fault, or First throws.
+    // A kind of fault without a case of its own needs a short and a long variant in Stress.All, or First throws.
     private Episode EpisodeOf(FaultLogEntry fault)
     {
         // End is null if the fault still lasts.

@@ -131,8 +131,9 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         return victims.Count > 0 ? Dice.Pick(victims) : null;
     }
 
-    // Begins calls in the background, from the given node if that is a client. A given pair occurs only a few times while a submission is
-    // graded, so there should nearly always be a call that it can harm. CustomMoves are extra steps that the lab's author has defined.
+    // Begins calls in the background, mostly from the given node if that is a client. A given pair occurs only a few times while a
+    // submission is graded, so there should nearly always be a call that it can harm. CustomMoves are extra steps that the lab's author has
+    // defined.
     private void BeginCallsNear(SimulatedNode node)
     {
         if (Dice.Chance(90))

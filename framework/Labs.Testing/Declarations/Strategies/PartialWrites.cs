@@ -73,7 +73,8 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
 
     private void DrawRound(int calmPercent, int restartPercent)
     {
-        // Usually block a new set of links. Otherwise a server misses several writes in a row, and may be dropped from the group.
+        // Usually block a new set of links. But sometimes keep the same links blocked, because a server that misses several writes in a row
+        // may be dropped from the group.
         if (_blockedPercent == 0 || Dice.Chance(70))
             ResetBlockedLinks(Dice.OneOf(30, 30, 50, 100));
         // Null means that no server fails this time: the round is a calm one, or no server has accepted the operation.

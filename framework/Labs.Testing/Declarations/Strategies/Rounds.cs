@@ -85,7 +85,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 
     // Lists the moves that the scenario's faults make possible. Faults.Allowed is the union of the faults that any node may suffer. Outages
     // are crashes, pauses and partitions (Cut). Hold delays a message, and Stop is a crash without a restart. Extra nodes are neither
-    // servers nor clients, such as a master. Only the lab's last random scenario has IsFinalSearch.
+    // servers nor clients, such as a master.
     private IEnumerable<Action> AllowedFaultMoves()
     {
         const Harm Outages = DeclaredSystem.OutageFaults;

@@ -71,8 +71,8 @@ internal sealed class Storm : Moves, IStrategy
     }
 
     // Called just before each message arrives, and injects at most one fault. isNew is false if the message repeats an earlier one, as a
-    // heartbeat does. Lose, Duplicate and Hold act on the arriving message; the last two take the delay of the copy or the message.
-    // A reply can't be duplicated. Instead, ReplyToCopy holds the reply and repeats the request, so that the second reply arrives first.
+    // heartbeat does. Lose, Duplicate and Hold act on the arriving message. The argument of Duplicate and Hold is a delay. A reply can't be
+    // duplicated. Instead, ReplyToCopy holds the reply and repeats the request, so that the second reply arrives first.
     private void Disturb(SearchMessage message, bool isNew)
     {
         if (!isNew || _messagesLeft == 0)
