@@ -22,8 +22,8 @@ internal static class Bystander
         return isOfOtherKey || IsOfOtherOperation(scene.Index, operation, fact);
     }
 
-    // Whether the fact is about a remote call that another operation made. An Activity numbers the logical thread that performs an
-    // operation, and is 0 if there is none. A call from any other thread, such as a server's heartbeat loop, doesn't count.
+    // Whether the fact is about a remote call that another operation made. Activity is the number of the logical thread that sent the
+    // request, or 0 if there is none. A call from a thread that performs no operation, such as a server's heartbeat loop, doesn't count.
     private static bool IsOfOtherOperation(RunIndex index, TracedOperation operation, Evidence fact)
     {
         if (index.CallOf(fact.Input ?? fact.Event)?.Send is not { Activity: > 0 } send || send.Activity == operation.Activity)

@@ -52,8 +52,9 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>The evidence that an ordinary report shows if it has room. Only a verbose report shows the asides.</summary>
     public IEnumerable<Evidence> ShownRows => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
-    /// <summary>The rows of a verbose report: all evidence, with each row that sums up several calls replaced by its calls.</summary>
-    /// <remarks>The <see cref="Lead"/> is never replaced, because it carries the mark.</remarks>
+    /// <summary>The rows of a verbose report: all evidence, with each row that sums up several calls expanded.</summary>
+    /// <remarks>Equal calls still share a row, and a very long list of calls begins with a summary. The <see cref="Lead"/> is never
+    /// expanded, because it carries the mark.</remarks>
     public IEnumerable<Evidence> VerboseRows =>
         Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.VerboseRows ?? [evidence]);
 
@@ -61,7 +62,8 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
 
     /// <summary>The row that a report marks as the likely cause; null if there is no cause, or if its kind is too unreliable.</summary>
-    /// <remarks><see cref="Trust.Turn"/> means that the buggy code usually ran on the row's node at the row's time.</remarks>
+    /// <remarks><see cref="Trust.Turn"/> means that the buggy code usually ran on the row's node at the row's time, or that the row shows
+    /// the fault which that code mishandles.</remarks>
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
     // The result of ChooseRows in a copy that RedactForeignCode has made; null in any other diagnosis.

@@ -193,7 +193,7 @@ internal sealed class FailureScene
         var nearestFirst = (Chain?.Clues ?? []).Reverse().OrderBy(clue => clue.Kind == FactKind.Circumstance);
         var events = nearestFirst.Select(clue => clue.Event).Where(TracedEvents.IsAtNode).ToList();
         var peers = events.Select(happened => happened.Peer).OfType<string>();
-        // An Expects event begins the scenario's wait that never ended, and lists the nodes that didn't meet its condition.
+        // An Expects event begins the scenario's wait that never ended, and lists the nodes that the scenario was waiting for.
         var awaited = Index.Last(EventKind.Expects)?.Wait?.Nodes ?? [];
         return [.. awaited.Take(1).Concat(events.Select(happened => happened.Node)).Concat(peers).Concat(awaited).Distinct()];
     }

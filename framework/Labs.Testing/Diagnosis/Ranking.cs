@@ -81,7 +81,7 @@ internal static class Ranking
     private static bool IsExplainedByRestart(FailureScene scene, List<Evidence> facts) =>
         scene.FirstSymptom == scene.FailureEvent && facts.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start });
 
-    // Only a verbose report shows an Aside.
+    // Only a verbose report shows a fact with Relevance.Aside.
     private static Evidence SetAsideIfOtherOrFailingTurn(Evidence fact) =>
         fact.Kind is Other or FailingTurn ? fact with { Relevance = Relevance.Aside } : fact;
 

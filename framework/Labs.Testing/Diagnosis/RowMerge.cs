@@ -53,7 +53,8 @@ internal static class RowMerge
     }
 
     // Collects the details (free text), and the paths (numbers that identify fields) that they describe. We assume that a fact's details
-    // describe those of its FieldPaths that are not in its Changes. If earlier details cover all these paths, the fact's are left out.
+    // describe those of its FieldPaths that are not in its Changes. If earlier details cover all these paths, this fact's details are left
+    // out.
     private static (List<string> Details, HashSet<int> Paths) DetailsOf(List<Evidence> facts)
     {
         List<string> details = [];

@@ -10,8 +10,8 @@ namespace Labs.Testing;
 /// to show. Each is a <see cref="CountChange"/>, with a server's number of copies of the text before and after a step. For example, a row
 /// has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>.</para>
 /// <para>A <i>turn</i> is all that a node does at one instant because of one input, and a <i>step</i> is one recorded change of fields
-/// within a turn. A <i>path</i> is a number that identifies a field or item. <c>_place.Root</c> is the path that encloses the place, and
-/// <c>AncestryOf</c> lists a path and all that enclose it. The <c>FocusEvent</c> is the server's reply to the wrong read.</para>
+/// within a turn. A <i>path</i> is a number that identifies a field or item. <c>_place.Root</c> is the path that encloses the place. The
+/// <c>FocusEvent</c> is the server's reply to the wrong read.</para>
 /// </remarks>
 internal sealed class AppendRows
 {
@@ -132,7 +132,7 @@ internal sealed class AppendRows
     }
 
     // A row of the kind Loss, which also covers a doubling, can be marked as the likely cause. A LastWrite is shown as prominently, but
-    // without blame. It is used if the place is uncertain, or if a restart lost the text as it would in correct code: the node had not yet
+    // without blame. It is used if IsCertain is false, or if a restart lost the text as it would in correct code: the node had not yet
     // revealed the text to anyone, or can rebuild it from its log.
     private FactKind KindOfHarm(CountChange harm)
     {
@@ -177,6 +177,7 @@ internal sealed class AppendRows
 
     // Adds a few of the step's changes outside the value, apart from other keys' entries and routine changes (flags, times and tasks). The
     // fields that share the most ancestors with the value come first, because the step may also change unrelated ones, such as Raft's.
+    // AncestryOf lists a path and all that enclose it.
     private Evidence WithOtherChanges(Evidence row, int stepIndex)
     {
         var enclosing = _fields.AncestryOf(_place.Root).ToList();

@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// <para>A <i>step</i> is one recorded change of a node's fields. A <i>gain</i> is a step that raises the number of copies in the
 /// <i>place</i>, the fields that hold the key's value, and a <i>loss</i> is a step that lowers it. A <see cref="CountChange"/> has both
 /// counts. Its <c>StepIndex</c> orders the steps of all nodes, and its <c>Step.Event</c> is the step's position among the trace's numbered
-/// events. <c>Turns.OfStep</c> finds the input, such as a message, that made a step run.</para>
+/// events. <c>Turns.OfStep</c> returns the <i>turn</i> that contains a step: all that the node did because of one input, such as a
+/// message.</para>
 /// <para>A loss need not be the bug. Servers copy values to each other, so the server that gave the wrong answer may only have received a
 /// wrong value. Correct code also drops the text, as when a former backup clears its table. So a loss counts most if it has <i>fed the
 /// answer</i>: it happened on the answering server, or on a server whose later messages changed the place there, directly or through other
