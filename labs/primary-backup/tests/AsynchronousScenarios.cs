@@ -6,13 +6,12 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// scenarios run the same steps in both modes, and <i>require</i> these differences. The others check the guarantees that remain. To be
 /// sure that the backup has an operation, a scenario first waits for <see cref="Durations.Lag"/>, the longest replication lag allowed
 /// without faults.</para>
-/// <para>The view service names a primary and a backup in each <i>view</i>. It replaces a server whose pings have been missing for
-/// <c>Pace.Death</c>, but only once the primary has <i>acknowledged</i> the current view. <c>SettleAsync</c> waits for an acknowledged view
-/// whose backup has the data. <c>ViewAsync</c> gets the current view, or waits for one that meets a condition.</para>
+/// <para>The view service names a primary and a backup in each <i>view</i>. A server whose pings have been missing for <c>Pace.Death</c>
+/// counts as dead. A backup is promoted only if its primary has <i>acknowledged</i> the view. <c>SettleAsync</c> waits for an acknowledged
+/// view whose backup has the data. <c>ViewAsync</c> gets the current view, or waits for one that meets a condition.</para>
 /// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
 /// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
-/// limit; <c>FinishAsync</c> later demands that such operations return. <c>GetsAsync</c> is a get that fails the trial unless it returns
-/// the given value. Its third argument and <c>WithHints</c> name a section of FAILURES.md.</para>
+/// limit; <c>FinishAsync</c> later demands that such operations return.</para>
 /// </remarks>
 public sealed class AsynchronousScenarios
 {
@@ -103,10 +102,11 @@ public sealed class AsynchronousScenarios
                 continue;
             }
 
-            // The answered append must be lost, so the history must not be linearizable.
+            // The answered append must be lost, so the history must not be linearizable. WithHints names a section of FAILURES.md.
             Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
                 $"the new primary returns \"{value}\", although the old primary could not have sent it that append");
+            // GetsAsync fails the trial unless it gets the given value. Its third argument also names a section of FAILURES.md.
             await reader.GetsAsync("before", valueBefore, "hole");
         }
     }
@@ -227,7 +227,7 @@ public sealed class AsynchronousScenarios
                 backup.Crash();
                 // Wait longer than Pace.Death, so that the backup counts as dead.
                 await cluster.PassAsync(random.Between(700.Milliseconds(), 1.Seconds()));
-                // Give the next backup time to join and get the data. Until then, no server could succeed the primary.
+                // No server can succeed the primary until it has sent the next backup the data, and has acknowledged that view.
                 await WaitForAnotherBackupAsync(service, view.Backup);
                 await cluster.PassAsync(5 * Pace.Ping);
             }
@@ -369,9 +369,9 @@ public sealed class AsynchronousScenarios
             var view = await service.SettleAsync();
             cluster.World.Announce("three clients work, and the backup crashes while a third server is idle");
             cluster.Patience = null;
-            // In the background, two clients run random operations on the keys "a" and "b", and the third client appends to "c".
+            // Both workloads keep their clients busy in the background, with random operations on the given keys.
             var load = new KvWorkload(service, "a", "b") { PauseMax = 30.Milliseconds() };
-            // That key gets only appends, because a put would hide missing ones.
+            // This key gets only appends, because a put would hide missing ones.
             var appends = new KvWorkload(service, "c") { PauseMax = 30.Milliseconds(), IsOnlyAppends = true };
             load.Start(clients.Skip(1));
             appends.Start(clients.Take(1));

@@ -7,9 +7,8 @@ namespace Labs.PaxosLab.Tests;
 /// heard of. The checks take new instances from <c>cluster.Next</c>, so they work in a fresh group as well as after the faults of a
 /// randomized test. All earlier instances must be decided by then, because proposers that are still at work would add their calls to the
 /// counts.</para>
-/// <para><c>StartAsync</c> calls <c>Start</c> on each listed server, with a new value each time, and doesn't wait for a decision.
-/// <c>DecidesAsync</c> waits until the listed servers know the decision, and fails the trial if that exceeds the given rule's limit (by
-/// default <c>Rules.Decision</c>). The argument of <c>RandomFor</c> only selects an independent stream of random numbers.</para>
+/// <para><c>StartAsync</c> lets each listed server propose a new value. <c>DecidesAsync</c> waits until the listed servers know the
+/// decision, and fails the trial if that exceeds the given rule's limit (by default <c>Rules.Decision</c>).</para>
 /// </remarks>
 internal static class SequenceLimits
 {

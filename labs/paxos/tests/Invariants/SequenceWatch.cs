@@ -8,9 +8,8 @@ namespace Labs.PaxosLab.Tests;
 /// below.</para>
 /// <para>The cluster's invariants catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that stay
 /// too low. It knows which <c>Min</c> to expect only if the test makes all calls of <c>Done</c> through <see cref="DoneAsync"/>.</para>
-/// <para>Servers may spread their <c>Done</c> values only on ordinary Paxos messages. So before <c>Min</c> is checked, <c>GossipAsync</c>
-/// lets each server propose in a new instance. <c>SkipBegunInstances</c> must come first: it moves the cluster's counter of new instances
-/// past all that were started so far (<c>DecisionLog.BegunInstances</c>).</para>
+/// <para>A correct server needn't send extra messages to spread its <c>Done</c> value. So before <c>Min</c> is checked, <c>GossipAsync</c>
+/// lets each server propose in a new instance. <c>SkipBegunInstances</c> must come first, so that these instances really are new.</para>
 /// </remarks>
 internal sealed class SequenceWatch
 {

@@ -9,14 +9,14 @@ namespace Labs.PaxosLab.Tests;
 /// <see cref="MarkForgotten"/>.</remarks>
 internal sealed class ServerMemory
 {
-    // Each instance that Look has seen is in exactly one of these three collections.
+    // Each instance that NextInstancesToCheck has seen is in exactly one of these three collections.
     private readonly SortedSet<int> _pending = [];
     private readonly List<int> _decided = [];
     private readonly List<int> _forgotten = [];
 
     private int _incarnation;
 
-    // How many of the begun instances Look has already seen.
+    // How many of the begun instances NextInstancesToCheck has already seen.
     private int _begunCount;
 
     private int _roundRobin;

@@ -7,9 +7,8 @@ namespace Labs.PaxosLab.Tests;
 /// <para>The service orders its operations in numbered Paxos <i>instances</i>. Each server calls <c>Done</c> for the instances that it no
 /// longer needs. Once all have done so, Paxos forgets these instances, and raises its <c>Min</c> above them. A server's disk has the
 /// remaining instances (the <i>saved state</i>), and a <i>snapshot</i> of the data, which replaces the forgotten ones.</para>
-/// <para>The limits are in <see cref="Rules"/>, whose texts also state most of the counts used here, so change both together. <c>Times</c>
-/// scales a limit that is stated per server or per operation. <c>UntilAsync</c> fails the trial when its rule's time is up, and
-/// <c>PassUntilAsync</c> just stops waiting.</para>
+/// <para>The limits are in <see cref="Rules"/>, whose texts also state most of the counts used here, so change both together.
+/// <c>UntilAsync</c> fails the trial when its rule's time is up, and <c>PassUntilAsync</c> just stops waiting.</para>
 /// <para>Several checks change the time limit for each later operation (<c>PatienceRule</c>; <c>Patience = null</c> removes it) or the
 /// servers that a client can reach (<c>ReachOnly</c>), and don't restore them.</para>
 /// </remarks>
@@ -34,6 +33,7 @@ internal static class ServiceLimits
                 cluster.History.NoteLate(oldest);
             return load.Done >= operations;
         });
+        // The limit is stated per server, and Times scales it to the whole group.
         Rules.ConcurrentOperationCalls.Times(cluster.Servers.Count).Check(
             cluster.World, (cluster.Network.Calls - callsBefore) / load.Done, "calls per operation under continuous load");
         return load;
@@ -80,8 +80,8 @@ internal static class ServiceLimits
         foreach (var server in cluster.Servers.Where(server => server.Node.Incarnation == 1))
         {
             var highestKnown = log.BegunInstances.Reverse().FirstOrDefault(server.HasDecided);
-            foreach (var missed in log.BegunInstances.Where(sequence => sequence < highestKnown && log.Decided(sequence) is not null)
-                .ToList())
+            foreach (var missed in log.BegunInstances
+                .Where(sequence => sequence < highestKnown && log.Decided(sequence) is not null).ToList())
                 await LearnsAsync(cluster, server, missed);
         }
     }

@@ -44,13 +44,12 @@ internal sealed class Watch
     private void Check(PaxosServer server)
     {
         var memory = _memory[server.Id];
-        // Live notes a restart, after which decisions may be lost. Look then selects the instances to query: all pending ones, and a sample
-        // of the others.
+        // Query all pending instances, and a sample of the others. A restart may lose decisions, so it makes decided instances pending.
         memory.RecordIncarnation(server.Node.Incarnation);
         var sequences = memory.NextInstancesToCheck(_decisions.InstancesInStartOrder);
         var (min, statuses) = server.Inspect(paxos => (
             _isSequence ? paxos.Min : 0, sequences.Select(sequence => (Sequence: sequence, Status: paxos.Status(sequence))).ToList()));
-        // server.Look runs the lambda on the submission's Paxos. It returns the default value if the server is down or not yet constructed.
+        // Inspect returns the default value if the server is down or not yet constructed.
         if (statuses is null)
             return;
 
@@ -66,8 +65,8 @@ internal sealed class Watch
         Rules.Min.Check(
             min >= server.LastReportedMin,
             $"Min of {server} went back from {server.LastReportedMin} to {min}{(memory.IncarnationOfLastMin < incarnation ? " after a restart" : "")}");
-        // The bound is one more than the lowest Done of all services. It is not enforced while shrinking, which minimizes a failed trial,
-        // has left out one of the scenario's faults.
+        // The bound is one more than the lowest Done of all services. It isn't enforced in a rerun that simplifies a failed trial by
+        // leaving out faults.
         var highestAllowed = _decisions.FirstNeededInstance(_servers.Count);
         Rules.Min.Check(
             min <= highestAllowed || server.Node.World.IsFaultSuppressed,
@@ -85,7 +84,6 @@ internal sealed class Watch
             isForgotten == sequence < min, $"{server} reports instance {sequence} as {status.Fate}, but its Min is {min}");
         if (isForgotten)
         {
-            // Remember the instance as forgotten.
             memory.MarkForgotten(sequence);
             return;
         }

@@ -9,7 +9,8 @@ namespace Labs.PaxosLab.Tests;
 /// <para><see cref="SearchEndings"/> chooses the endings, injects their faults, and calls the checks below. After a trial's random steps
 /// come the repair, at most one of <c>Quiet</c>, <c>WithoutMinority</c> and <c>OverBadLinks</c>, the usual end, and perhaps
 /// <c>HealthyAgain</c>.</para>
-/// <para>In part B, a server is told <c>Done</c> when its service no longer needs an instance. Once all servers are, they forget it.</para>
+/// <para>In part B, a server is told <c>Done</c> when its service no longer needs an instance. Once all servers have been told so, they
+/// forget the instance.</para>
 /// </remarks>
 /// <param name="sequenceWatch">Tracks the calls of <c>Done</c> in part B; <see langword="null"/> in part A, which has only instance
 /// 0.</param>
@@ -18,7 +19,6 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
     private readonly List<(PaxosServer Server, int Incarnation, int Instance)> _starts = [];
 
     /// <summary>Defines the endings in which the handout promises progress.</summary>
-    /// <remarks>In each definition, the first argument is the ending's chance in percent, and the last is its check.</remarks>
     public void Define(SearchEndings endings)
     {
         List<SimulatedNode> nodes = [.. cluster.Servers.Select(server => server.Node)];

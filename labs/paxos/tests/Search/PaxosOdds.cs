@@ -6,8 +6,7 @@ namespace Labs.PaxosLab.Tests;
 /// <para>A trial consists of <i>rounds</i>. In each round, servers compete to decide one Paxos instance, and then a <i>rival</i>, a server
 /// that doesn't know the decision, tries to get another value decided. A <i>move</i> is one action of a proposer, such as the delivery of
 /// one phase's requests. A message is <i>held</i> until the search delivers it. Part A has one instance. Part B ("sequence" in names) has
-/// many, and tells servers <c>Done</c> so that they forget old ones. "Finds" in a comment names the bugs that a setting is meant to
-/// expose.</para>
+/// many, and tells servers <c>Done</c> so that they forget old ones.</para>
 /// <para>The static members are the same for all trials. An object holds the probabilities that are chosen anew for each round, as in swarm
 /// testing. Changing a number changes the trials that the seeds generate, so set <c>ChangedIn</c> in SearchScenarios.cs to the next
 /// release.</para>
@@ -62,8 +61,8 @@ internal sealed class PaxosOdds
     // In such a round, the chance that the next message to arrive is the oldest one rather than a random one.
     public const int OldestFirstPercent = 50;
 
-    // The chance that a round with LateRepliesPercent is short. Late replies need an unfinished ballot, and a long round finishes most
-    // ballots.
+    // The chance that a round with late replies (LateRepliesPercent > 0) is short. Late replies need an unfinished ballot, and a long round
+    // finishes most ballots.
     public const int ShortRoundPercent = 50;
 
     // The chance that a proposer with held replies waits instead of retrying. The round's LateRepliesPercent is subtracted from it.
@@ -96,7 +95,8 @@ internal sealed class PaxosOdds
     // The most late or duplicated messages that each undecided server gets before the rival runs.
     public const int OldMessagesBeforeRivalMax = 3;
 
-    // The chance that all clocks jump ahead before the rival runs. Finds servers that treat a peer differently after a long silence.
+    // The chance that a long time passes for all servers before the rival runs. Finds servers that treat a peer differently after a long
+    // silence.
     public const int SleepBeforeRivalPercent = 8;
     public static readonly TimeSpan SleepMax = 3600.Seconds();
 

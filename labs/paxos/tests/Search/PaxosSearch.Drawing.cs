@@ -12,7 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// <para>To <i>draw</i> a step is to choose it at random and run it at once, so each choice sees the state that earlier steps have left. A
 /// replay runs only the recorded steps, so this file must change the world only through steps, which include the actions of
 /// <c>Messages</c>, <c>Faults</c> and <c>Scale</c>. Adding, removing or reordering a use of <c>Dice</c> changes the trial of each seed, so
-/// set <c>ChangedIn</c> in SearchScenarios.cs to the next release. <c>Dice.Chance</c> takes a percentage.</para></content>
+/// set <c>ChangedIn</c> in SearchScenarios.cs to the next release.</para></content>
 internal sealed partial class PaxosSearch
 {
     // The proposals that were begun. A restart ends a proposal, so each entry includes the server's incarnation.
@@ -89,8 +89,8 @@ internal sealed partial class PaxosSearch
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
+        // If the message is a reply, ReplyToCopy holds it and delivers its request again, so that the reply to the duplicate comes first.
         if (point.Message is { } message && Dice.Chance(_odds.ReplyToDuplicatePercent))
-            // If the message is a reply, this holds it and delivers its request again, so that the reply to the duplicate comes first.
             RandomFaults.ReplyToCopy(message);
         if (!Dice.Chance(_odds.FaultAtPointPercent))
             return;
@@ -139,9 +139,9 @@ internal sealed partial class PaxosSearch
         return true;
     }
 
-    // Finds proposers that count old replies for a new ballot. A held reply is outdated if the server has sent a request of the same type
-    // in a later step, such as the Prepare of a new ballot. If there is such a reply, this sometimes delivers all held replies of the
-    // server. Returns whether it has done so.
+    // Finds proposers that count old replies for a new ballot. A held reply is outdated if it answers an earlier request of the same type
+    // as the server's latest one, such as the Prepare of an earlier ballot. If there is such a reply, this sometimes delivers all held
+    // replies of the server. Returns whether it has done so.
     private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);

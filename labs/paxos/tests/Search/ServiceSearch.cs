@@ -46,8 +46,8 @@ internal sealed class ServiceSearch : KvSearch
             cluster.Servers.Max(server => server.Max) - cluster.Servers.Min(server => server.Max) >= 3);
         Sometimes("all clients wait for an answer", _ => Clients.All(client => client.IsUp && !IsReady(client)));
 
-        // An ending's first argument is its chance, and the last is its check. A trial with a gap (see DrawGap) always gets the quiet
-        // ending, which checks that the gap is filled. So the gap must be chosen here, before the endings are defined.
+        // A trial with a gap (see DrawGap) always gets the quiet ending, which checks that the gap is filled. So the gap must be chosen
+        // here, before the endings are defined.
         _leavesGap = Servers.Count >= 3 && new Dice(World.RandomFor("gap")).Chance(ServiceOdds.LogGapPercent);
         Endings.Quiet(_leavesGap ? 100 : ServiceOdds.QuietEndingPercent, QuietAsync);
         Endings.WithoutMinority(
@@ -101,8 +101,8 @@ internal sealed class ServiceSearch : KvSearch
                 Restart();
             // Ends each node's faults with this chance.
             DrawRecovery(ServiceOdds.Recovery);
+            // In DrawRetry, a client loses the reply to an operation, and can retry only after the given fault.
             if (Dice.Chance(ServiceOdds.Retry))
-                // A client loses the reply to an operation, and can retry only after the given fault.
                 DrawRetry(Dice.OneOf(Restart, Restart, Restart, Partition));
         }
 
@@ -185,7 +185,8 @@ internal sealed class ServiceSearch : KvSearch
     }
 
     // Leaves a gap in a server's log: it misses one operation, and hears of the next one. The server must never have restarted, because the
-    // quiet ending checks only such servers. All other faults end first, and DrawNothingAtPoints prevents new ones within steps.
+    // quiet ending checks only such servers. All other faults end first. DrawNothingAtPoints turns off the usual faults within steps, but
+    // not the crashes after a save that DrawAt adds.
     private void DrawGap()
     {
         if (Dice.Shuffled(Servers).FirstOrDefault(server => server.Incarnation == 1) is not { } absent)
