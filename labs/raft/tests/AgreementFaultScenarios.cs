@@ -12,9 +12,8 @@ namespace Labs.RaftLab.Tests;
 /// virtual time pass. <c>ProposeAsync(leader, count)</c> fails if the leader refuses; <c>ProposeToLeadersAsync</c> tolerates that. Neither
 /// waits for a commit.</para>
 /// <para><c>ConnectOnly</c> isolates all other servers, and also resets earlier cuts and link delays. Cutting a link doesn't stop messages
-/// that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. <c>Announce</c> names a phase for the failure
-/// report. If you change what a scenario does, set its <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of the Raft
-/// paper.</para>
+/// that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. If you change what a scenario does, set its
+/// <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class AgreementFaultScenarios
 {
@@ -26,7 +25,8 @@ public sealed class AgreementFaultScenarios
     public async Task Alternating_majorities_agree_on_one_log(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
-        // Each TurnAsync connects another set of servers, proposes a few commands, and waits about long enough for an election.
+        // Each TurnAsync connects another set of servers, proposes a few commands, and waits for a random time that may or may not suffice
+        // for an election.
         var rotation = new Rotation(cluster);
         for (var round = 0; round < 50; round++)
             await rotation.TurnAsync(round);

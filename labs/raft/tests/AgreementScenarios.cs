@@ -12,9 +12,9 @@ namespace Labs.RaftLab.Tests;
 /// <para>Proposing doesn't wait for a commit. A server's <c>ProposeAsync</c> returns the entry's index and term, or null for a refusal. The
 /// cluster's <c>ProposeAsync</c> takes a command or a number of new commands, returns the last position, and fails the trial on a refusal
 /// (<c>NotTaken</c>). <c>ProposeToLeadersAsync</c> asks only servers that believe they lead, and tolerates refusals.</para>
-/// <para>Cutting a link doesn't stop messages in flight, so scenarios wait for <c>Waits.InFlight</c>. <c>Announce</c> names a phase for the
-/// failure report. If you change what a scenario does, set its <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of
-/// the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these. There are three servers by default.</para>
+/// <para>Cutting a link doesn't stop messages in flight, so scenarios wait for <c>Waits.InFlight</c>. If you change what a scenario does,
+/// set its <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose
+/// Raft tests are the model for these. There are three servers by default.</para>
 /// </remarks>
 public sealed class AgreementScenarios
 {
@@ -177,8 +177,8 @@ public sealed class AgreementScenarios
             await cluster.AgreeAsync();
         }
 
-        // Retries to unreachable followers must not pile up. So give them 30 s to do so, and then count the requests for the 8 s for which
-        // the rule states its limit.
+        // Retries to unreachable followers must not pile up. So count the requests only after the outage has lasted for 30 s. The rule
+        // states its limit for 8 s.
         var lastLeader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("three followers are cut off for 38 s, without new commands");
         cluster.Isolate(cluster.Except(lastLeader).TakeLast(3));
@@ -261,7 +261,6 @@ public sealed class AgreementScenarios
             foreach (var command in commands)
                 await cluster.ProposeAsync(oldLeader, command);
             var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
-            // This loop runs only in the round with the same commands.
             foreach (var command in commands.Where(_ => withSameCommands))
                 await cluster.ProposeAsync(successor, command);
             await cluster.AgreeAsync(cluster.Except(oldLeader));

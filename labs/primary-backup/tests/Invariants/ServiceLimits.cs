@@ -3,8 +3,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Scripted checks of the README's limits on time and requests, in synchronous (part B) and asynchronous (part C) mode.</summary>
 /// <remarks>
 /// <para>A search (randomized test) runs them after its faults, to find a solution that still answers correctly but has become slow or
-/// wasteful. Each public method needs a service that works and has no pending operation. <see cref="Service.Operator"/> is its first
-/// client.</para>
+/// wasteful. Each public method needs a service that works and has no pending operation. <see cref="Service.Operator"/> is the client that
+/// the tests use for their own operations.</para>
 /// <para>Servers ping a view service, which names the primary and the backup in a <i>view</i>. It replaces a server that is silent for
 /// <see cref="Pace.Death"/>, within <see cref="Rules.NextView"/>. Servers have no disk, so a restart empties them.</para>
 /// <para>Setting the cluster's <c>PatienceRule</c> makes later operations fail the trial if they exceed that rule's time limit, and setting
@@ -85,7 +85,8 @@ internal static class ServiceLimits
         backup.Start();
         await cluster.PassAsync(Rules.NextView.Limit);
         cluster.PatienceRule = Rules.Operation;
-        // The get below expects only this append, so find an unused key. A hand-edited search may have used any key.
+        // The get below expects only this append, so find an unused key. The steps of a search can be edited by hand, so they may have used
+        // any key.
         var key = "alone";
         while (service.History.Keys.Contains(key))
             key += "'";
@@ -174,7 +175,6 @@ internal static class ServiceLimits
         // ReachOnly cuts the client off from the other servers, but not from the view service.
         staleClient.ReachOnly(oldPrimary);
         cluster.Network.Cut(service.ViewService, staleClient.Node);
-        // Wait for a view that meets the condition. The text describes the wait if it times out.
         await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) == backup);
         // Give the backup time to learn of its promotion. Until then, it may rightly confirm the old primary's operations.
         await cluster.PassAsync(3 * Pace.Ping);

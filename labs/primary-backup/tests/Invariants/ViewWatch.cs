@@ -53,7 +53,7 @@ internal sealed class ViewWatch(World world)
     /// <param name="caller">The caller's name, for the failure message.</param>
     public void RecordAndCheckView(View view, long highestAtRequest, TimeSpan askedAt, string caller)
     {
-        // Pass on even a known view, because Lives uses these times to narrow down when each view changed.
+        // Pass on even a known view, because LifeWatch uses these times to narrow down when each view changed.
         LifeWatch.RecordView(view, askedAt);
         if (view.Number < highestAtRequest)
             throw Broken(

@@ -36,7 +36,7 @@ internal sealed class ServiceEndings(
     public void Define(SearchEndings endings)
     {
         endings.Quiet(ServiceOdds.QuietEndingPercent, QuietAsync);
-        // Servers stay down, paused or cut off. The first lambda says which sets of servers may be "away", and the second is the check.
+        // One server stays down, paused or cut off. The first lambda says which sets of servers may be "away", and the second is the check.
         endings.WithoutMinority(
             ServiceOdds.AbsentServerEndingPercent,
             service.Servers,
@@ -74,8 +74,8 @@ internal sealed class ServiceEndings(
         if (!_isKnownToWork || asynchronous is not { HasFirstPrimary: true } || service.Servers.Count == 1)
             return;
 
-        // Part C, still with the first primary (HasFirstPrimary). CatchUp is the time within which it must send everything to its backup.
-        // After that, a failover must leave the whole history linearizable.
+        // Part C, still with the first primary. CatchUp is the time within which it must send everything to its backup. After that, a
+        // failover must leave the whole history linearizable.
         await Cluster.PassAsync(asynchronous.CatchUp);
         if (!asynchronous.HasFirstPrimary || MayHaveStopped())
             return;

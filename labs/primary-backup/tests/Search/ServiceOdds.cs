@@ -7,11 +7,10 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// random, so a repeated element is more likely. Changing a value changes the steps that a seed generates. So update <c>ChangedIn</c> in
 /// <see cref="SearchScenarios"/>, and check that the suite still fails the known faulty solutions (see Labs' CONTRIBUTING.md).</para>
 /// <para>A trial consists of a few <i>rounds</i>, each with one pattern of faults, and then final checks. A <i>transfer</i> is the copy of
-/// all data to a new backup, and "Part" in a name means one of its requests. A <i>failover</i> crashes the primary, so that the backup
-/// takes over. Servers ping every 100 ms (<see cref="Pace.Ping"/>), and count as dead after 500 ms of silence
-/// (<see cref="Pace.Death"/>).</para>
+/// all data to a new backup. A <i>failover</i> crashes the primary, so that the backup takes over. Servers ping every 100 ms
+/// (<see cref="Pace.Ping"/>), and count as dead after 500 ms of silence (<see cref="Pace.Death"/>).</para>
 /// <para>Part B of the lab is synchronous mode. Part C is asynchronous mode, in which a primary answers before its backup has the
-/// operation. There, a value whose name begins with "Asynchronous" replaces its namesake.</para>
+/// operation. There, a value whose name begins with "Asynchronous" replaces the value that is declared just before it.</para>
 /// </remarks>
 internal static class ServiceOdds
 {
@@ -24,7 +23,7 @@ internal static class ServiceOdds
     // The most gets while a write is held back, and the most operations of a client that has been idle through several view changes.
     public const int LateOperationsMax = 2;
 
-    // How many times to wait for a backup that can take over. Reaction, below, is the length of each wait.
+    // How many times to wait for a backup that can take over. Each wait lasts for ViewReactionTime.
     public const int SuccessorWaitsMax = 4;
 
     // Stricter checks of progress at the end. A trial gets at most one of these three, so their sum must not exceed 100.
@@ -42,9 +41,8 @@ internal static class ServiceOdds
     // Trials with so many keys that a solution may transfer them in chunks, of which one is then lost, late or duplicated.
     public const int ManyKeysPercent = 4;
 
-    // Counts for such a trial.
-    public const int ManyKeysMax = 300; // Keys; the framework allows up to 3,000.
-    public const int ManyKeysFailoverCount = 6; // Failovers, each of which can cause a transfer.
+    public const int ManyKeysMax = 300; // The most keys in such a trial. The framework allows up to 3,000.
+    public const int ManyKeysFailoverCount = 6; // The failovers in such a trial, each of which can cause a transfer.
 
     // Part B: a removed backup returns only after a long time. This finds a primary that sends it only the latest changes.
     public const int LongAbsencePercent = 25;
@@ -116,7 +114,7 @@ internal static class ServiceOdds
     // How many of the first requests are targets: for the delays of a slow transfer, or for a crash while the primary sends its backlog.
     public const int DisturbedRequestsMax = 4;
 
-    // The number of backups in a row that get no data, in a round of the kind BrokenTransferPercent.
+    // The number of backups in a row that get no data, in a round in which no transfer arrives.
     public const int BrokenTransferCount = 2;
 
     // Part C: the writes that the backup has missed because of a cut are the backlog. BacklogMin and BacklogMax count them.
@@ -147,7 +145,7 @@ internal static class ServiceOdds
     public static readonly int[] RequestDelayMilliseconds = [3, 10, 40]; // The delay of a request; see SlowTransferPercent.
 
     // The waits at the start and after each round. The next step comes either before or after the servers have settled in their view. In
-    // part C, the longer wait also exceeds the 1 s by which a backup may lag.
+    // part C, the longer wait after a round also exceeds the 1 s by which a backup may lag.
     public static readonly int[] StartMilliseconds = [150, 450, 450, 450];
     public static readonly int[] RestMilliseconds = [1, 450, 800];
     public static readonly int[] AsynchronousRestMilliseconds = [450, 1200, 1200];

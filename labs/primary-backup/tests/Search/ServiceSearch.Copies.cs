@@ -6,14 +6,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Students design their own messages, so any request from the primary to another server counts as replication. In part B, the
 /// primary answers only once its backup has the operation. In part C (<c>_asynchronous</c> is set), it answers first.</para>
 /// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
-/// the world only by calling steps. A crash with a duration of zero is an immediate restart, which empties the node. These helpers
-/// recur:</para>
-/// <list type="bullet">
-/// <item><c>DrawOperation(AnyReady(), ...)</c> begins an operation of a free client, if any. It waits only if given a time.</item>
-/// <item><c>AwaitView</c> waits for the next view, and <c>AwaitSuccessor</c> for a backup that can take over. Both may give up.</item>
-/// <item><c>DrawRecovery(100)</c> ends all faults, even those that last <c>Forever</c>. <c>FailOver</c> does that too, and then crashes the
-/// primary. Like <c>CrashIfAllowed</c> in most rounds, it spares a primary that may have the only copy of the data.</item>
-/// </list>
+/// the world only by calling steps. A crash with a duration of zero is an immediate restart, which empties the node.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {
@@ -45,18 +38,21 @@ internal sealed partial class ServiceSearch
     // must survive the failover.
     private void CrashDuringWrite()
     {
+        // Wait for a backup that can take over. Like AwaitView below, this wait may give up.
         AwaitSuccessor();
         if (Primary is not { } primary)
             return;
+        // DrawOperation begins an operation of a free client, if there is one. It waits for the answer only if it is given a time.
         InterceptReplication(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: false);
         // Usually restart the clients that are still waiting. Otherwise the writer would retry, and hide that its write was lost.
         foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashPercent)))
             Faults.Crash(client.Node, TimeSpan.Zero);
+        // In most rounds, this spares a primary that may have the only copy of the data.
         CrashIfAllowed(primary, TimeSpan.Zero);
         AwaitView();
-        // A restarted client has to look up the new primary. DrawReads makes it get all keys.
+        // A restarted client has to look up the new primary. DrawReads makes it get the keys that have been used.
         DrawReads(RestartClient());
     }
 
@@ -71,9 +67,11 @@ internal sealed partial class ServiceSearch
         for (var left = Dice.Between(1, ServiceOdds.UnsentWritesMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
         AwaitView();
+        // The argument is a chance in percent, so this ends the faults of every node, even those that last Forever.
         DrawRecovery(100);
         Time.Wait(2 * Pace.Death);
         DrawReads(RestartClient());
+        // This crashes the primary, but only if its backup seems ready to take over.
         FailOver();
     }
 

@@ -6,13 +6,10 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// change. <see cref="ServiceOdds"/> has the probabilities. <c>_asynchronous</c> is null in synchronous mode (part B), and set in part
 /// C.</para>
 /// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
-/// the world only by calling steps: through <c>Faults</c>, <c>Time</c> and the <c>Draw...</c> methods. Any change to the use of <c>Dice</c>
-/// changes the trial that a seed produces. A choice that is listed twice is twice as likely.</para>
-/// <para><c>DrawOperation</c> begins an operation, and waits for the answer only if it is given a time. It does nothing for a null or busy
-/// client. <c>AnyReady</c> picks a free client, if any. <c>AwaitView</c> waits for the next view, but gives up after a while.
-/// <c>Primary</c> and <c>Backup</c> come from the last polled view, and may be null. A crash with a duration of zero is an immediate
-/// restart, which empties the node. A fault that lasts <c>Forever</c> needs <c>DrawRecovery</c>, which ends each node's faults with the
-/// given chance in percent.</para>
+/// the world only by calling steps, such as those of <c>Faults</c> and <c>Time</c>. Any change to the use of <c>Dice</c> changes the trial
+/// that a seed produces. A choice that is listed twice is twice as likely.</para>
+/// <para><c>Primary</c> and <c>Backup</c> come from the last polled view, and may be null. A crash with a duration of zero is an immediate
+/// restart, which empties the node.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {
@@ -74,9 +71,10 @@ internal sealed partial class ServiceSearch
                 ChangeViewRepeatedly,
                 // DrawRetry loses the reply to a client, and cuts the client off, so that its retry arrives after the view changes.
                 () => DrawRetry(Dice.OneOf<Action>(ChangeView, ChangeView, ChangeViewRepeatedly)))();
+        // End each node's faults with this chance in percent, even those that last Forever.
         DrawRecovery(ServiceOdds.Recovery);
         Time.Wait(Dice.Pick(isSynchronous ? ServiceOdds.RestMilliseconds : ServiceOdds.AsynchronousRestMilliseconds).Milliseconds());
-        // DrawReads lets a client get each key that has been used, until a get goes unanswered.
+        // DrawReads lets a client get the keys that have been used, until a get goes unanswered.
         if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReadsPercent))
             DrawReads();
     }
@@ -90,6 +88,8 @@ internal sealed partial class ServiceSearch
         if (_asynchronous is not null && (Primary, Backup) is ({ } primary, { } backup))
         {
             Faults.CutLink(primary, backup, SearchFaults.Forever);
+            // AnyReady picks a free client, if there is one. DrawOperation begins its operation, and waits for the answer only if it is
+            // given a time. It does nothing for a null or busy client.
             DrawOperation(AnyReady(), isWrite: true);
             Scale.DrawNow();
             Faults.Recover(primary);
@@ -166,10 +166,10 @@ internal sealed partial class ServiceSearch
         var before = _views.Newest;
         if (Dice.Chance(ServiceOdds.LateView))
             DrawSlowLink(_service.ViewService, PickServer());
-        AwaitView();
+        AwaitView(); // Gives up after a while if no new view comes.
         // Sometimes delay the old backup's replies to the old primary, so that a confirmation arrives after its view has ended.
-        if (Dice.Chance(ServiceOdds.LateConfirmationPercent) && (NodeOf(before.Primary), NodeOf(before.Backup)) is ({ } primary,
-            { } backup))
+        if (Dice.Chance(ServiceOdds.LateConfirmationPercent)
+            && (NodeOf(before.Primary), NodeOf(before.Backup)) is ({ } primary, { } backup))
         {
             DrawSlowLink(backup, primary);
             DrawOperation();
@@ -204,8 +204,8 @@ internal sealed partial class ServiceSearch
         // Shortly before the primary counts as dead, begin to hold the view service's replies to one server. Ambush delivers them right
         // after that server's next request from another node.
         Time.Wait(Pace.Death - (2 * Pace.Ping));
-        RandomFaults.Ambush(_service.ViewService,
-            Dice.Chance(ServiceOdds.ViewSurprisesBackupPercent) ? Backup ?? PickServer() : PickServer());
+        RandomFaults.Ambush(
+            _service.ViewService, Dice.Chance(ServiceOdds.ViewSurprisesBackupPercent) ? Backup ?? PickServer() : PickServer());
         AwaitView();
         Time.Wait(Pace.Ping);
         DrawOperation(AnyReady(), isWrite: true, Pace.Ping);

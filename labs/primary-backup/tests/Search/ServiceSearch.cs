@@ -30,7 +30,7 @@ internal sealed partial class ServiceSearch : KvSearch
         : base(service.Cluster, service.Servers, service.Clients, service.History)
     {
         _service = service;
-        // Random faults last for less than, about, or more than the time after which a silent server counts as dead.
+        // The durations of random faults are spread around the time after which a silent server counts as dead.
         RandomFaults.Timeout = Pace.Death;
         // Faults.Allow lists the faults that nodes may suffer in any plan. Harm.Jump changes a node's time of day, and Harm.Messages loses,
         // delays or duplicates messages of the calls that the node makes. The view service never crashes.
@@ -49,7 +49,8 @@ internal sealed partial class ServiceSearch : KvSearch
             _asynchronous = new AsynchronousWatch(service);
             // Check the history even if the trial times out, so that a timeout can't hide a wrong answer.
             World.AtAnyEnd(_asynchronous.Check);
-            // Called whenever a fault begins or ends. The checks need to know when faults excuse a slow answer or a lagging backup.
+            // Called when a fault begins or ends, except for faults of clocks. The checks need to know when faults excuse a slow answer or
+            // a lagging backup.
             Faults.Changed = (harm, node, _) =>
             {
                 _asynchronous.Answers.RecordFaultChange(harm, node);

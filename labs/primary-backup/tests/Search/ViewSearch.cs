@@ -30,13 +30,14 @@ internal sealed class ViewSearch : PlanSearch
         : base(cluster)
     {
         (_cluster, _servers) = (cluster, cluster.Servers);
-        // Random faults last for less than, about, or more than this time. Faults.Allow lists the faults that nodes may suffer in any plan:
-        // Messages loses, delays (Hold) or duplicates messages, and Drift and Jump affect the clock.
+        // The durations of random faults are spread around this time.
         RandomFaults.Timeout = Pace.Death;
+        // Faults.Allow lists the faults that nodes may suffer in any plan: Messages loses, delays (Hold) or duplicates messages, and Drift
+        // and Jump affect the clock.
         Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages, _servers.Select(server => server.Node));
         Faults.Allow(Harm.Pause | Harm.Cut | Harm.Drift | Harm.Jump, cluster.ViewService);
         // A late ping makes a dead server look alive. LatePingsUntil tells the checks until when such pings can arrive: indefinitely during
-        // a fault that delays messages, and otherwise until the last such fault ended. Changed runs whenever a fault begins or ends.
+        // a fault that delays messages, and otherwise until the last such fault ended.
         cluster.Watch.LifeWatch.LatePingsUntil = TimeSpan.Zero;
         Faults.Changed = (harm, _, _) =>
         {
@@ -159,8 +160,8 @@ internal sealed class ViewSearch : PlanSearch
     }
 
     // Returns why the rules demand a change of this view, as a phrase for the failure message; null if the view may stay. It assumes that
-    // the faults have ended, so that exactly the pinging servers are alive. It uses Lives.IsAcknowledged, which means that the
-    // acknowledgement has certainly arrived. Watch.IsAcknowledged only means that it was sent, which is too little to demand a change.
+    // the faults have ended, so that exactly the pinging servers are alive. LifeWatch.IsAcknowledged means that the acknowledgement has
+    // certainly arrived. Watch.IsAcknowledged only means that it was sent, which is too little to demand a change.
     private string? WhyChangeIsDue(View view)
     {
         var alive = _servers.Where(server => server.IsPinging).ToList();
@@ -170,8 +171,8 @@ internal sealed class ViewSearch : PlanSearch
             return "a server pings";
         if (primary is null)
         {
-            // A view service may delay the promotion until the backup, too, has pinged with the view's number. Frozen is the highest number
-            // that a frozen server sends.
+            // A view service may delay the promotion until the backup, too, has pinged with the view's number. FrozenViewNumber is the
+            // highest number that a frozen server sends.
             bool isBackupReady = backup is not null && (backup.IsAcknowledging || backup.FrozenViewNumber >= view.Number);
             return isBackupReady && _cluster.Watch.LifeWatch.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
         }
