@@ -5,11 +5,12 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
 /// and all servers apply the same command at an index, also across restarts. So if a committed command is lost, the trial fails as soon as
-/// a new command is applied at its index.</para>
+/// a new command is applied at its index. If the submission implements <c>IRaftProbe</c>, a failure report also shows which invariant of
+/// the paper's figure 3 broke first.</para>
 /// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
 /// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassUntilAsync</c> just gives up.
-/// <c>ProposeToLeadersAsync</c> gives a number of commands to each server that believes it leads, and doesn't wait for their commit.
-/// <c>Announce</c> names the current phase for failure reports.</para>
+/// <c>ProposeToLeadersAsync</c> gives a number of commands to each server that believes it leads, and doesn't wait for their
+/// commit.</para>
 /// <para>Numbers such as 5.3 are sections of the Raft paper. If you change a scenario's steps, old seeds give other runs, so set its
 /// <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
@@ -175,10 +176,9 @@ public sealed class CrashScenarios
         cluster.EndFaults();
         await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
-        await Demand.PersistenceAsync(cluster); // Restarts all servers, and requires agreement again.
+        await Demand.PersistenceAsync(cluster);
     }
 
-    // The first twelve rounds alternate between the two random modes, and the remaining rounds aim at the second save.
     private static Crash CrashModeOf(int round)
     {
         if (round >= 12)

@@ -8,16 +8,15 @@ namespace Labs.RaftLab.Tests;
 /// would elect a second leader, and let time pass. Their short waits suit the README's suggested timings: a heartbeat every 100 ms, and
 /// election timeouts of 300 to 600 ms. A wrong wait silently disarms a test, so after a change, check that a faulty server still fails
 /// (instructors: <c>./lab mutants raft</c>). Old seeds then give other runs, so also set <c>ChangedIn</c> to the next release.</para>
-/// <para><c>LeaderAsync</c> waits until the given servers (by default, all; three unless <c>Servers</c> is set) agree on a leader. It and
-/// <c>StepsDownAsync</c> fail the trial at a time limit, whereas <c>PassUntilAsync</c> just gives up, because a correct server may never
-/// reach the staged situation. <c>Demand.FailoverAsync</c> forces a change of leader if there has been none, so that a fixed leader can't
-/// pass. <c>Announce</c> names a phase for failure reports, until the next phase or the end of its <c>using</c>.</para>
+/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader. It and <c>StepsDownAsync</c> fail the trial
+/// at a time limit, whereas <c>PassUntilAsync</c> just gives up, because a correct server may never reach the staged situation.</para>
 /// <para><c>Network.Cut</c>, <c>CutOneWay</c> and <c>Join</c> affect only messages from the first server to the second. <c>Separate</c>
 /// cuts both directions, and <c>Isolate</c> all links of a server. Messages in flight still arrive, normally within <c>Waits.InFlight</c>
 /// (50 ms). <c>ConnectOnly</c> first resets all cuts and delays. <c>EndFaults</c> does too, and also resets clocks and restarts crashed
 /// servers.</para>
 /// <para>Clock speeds decide who times out first. <c>ClockDrift</c> is in parts per million: -900,000 is a tenth of the normal speed.
-/// Timers that are already set ignore a new speed, but a crash discards them. Numbers such as 5.2 are sections of the Raft paper.</para>
+/// Timers that are already set ignore a new speed, but a crash discards them. A scenario has three servers unless it sets <c>Servers</c>.
+/// Numbers such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionFaultScenarios
 {
@@ -67,6 +66,7 @@ public sealed class ElectionFaultScenarios
         }
 
         await cluster.LeaderAsync(Rules.Election);
+        // Force a change of leader if there has been none, so that a fixed leader can't pass.
         await Demand.FailoverAsync(cluster);
     }
 
@@ -245,9 +245,8 @@ public sealed class ElectionFaultScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    // Tests that a vote request alone can depose a leader that can't send. The leader is cut off while that request is in flight, so it
-    // receives the request, but no heartbeat from the winner. The leader may ignore the request (section 6 allows that). It must then step
-    // down once its links work again.
+    // A leader that can't send is cut off while a candidate's vote request is in flight. So it receives that request, but no heartbeat from
+    // the winner. The leader may ignore the request (section 6 allows that). It must then step down once its links work again.
     private static async Task DeposeByVoteRequestAsync(RaftCluster cluster)
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
@@ -339,7 +338,7 @@ public sealed class ElectionFaultScenarios
         victim.Crash();
         cluster.ConnectOnly([victim, outsider]);
         victim.Restart();
-        await cluster.PassAsync(800.Milliseconds()); // Longer than an election timeout on the outsider's slow clock.
+        await cluster.PassAsync(800.Milliseconds()); // Longer than a typical election timeout on the outsider's slow clock.
     }
 
     // Two candidates can't reach each other, so both depend on the same voter. The voter, or sometimes a candidate, crashes up to twice,
@@ -386,6 +385,7 @@ public sealed class ElectionFaultScenarios
 
         // The slow clock keeps the candidate in one election until its requests arrive. It also stretches the longest allowed election
         // timeout from 2 s to 20 s, hence the long wait for that election to begin.
+        // A clock is slowed only while its server is down, because pending timers would otherwise fire early by that clock.
         candidate.ClockDrift = -900_000;
         candidate.Restart();
         var end = cluster.World.Now + 20.Seconds();

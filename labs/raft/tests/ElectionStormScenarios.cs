@@ -6,9 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
 /// and that no server's term goes back while that server stays up.</para>
 /// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>PassUntilAsync</c> just gives up at its time limit. <c>HasNoLeaderAsync</c> fails the trial if, during the
-/// given time, one of the given servers wins a term after <c>afterTerm</c>. <c>Demand.FailoverAsync</c> forces a change of leader if there
-/// has been none, so that a fixed leader can't pass. <c>Announce</c> names the current phase for failure reports.</para>
+/// than the rule allows. <c>PassUntilAsync</c> just gives up at its time limit. <c>Demand.FailoverAsync</c> forces a change of leader if
+/// there has been none, so that a fixed leader can't pass.</para>
 /// <para>The README allows a heartbeat every 50 to 200 ms, and election timeouts from three heartbeat intervals to 2 s. It suggests 100 ms,
 /// and 300 to 600 ms. Numbers such as 5.2 are sections of the Raft paper. If you change a scenario's steps, old seeds give other runs, so
 /// set its <c>ChangedIn</c> to the next release.</para>
@@ -90,8 +89,9 @@ public sealed class ElectionStormScenarios
     // Checks that a lost heartbeat rarely causes an election. It cuts the leader off briefly, again and again, and the leader must keep its
     // term at least Rules.ShortCuts.Limit times. That rule's sentence and the strings here repeat the three constants below.
     // A correct submission can fail with the long cut. If it sends a heartbeat every 50 ms, the cut can lose two of them, and a follower
-    // may time out just as the third is due. So a submission that fails gets a second try with the short cut, which loses at most one
-    // heartbeat at any allowed rate.
+    // may time out just as the third is due. With timeouts in coarse steps, that happens in up to half of the cuts, so no threshold can
+    // tell it from a bug. That is why a submission that fails gets a second try with the short cut, which loses at most one heartbeat at
+    // any allowed rate.
     private static async Task LoseHeartbeatsAsync(RaftCluster cluster)
     {
         const int cuts = 20, longCutMs = 90, shortCutMs = 45;

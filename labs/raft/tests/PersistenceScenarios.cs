@@ -5,16 +5,14 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
 /// and all servers apply the same command at an index, also across restarts. So if a committed command is lost, the trial fails as soon as
-/// a new command is applied at its index.</para>
+/// a new command is applied at its index. If the submission implements <c>IRaftProbe</c>, a failure report also shows which invariant of
+/// the paper's figure 3 broke first.</para>
 /// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and returns its position.
 /// <c>ConvergeAsync</c> first ends all faults, and then does the same. <c>ProposeAsync</c> gives commands to a leader that must accept
 /// them, and returns the position of the last. <c>CommittedAsync</c> waits until the given servers have applied such a position, and
-/// proposes nothing. These waits and <c>LeaderAsync</c> fail the trial if they take too long. Under random faults, a server that saves
-/// nothing could pass by luck, so such scenarios also call <c>Demand.PersistenceAsync</c>, which restarts all servers and requires
-/// agreement.</para>
+/// proposes nothing. These waits and <c>LeaderAsync</c> fail the trial if they take too long.</para>
 /// <para>Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.
-/// <c>Announce</c> names the current phase for failure reports. If you change a scenario's steps, old seeds give other runs, so set its
-/// <c>ChangedIn</c> to the next release.</para>
+/// If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class PersistenceScenarios
 {
@@ -199,6 +197,7 @@ public sealed class PersistenceScenarios
         }
 
         await cluster.ConvergeAsync();
+        // Under random faults, a server that saves nothing could pass by luck. So restart all servers, and require agreement again.
         await Demand.PersistenceAsync(cluster);
     }
 

@@ -7,9 +7,9 @@ namespace Labs.RaftLab.Tests;
 /// A term without commands adds no entries, so a server's current term says nothing about its log.</para>
 /// <para>The cluster checks throughout that all servers apply the same commands. So a round often just ends with <c>AgreeAsync</c>, which
 /// proposes a new command and waits until the given servers (by default, all) apply it. If a committed command was lost, the new command
-/// takes its index, and the trial fails. <c>ProposeAsync</c> only hands commands to a leader (one, or the given number). <c>LeaderAsync</c>
-/// and <c>AgreeAsync</c> fail the trial if they take too long, whereas <c>PassUntilAsync</c> just gives up. <c>ConnectOnly</c> first resets
-/// all earlier cuts and delays. Messages in flight still arrive after a cut.</para>
+/// takes its index, and the trial fails. <c>LeaderAsync</c> and <c>AgreeAsync</c> fail the trial if they take too long, whereas
+/// <c>PassUntilAsync</c> just gives up. <c>ConnectOnly</c> first resets all earlier cuts and delays. Messages in flight still arrive after
+/// a cut.</para>
 /// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. With other
 /// timings, a round may miss its situation and test less. Numbers in parentheses are sections of the Raft paper. If you change a scenario's
 /// steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
@@ -35,7 +35,7 @@ public sealed class QuietTermScenarios
                 "a command reaches only one follower, which later meets two servers that are in a newer term");
             // Only two of the five servers get the command, so it is not committed.
             cluster.ConnectOnly(leader, bestFollower);
-            await cluster.ProposeAsync(leader);
+            await cluster.ProposeAsync(leader); // Doesn't wait for a commit.
             await cluster.PassAsync(150.Milliseconds()); // The leader may send the command only with its next heartbeat.
             // The other three enter a newer term, but their logs don't grow.
             cluster.ConnectOnly(rest);
