@@ -6,14 +6,15 @@ namespace Labs.RaftLab.Tests;
 /// <para>Each server runs a <i>service</i>, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the number of commands
 /// between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no command is skipped,
 /// no service goes back to an older state, and each snapshot holds the state at its index. A server without snapshots would pass those
-/// checks, so the methods of <see cref="Demand"/> force it to create, install or restore one.</para>
+/// checks, so the methods of <see cref="Demand"/> force it to create, install or restore one. With an <see cref="IRaftProbe"/>, a report
+/// also names the broken invariant of figure 3.</para>
 /// <para><c>ProposeAsync</c> fails the trial if the leader refuses, while <c>ProposeToLeadersAsync</c> ignores refusals. Neither waits for
 /// a commit; <c>CommittedAsync</c> does. <c>AgreeAsync</c> proposes new commands until the given servers apply one, and fails the trial on
 /// a timeout. To expose a lost entry, a scenario calls it with only the suspect and one other server connected. <c>EndFaults</c> also
 /// restarts and resumes servers, and <c>ConvergeAsync</c> is <c>EndFaults</c> plus <c>AgreeAsync</c>. <c>PassUntilAsync</c> just gives up
 /// when its time is over.</para>
-/// <para>There are three servers unless the attribute says otherwise. <c>Announce</c> only names a phase for the report. Numbers in
-/// parentheses are sections of the paper. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
+/// <para>There are three servers unless the attribute says otherwise. Numbers in parentheses are sections of the paper. If you change a
+/// scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class SnapshotFaultScenarios
 {

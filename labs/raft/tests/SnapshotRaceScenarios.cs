@@ -8,8 +8,8 @@ namespace Labs.RaftLab.Tests;
 /// service skips a command or goes back to an older state. A server without snapshots would pass those checks, so each scenario ends with a
 /// method of <see cref="Demand"/>, which forces the server to create or install one.</para>
 /// <para><c>ProposeAsync</c> fails the trial if the leader refuses, while <c>ProposeToLeadersAsync</c> ignores refusals. Neither waits for
-/// a commit. <c>AgreeAsync</c> proposes new commands until all servers apply one. <c>Announce</c> only names a phase for the report. If you
-/// change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
+/// a commit. <c>AgreeAsync</c> proposes new commands until all servers apply one. If you change a scenario's steps, set its
+/// <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class SnapshotRaceScenarios
 {

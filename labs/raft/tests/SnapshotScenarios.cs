@@ -7,10 +7,10 @@ namespace Labs.RaftLab.Tests;
 /// <c>SnapshotEvery</c> sets the number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes; by
 /// default, they alternate between no time and 20 ms. The cluster checks throughout that no command is skipped, no service goes back to an
 /// older state, and each snapshot holds the state at its index. A server without snapshots would pass those checks, so the final calls of
-/// <see cref="Demand"/> force it to create, install or restore one, unless it has done so already.</para>
+/// <see cref="Demand"/> force it to create, install or restore one, unless it has done so already. With an <see cref="IRaftProbe"/>, a
+/// report also names the broken invariant of figure 3.</para>
 /// <para><c>ProposeToLeadersAsync</c> proposes commands, ignores refusals, and doesn't wait for a commit. <c>AgreeAsync</c> proposes new
-/// commands until the given servers apply one, and fails the trial on a timeout. <c>Announce</c> names a phase for the report, until the
-/// next call or the end of its <c>using</c> block.</para>
+/// commands until the given servers apply one, and fails the trial on a timeout.</para>
 /// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course. If you change a
 /// scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>

@@ -11,7 +11,7 @@ namespace Labs.RaftLab.Tests;
 /// makes it miss its bug. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
 /// <para><c>LeaderAsync</c> and <c>KeepsLeadingAsync</c> fail the trial unless the given servers find or keep a leader.
 /// <c>PassUntilAsync</c> just gives up after its time. <c>EndFaults</c> repairs all links and clocks, and resumes and restarts all servers.
-/// <c>Announce</c> only names a phase for the report.</para>
+/// </para>
 /// </remarks>
 public sealed class VoteOrderScenarios
 {

@@ -8,7 +8,6 @@ namespace Labs.RaftLab.Tests;
 /// <para>The cluster checks every applied command in the background. Its waits demand progress: <c>LeaderAsync</c> fails the trial unless a
 /// leader is elected in time, and <c>AgreeAsync</c> unless a new command is applied. <c>ConvergeAsync</c> ends all faults, and then calls
 /// <c>AgreeAsync</c>. A <i>service</i> is the tests' state machine on each server, which creates the snapshots.</para>
-/// <para><c>Announce</c> names a phase for the report. With <c>line: 0</c>, the report points to the scenario, not to this file.</para>
 /// </remarks>
 internal static class Demand
 {
@@ -28,6 +27,7 @@ internal static class Demand
             return;
 
         var leader = await cluster.LeaderAsync(Rules.Election);
+        // With line 0, a failure report points to the scenario instead of this file.
         using var story = cluster.World.Announce("the only leader so far is cut off, so another server must be elected", line: 0);
         cluster.Isolate(leader);
         await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));

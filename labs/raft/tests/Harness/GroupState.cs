@@ -24,8 +24,8 @@ internal sealed class GroupState(CommittedLog committedLog)
 
         var role = RoleInProbe(raft);
         var state = ShownState.Of(role ?? InferRole(node, raft.Status), raft.Status.Term);
-        // The probe is missing or incomplete. The marker makes the report suggest writing it, unless the probe has Role and no command has
-        // been proposed yet (Offers counts the proposals): until then, the logs are empty, and the role is enough.
+        // The probe is missing or incomplete. This marker makes the report suggest writing it. But Role alone is enough while no command
+        // has been proposed, because the logs are empty until then.
         if (role is null || committedLog.ProposalCount > 0)
             state.Add(StateValue.MissingProbe(nameof(IRaftProbe)));
         return state;

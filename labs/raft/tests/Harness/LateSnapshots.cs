@@ -79,7 +79,6 @@ internal static class LateSnapshots
         // The link is fast again, so new messages overtake the delayed ones. Without the other follower, each commit needs this one.
         cluster.Isolate(absent);
         cluster.Network.SetLatency(leader.Node, late.Node, TimeSpan.Zero, 1.Milliseconds());
-        // Proposes ten commands, with a random pause of up to 60 ms after each.
         await SlowFollower.ProposeSlowlyAsync(cluster, leader, random, 10);
         if (withRestart)
         {

@@ -27,7 +27,7 @@ public sealed partial class RaftCluster
     /// <param name="spares">The number of other servers that the scenario needs.</param>
     public void BeginWith(int members, int spares = 0)
     {
-        // Labs shrinks a failed trial by rerunning it with fewer servers or faults. A run with too few servers is inconclusive.
+        // A saved trial can be edited, and replayed with fewer servers. A run with too few servers is inconclusive.
         RequireServers(members + spares);
         var watch = _memberWatch = new MemberWatch(Ids(Servers.Take(members)), Servers.Count, _committedLog);
         foreach (var server in Servers)
@@ -71,9 +71,9 @@ public sealed partial class RaftCluster
     public async Task LacksMajorityAsync(Proposal proposal, string reason)
     {
         await PassAsync(Waits.NoCommit);
-        // The check holds if the index is not applied, if another leader's entry has taken it, or if shrinking has left out a fault, so
-        // that the leader may have had a majority after all. Cite makes the report show how the entry was applied, and WithHints picks the
-        // section of FAILURES.md that the report links to.
+        // The check holds if the index is not applied, if another leader's entry has taken it, or if a fault was left out to shrink a
+        // failed trial. The leader may then have had a majority after all. Cite makes the report show how the entry was applied, and
+        // WithHints picks the section of FAILURES.md that the report links to.
         var holds = _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed;
         if (!holds)
             _committedLog[proposal.Index].Cite();

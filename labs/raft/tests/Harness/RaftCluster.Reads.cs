@@ -6,10 +6,9 @@ namespace Labs.RaftLab.Tests;
 /// null if the server can't confirm that it leads. With a <i>lease</i>, a leader relies on its clock instead of asking a majority.
 /// <see cref="ReadWatch"/> checks every index that is returned, so the methods here only set up situations and demand progress.</para>
 /// <para>Three similar methods demand more and more: <see cref="ReadAsync"/> only that an index is correct, <see cref="ReadSoonAsync"/>
-/// also an answer in time, and <see cref="ReadsAsync"/> also that the answer is not null. In a <i>transfer</i>, a leader hands its
-/// leadership to a chosen server.</para>
+/// also an answer in time, and <see cref="ReadsAsync"/> also that the answer is not null.</para>
 /// <para><c>UntilAsync</c> and <c>WithinAsync</c> fail the trial after their rule's time limit, and their strings describe the wait for the
-/// report. <c>PassUntilAsync</c> just gives up. Labs <i>shrinks</i> a failed trial by rerunning it with fewer faults, requests or servers.
+/// report. <c>PassUntilAsync</c> just gives up. Labs <i>shrinks</i> a failed trial by rerunning it with fewer faults or requests.
 /// <c>CreateFailure</c> creates a failure that doesn't count if such a run lacks one of the scenario's faults.</para>
 /// </content>
 public sealed partial class RaftCluster
@@ -159,7 +158,7 @@ public sealed partial class RaftCluster
         throw CreateFailure(Rules.Transfer, $"the leader of term {term} began a transfer to {target}, {outcome}");
     }
 
-    /// <summary>Ends the trial as inconclusive if there are too few servers, which happens only while a failure is shrunk.</summary>
+    /// <summary>Ends the trial as inconclusive if there are too few servers, as in a replay that was edited to have fewer.</summary>
     public void RequireServers(int count)
     {
         if (Servers.Count < count)
