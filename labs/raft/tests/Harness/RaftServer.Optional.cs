@@ -2,7 +2,7 @@ namespace Labs.RaftLab.Tests;
 
 /// <content>
 /// <para>Calls the methods of the lab's optional parts F (leadership transfer) and G (membership changes) on the student's server, and
-/// checks each result. A rule's <c>Check</c> fails the trial unless its condition holds.</para>
+/// checks each result.</para>
 /// <para>All servers of the cluster run, but only the <i>members</i> vote. Cast to <see cref="IRaftMembership"/> only if
 /// <see cref="HasMembers"/> is true, because a student may have done part F without part G.</para>
 /// </content>

@@ -4,8 +4,8 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>The handle lasts for the whole trial, while the student's object is created anew at each restart, and is never exposed to
 /// scenarios. The <i>service</i> is the tests' state machine, to which the server applies its commands.</para>
-/// <para>The checkers keep their notes about a server in the internal properties here, and <see cref="Watch"/> runs them after each
-/// <i>event</i>, an uninterrupted run of the node's code. A node's <i>incarnation</i> is the number of its latest start.</para>
+/// <para>The checkers keep their notes about a server in the internal properties here. An <i>event</i> is an uninterrupted run of the
+/// node's code. A node's <i>incarnation</i> is the number of its latest start.</para>
 /// <para>Every proposal must be registered with <see cref="CommittedLog.Offer"/> before the server sees it. Otherwise, applying the command
 /// would count as applying something that nobody proposed.</para>
 /// </remarks>

@@ -8,14 +8,14 @@ namespace Labs.RaftLab.Tests;
 /// candidate. A server that has voted restarts in that gap.</para>
 /// <para>If that server has forgotten its vote, it votes again and the term gets two leaders, which the cluster's background checks detect.
 /// Nothing here verifies that the race has happened, so a wrong delay silently disarms the test.</para>
-/// <para>A solution may use <i>pre-votes</i>, a trial election that adds one round trip before the real vote. <c>PassAsync</c> lets virtual
-/// time pass, and <c>Announce</c> only names the current phase for a failure report.</para>
+/// <para>A solution may use <i>pre-votes</i>, a trial election that adds one round trip before the real vote.</para>
 /// </remarks>
 internal static class RivalCandidates
 {
     // The delays of the candidates' messages; the voter's replies take under 1 ms. Keep these bounds:
     // - Two round trips (pre-vote and vote) must end long before the shortest allowed election timeout, 150 ms.
-    // - FarDelay must be below twice NearDelay, so that the far request reaches the voter before the winner's first heartbeat.
+    // - The far request must reach the voter before the winner's first heartbeat. With pre-votes, they arrive after twice FarDelay and
+    //   three times NearDelay, so FarDelay must be below 1.5 times NearDelay.
     // - The difference must leave time for the duplicate of the near request, which follows within 5 ms, and for the voter's reply.
     private static readonly TimeSpan NearDelay = 30.Milliseconds();
     private static readonly TimeSpan FarDelay = 40.Milliseconds();

@@ -9,11 +9,9 @@ namespace Labs.RaftLab.Tests;
 /// silently disarms the test.</para>
 /// <para>There are three servers: the leader, the <i>slow</i> follower, and the <i>absent</i> follower, which confirms enough entries for a
 /// snapshot and is then cut off. Replies that are already in flight survive that cut. <c>SetLatency(from, to, least, most)</c> delays one
-/// direction only, so the leader's requests stay fast.</para>
-/// <para>Each server's <i>service</i>, the tests' state machine, makes the snapshots: at each multiple of the index given to
-/// <c>SnapshotEvery</c> (0 for never), taking the time given to <c>SnapshotWithin</c> (null for 0 and 20 ms in turn).
-/// <c>ProposeToLeadersAsync</c> proposes a number of commands, and doesn't wait for commits. <c>AgreeAsync</c> and <c>LeaderAsync</c> fail
-/// the trial unless the given servers apply a new command, or agree on a leader, in time.</para>
+/// direction only, so the leader's requests stay fast. The delays are chosen relative to each other, so change them together.</para>
+/// <para>Each server's <i>service</i>, the tests' state machine, makes the snapshots: at each multiple of the number given to
+/// <c>SnapshotEvery</c> (0 for never), taking the time given to <c>SnapshotWithin</c> (null for 0 and 20 ms in turn).</para>
 /// </remarks>
 internal static class SlowFollower
 {
@@ -28,7 +26,7 @@ internal static class SlowFollower
         // Keep this order: the first wait < the absent follower's delay < the slow follower's delay < the last wait.
         cluster.Network.SetLatency(absent.Node, leader.Node, 200.Milliseconds(), 300.Milliseconds());
         cluster.Network.SetLatency(slow.Node, leader.Node, 500.Milliseconds(), 900.Milliseconds());
-        await cluster.ProposeToLeadersAsync([leader], 8);
+        await cluster.ProposeToLeadersAsync([leader], 8); // Proposes that many commands, and doesn't wait for commits.
         await cluster.PassAsync(random.Between(100.Milliseconds(), 150.Milliseconds()));
         cluster.Isolate(absent);
         await cluster.ProposeToLeadersAsync([leader], random.Next(2, 7));
@@ -61,7 +59,7 @@ internal static class SlowFollower
         var slow = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
         var others = cluster.Except(slow);
         slow.Crash();
-        var missed = await cluster.AgreeAsync(others);
+        var missed = await cluster.AgreeAsync(others); // Fails the trial unless these servers apply a new command in time.
         // Restart the others, so that the next leader doesn't know that this command is committed. Otherwise the slow follower would learn
         // of the commit from the leader, and ignore the snapshot.
         cluster.CrashAll();

@@ -7,7 +7,7 @@ namespace Labs.RaftLab.Tests;
 /// seed produces.</remarks>
 internal static class Storm
 {
-    // Each round injects one fault.
+    // Each round injects or repairs one fault.
     private const int Rounds = 20;
 
     /// <summary>Runs the storm, ends all faults, and waits until no late message can still arrive.</summary>

@@ -10,8 +10,7 @@ namespace Labs.RaftLab.Tests;
 /// at promised positions. While the result of one of its proposals is unknown, for example because the server has crashed, any position is
 /// accepted.</para>
 /// <para>A rule's <c>Check</c> fails the trial unless its condition holds. It formats its message only on failure, so a message may use an
-/// index that is otherwise out of range. <c>Cite</c>, called just before a failure, adds an event to the report as evidence.
-/// <c>Commands.Show</c> and <c>ShowDifference</c> only format a command, the latter so that its difference from another is visible.</para>
+/// index that is otherwise out of range. <c>Cite</c>, called just before a failure, adds an event to the report as evidence.</para>
 /// </remarks>
 internal sealed class CommittedLog
 {

@@ -5,8 +5,8 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>It sees only each server's status after every event, and no votes. So it tests conditions that any real election must meet, such
 /// as a majority having reached the leader's term. These conditions must hold for every correct solution, however it is designed.</para>
-/// <para>An <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1. A rule's <c>Check</c> fails the trial
-/// unless its condition holds. <c>Tell</c> and <c>Cite</c> only add a milestone or an earlier event to the failure report.</para>
+/// <para>An <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1. <c>Tell</c> and <c>Cite</c> only add a
+/// milestone or an earlier event to the failure report.</para>
 /// </remarks>
 internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {

@@ -6,8 +6,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>A change takes effect on a server as soon as it is in that server's log, committed or not, but this class can't see the logs. So
 /// it records every change that may be in some log, and accepts any member set that could result.</para>
 /// <para>A change is encoded as a command text (<c>Commands.EncodeChange</c>), so that <see cref="CommittedLog"/> checks it like any other
-/// proposal: <c>Offer</c> registers it, and then <c>Answer</c> or <c>RecordRefusal</c> checks the server's result. A rule's <c>Check</c>
-/// fails the trial unless its condition holds.</para>
+/// proposal: <c>Offer</c> registers it, and then <c>Answer</c> or <c>RecordRefusal</c> checks the server's result.</para>
 /// </remarks>
 /// <param name="firstMembers">The ids of the initial members, in ascending order like all member lists that this class stores.</param>
 /// <param name="machines">The number of servers, members or not.</param>
