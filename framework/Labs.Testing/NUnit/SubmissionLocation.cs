@@ -73,7 +73,7 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
             [report.IsUnwritten ? LabsCommand("watch", lab.Name) : ReplayCommand(lab, scenario, report.Seed)],
         ModelAdviceFor = scenario => ModelAdvice(lab, scenario),
         ShrinkCommand = LabsCommand("shrink", lab.Name),
-        // Shown if the rerun that collects a report's evidence exceeds its limits.
+        // This advice is shown if the rerun that collects a report's evidence exceeds its limits.
         AdviceForSlowReplay = "for the whole report, use the run command, or raise LABS_TIME_LIMIT",
         // The results of PathFor are relative to Folder. Failed trials and their diagrams are saved under RepositoryRoot.
         Folder = Root,

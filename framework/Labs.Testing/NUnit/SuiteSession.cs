@@ -13,8 +13,8 @@ namespace Labs.Testing;
 /// trial instead.</para>
 /// <para>Unlike the grader, the session runs all trials in its own process, and can't kill a trial that never ends. Such a trial keeps its
 /// memory. If too little memory is left, the remaining scenarios are skipped, instead of being blamed for the shortage.</para>
-/// <para>A lab is divided into lettered <i>parts</i>. A scenario is <i>unwritten</i> if it needs code that the student hasn't written yet.
-/// That is a failure, unless the scenario is optional, which means that it belongs to the lab but gives no points.</para>
+/// <para>A scenario is <i>unwritten</i> if it needs code that the student hasn't written yet. That is a failure, unless the scenario is
+/// optional, which means that it belongs to the lab but gives no points.</para>
 /// <para>Trials must run through <see cref="TrialRunner"/> and be judged by a <see cref="VerdictRule"/>, as in the grader, so that a seed
 /// gives students the same result in both.</para>
 /// </remarks>
@@ -121,7 +121,6 @@ internal sealed class SuiteSession
 
     private void PrintHeading()
     {
-        // A model is a fake that replaces the student's solution of an earlier lab.
         string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
         TestRunOutput.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
         if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
@@ -196,7 +195,7 @@ internal sealed class SuiteSession
         // Shown is the trial picked for the report. IsLeftOut means that the scenario gives no points, and that its code is unwritten.
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
             return SkipOptionalPart(scenario, test);
-        // ProbeFailure reruns the trial while inspecting the servers ("probing"), to find the first wrong state. Add also fails the test.
+        // ProbeFailure reruns the trial while inspecting the servers, to find the first wrong state. Add also fails the test.
         _failures.Add(failed with { Shown = _replay.ProbeFailure(scenario, failed.Shown) }, test);
         return failed.Shown.IsUnwritten() ? TestOutcome.Unwritten : TestOutcome.Failed;
     }
@@ -207,7 +206,7 @@ internal sealed class SuiteSession
         var watch = Stopwatch.StartNew();
         var options = new TrialOptions
         {
-            // Probing is slow, so this probes only trial 0.
+            // Probing (inspecting the servers' state during the trial) is slow, so this probes only trial 0.
             Probing = ProbeRule.OfTrial(trialIndex, probesLater: true),
             // A stress test polls this, and stops early once half of the time or of the heap is used.
             IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull(),

@@ -32,7 +32,8 @@ internal static class TestHeap
 
     /// <summary>Runs a trial, and fails it if the heap overflows meanwhile, even if the submission catches the exception.</summary>
     /// <remarks>An overflow on any thread counts, so a trial can fail here because a parallel trial has taken the memory.
-    /// <see cref="TrialBatch"/> therefore discards such a result, and reruns the trial alone.</remarks>
+    /// <see cref="TrialBatch"/> therefore discards such a result. It reruns the trial alone, unless an endless trial may still hold the
+    /// memory.</remarks>
     public static TrialResult Guard(ulong seed, Func<TrialResult> run)
     {
         int overflowsBefore = Volatile.Read(ref _overflowCount);

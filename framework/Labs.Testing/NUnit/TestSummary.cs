@@ -61,7 +61,6 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
     {
         yield return Sentence($"Start here: {first.Title} (part {first.Part})");
         yield return Detail(first.Headline);
-        // If the failure has a stack trace, name the innermost line of the student's code.
         if (CodePlace.In(first.Details) is { } code)
             yield return Detail($"{place.PathFor(code.File)}:{code.Line}");
         if (first.IsUnwritten)

@@ -36,7 +36,6 @@ internal static class TestTree
 
     private static void ArrangeLabTests(TestAssembly root, TestedSuite tested)
     {
-        // Weaving instruments the code, which is needless here because no trial runs.
         var suite = tested.Load(weave: false);
         // Add the generated scenarios (IsDeclared) first, so that they are ordered along with the methods. They form a "ladder" from no
         // faults to all faults.

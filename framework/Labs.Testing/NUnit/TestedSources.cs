@@ -34,7 +34,7 @@ internal sealed record TestedSources(string SourceHash, string LabHash, IReadOnl
     /// <summary>Whether two runs have tested the same code with the same scenarios.</summary>
     public bool AreSameAs(TestedSources other) => SourceHash.Length > 0 && SourceHash == other.SourceHash && LabHash == other.LabHash;
 
-    // FilesIn includes subfolders, except bin and obj. It sorts the paths, so the hash doesn't depend on the file system's order.
+    // FilesIn sorts the paths, so the hash doesn't depend on the file system's order.
     private static IEnumerable<string> CodeIn(string folder) => MyTests.FilesIn(folder, ".cs").Select(file => Path.Combine(folder, file));
 
     private static string Hash(IEnumerable<string> texts) =>

@@ -18,8 +18,8 @@ namespace Labs.Testing;
 /// more requests. It affects only the wording of a failure.</param>
 internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut, bool followsLateRequests)
 {
-    // The unit is protocol.Timeout, the time after which a typical solution gives up on another node. Goals must hold for several timeouts,
-    // which gives the solution's own timers a chance to break them.
+    // Both refer to protocol.Timeout, the time after which a typical solution gives up on another node. Goals must hold for several
+    // timeouts, which gives the solution's own timers a chance to break them.
     private const int PollsPerTimeout = 5;
     private const int StableTimeouts = 10;
 
@@ -105,8 +105,8 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
         }
 
         // The goal holds at all servers. If it has just become true, record how much of the limit that took, so the lab's author can see
-        // how tight the limit is. A stress test has extra time, so its figure would mislead. ApplyIn returns Rule.Limit, and also reports
-        // the limit to Labs' own tests, which compare all applied limits with a stored list.
+        // how tight the limit is. A stress test has extra time, so its figure would mislead. ApplyIn returns Rule.Limit, and reports it to
+        // Labs' own tests.
         if (_unmet.Contains(goal) && !protocol.HasGracePeriod)
             _world.NoteMargin(goal.Rule.Id, Elapsed, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);

@@ -8,7 +8,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A trial's random choices are recorded as a list of <i>steps</i>, its <i>plan</i>, which can be replayed with steps removed or
 /// edited. <see cref="Draw"/> chooses this ending's steps, but they only store what to do. <see cref="RunAsync"/> does it once the plan is
-/// over. So in any plan, the cut hits servers that have recovered from all other faults. Each kind of request below is optional.</para>
+/// over. So in any plan, the cut hits servers that have recovered from all other faults. The ending has these phases, in which all requests
+/// are optional:</para>
 /// <list type="number">
 /// <item>A server gets a request just before the cut, so that the cut interrupts its work.</item>
 /// <item>The cut begins, servers get requests, and the properties are checked.</item>
@@ -44,8 +45,7 @@ internal sealed class PartitionEnding : Moves
         var run = context.Search.Run;
         int earlierStepKinds = run.Forms.Count;
         var servers = StepWord.ListOf(StepWord.OneOf(Servers));
-        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses the value of
-        // one {}. Passive labels a step that calls no node.
+        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses one {}.
         _planCut = context.Search.Steps.Passive.Define(
             "at the end, a lasting cut separates {} from {}",
             servers,
@@ -122,7 +122,6 @@ internal sealed class PartitionEnding : Moves
     private Reachability Cut()
     {
         var search = Context.Search;
-        // Tell adds a line to the failure report.
         search.World.Tell(_requestsBefore.Any ? "the lasting cut begins" : "the servers have settled, and the lasting cut begins");
         // Faults.Separate is a step too, but the plan is over, so it must not be recorded.
         search.Run.RunUnrecorded(() => _plannedCuts.ForEach(cut => cut()));

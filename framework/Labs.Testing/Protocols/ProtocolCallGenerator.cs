@@ -50,8 +50,7 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
         _arguments = new ArgumentGenerator(dice, protocol.Timeout, keys => keys is null ? Texts.NextValue() : Texts.NextKey(isWrite: true));
         var server = StepWord.OneOf(Clients);
         _steps = DefineSteps(prefix: "", schedule: ask => ask());
-        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses the value of
-        // one {}. Passive labels a step that calls no node.
+        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses one {}.
         Await = search.Steps.Passive.Define("wait until {} can take a request, at most {}", server, StepWord.Time, (one, time) =>
             search.Time.WaitUntil(time, () => IsReady(one)));
     }
@@ -123,7 +122,7 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
         // No reply says when the servers have finished reacting to a request. So if the caller wants to see the effect, sometimes wait for
         // a random time. If the protocol has no requests, always wait, because only timers make the servers work.
         bool waits = _protocol.Requests.Count == 0 || (within > TimeSpan.Zero && _dice.Chance(50));
-        // Timeout is the time after which a typical solution gives up on another node. Four timeouts are enough for a typical failover.
+        // Timeout is the time after which a typical solution gives up on another node.
         var longestWait = within > _protocol.Timeout ? 4 * _protocol.Timeout : _protocol.Timeout;
         // Point is set while another step is interrupted, such as just before a message arrives. Don't wait in the middle of that step.
         if (waits && _search.Run.Point is null)
@@ -179,7 +178,6 @@ internal sealed class ProtocolCallGenerator : ICallGenerator
             inputs[index] = NextNumber();
         // This log only measures which combinations of faults and requests the trial has covered.
         _search.Faults.FaultLog?.Add(FaultLogEntry.OfCall(server.Node, _search.World.Now, inputs));
-        // Join combines the inputs into the request's single value.
         _operate(caller, () => _protocol.MakeRequestAsync(server, request, request.Join(inputs)));
     }
 
