@@ -6,9 +6,9 @@ namespace Labs.Testing;
 /// server's type, and generates the lab's scenarios and rules from it.</summary>
 /// <remarks>
 /// <para>A <i>protocol</i> is a lab with servers but no clients, such as broadcast. Its author declares <i>requests</i> (calls from the
-/// tests to a server), the faults, and the <i>properties</i> that the servers' events must have. Each generated scenario is a
-/// <i>search</i>: it takes random steps, and records them as a <i>plan</i> that can be replayed and edited. A <i>rule</i> is a requirement
-/// that the lab's README states.</para>
+/// tests to a server), the faults, and the <i>properties</i> that the servers' events must have. Each generated scenario takes random
+/// steps, and records them as a <i>plan</i> that can be replayed and edited. A <i>rule</i> is a requirement that the lab's README
+/// states.</para>
 /// <para>The author's constructor fills a new instance for each use. One instance is asked to <see cref="Describe"/> the lab. Each trial
 /// then has its own, which also holds that trial's servers, recorded events and unfinished requests.</para>
 /// <para>The base class has the settings, such as <c>GroupSizes</c> and <c>Faults</c>. Its <c>Require</c> rejects a mistaken declaration,
@@ -64,7 +64,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public IReadOnlyList<Goal> Goals =>
         FaultModelRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
-    /// <summary>Whether the trial has grown into a stress test, which adds a grace period to all time limits.</summary>
+    /// <summary>Whether the steps of a stress test have added a grace period to the time limits.</summary>
     public bool HasGracePeriod => Cluster.Grace > TimeSpan.Zero;
 
     protected override int ServersMax => 50;
@@ -72,7 +72,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     public int StopsMaxFor(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;
 
     /// <summary>Creates another handle for each server.</summary>
-    /// <remarks>A search allows one request at a time per handle, so concurrent requests at a server need several handles.</remarks>
+    /// <remarks>A generated scenario allows one request at a time per handle, so concurrent requests at a server need several
+    /// handles.</remarks>
     public NodeHandle[] NewHandles() => HandlesOf(Servers);
 
     /// <summary>Declares a kind of request, and returns its log. <see cref="ProtocolRequest"/> explains the parameters.</summary>

@@ -17,6 +17,6 @@ public sealed class ProtocolEvent<T> : ProtocolEvent
 
     internal override string Content => ContentText.Of(Value);
 
-    // Returns a text such as "reports deliver(7)". A long value is shortened, keeping the place where it differs from the other event's.
+    // Returns a text such as "reports deliver(7)".
     internal override string TextBeside(ProtocolEvent? other) => _log.Describe(Shortening.KeepingDifference(Content, other?.Content));
 }

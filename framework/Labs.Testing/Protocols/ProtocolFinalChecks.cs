@@ -17,10 +17,11 @@ namespace Labs.Testing;
 /// affects only the wording of a failure.</param>
 internal sealed class ProtocolFinalChecks(ProtocolDeclaration protocol, Reachability? cut = null, bool followsLateRequests = false)
 {
-    // How long the budgets are measured, in multiples of the protocol's timeout (500 ms by default).
+    // How long the budgets are measured, in multiples of the protocol's timeout.
     private const int MeasuredTimeouts = 20;
 
-    // How much longer a budget of zero is measured, in the same unit. A heartbeat with a longer period than both together can go unnoticed.
+    // How much longer a trial without faults measures a budget of zero, in the same unit. A heartbeat with a longer period than both
+    // together can go unnoticed.
     private const int SilentTimeouts = 240;
 
     private readonly World _world = protocol.Cluster.World;

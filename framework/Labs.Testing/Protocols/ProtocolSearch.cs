@@ -44,7 +44,7 @@ internal sealed class ProtocolSearch : PlanSearch
         : base(protocol.Cluster)
     {
         _protocol = protocol;
-        // Parts bundles the base class's helpers. This call makes Faults allow the faults that both the lab and the scenario allow.
+        // Allow only the faults that both the lab and the scenario allow.
         protocol.ConfigureSearch(Parts, profile);
         protocol.Properties.Faults = Faults;
         Faults.StopsMax = protocol.StopsMaxFor(protocol.Size);
@@ -63,7 +63,7 @@ internal sealed class ProtocolSearch : PlanSearch
         Endings.HealthyAgain(
             Faults.Allowed == Harm.None ? 100 : GeneratorTuning.HealthyAgainPercent, () => _finalChecks!.StayHealthyAsync());
         Scale.RepetitionsMax = RepetitionsMax;
-        // This defines the steps of a stress test, and must come last in the constructor.
+        // This defines the steps of a stress test, if the scenario needs them.
         _planGenerator.AllowLargeSteps();
     }
 

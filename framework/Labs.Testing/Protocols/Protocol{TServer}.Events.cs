@@ -55,8 +55,8 @@ public abstract partial class Protocol<TServer>
     /// <param name="read">Reads the value from the student's server. It must have no side effects.</param>
     /// <returns>A log with an event for the first value after each start of a server, and for each change.</returns>
     protected EventLog<T> View<T>(string name, Func<TServer, T> read) =>
-        // CallSubmission casts the server and calls the lambda. If the lambda throws, it helps to tell whether the lab or the student's
-        // code is at fault. Its first two arguments name the lambda in that message.
+        // CallSubmission casts the server and calls the lambda. Its first two arguments name the lambda if a rerun investigates an
+        // exception.
         _declared.Recorder.AddView(name, server => CallSubmission("view", name, server, read));
 
     private static (T1 First, T2 Second) Pair<T1, T2>(object?[] inputs) => ((T1)inputs[0]!, (T2)inputs[1]!);

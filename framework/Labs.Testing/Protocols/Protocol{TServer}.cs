@@ -65,7 +65,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <summary>How many requests may be unfinished at one server at the same time. The default is 1.</summary>
     protected int RequestsAtOnce { get => _declared.RequestsAtOnce; init => _declared.RequestsAtOnce = value; }
 
-    /// <summary>The parts of the assignment to which the generated scenarios belong, by their faults. The default is A, B and C.</summary>
+    /// <summary>The parts of the lab to which the generated scenarios belong, by their faults. The default is A, B and C.</summary>
     protected (string WithoutFaults, string OneFault, string AllFaults) Parts { get => _declared.Parts; init => _declared.Parts = value; }
 
     ProtocolDeclaration IDeclaredProtocol.Declaration => _declared;

@@ -10,8 +10,7 @@ namespace Labs.Testing;
 internal sealed record Advice(Scenario Scenario, ulong Seed, Violation Finding, bool IsOfProbe)
 {
     /// <summary>Returns the first wrong state that a probe showed in a passed trial, worded for a report; otherwise null.</summary>
-    /// <remarks>The run keeps that state in its <c>Explanation</c>. In a failed trial, the state is instead part of the failure's
-    /// reason.</remarks>
+    /// <remarks>In a failed trial, the wrong state is instead part of the failure's reason.</remarks>
     public static Violation? FindWrongState(TrialResult trial) =>
         trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonPhrasing.Reword(state.Violation, trial) : null;
 

@@ -6,8 +6,8 @@ namespace Labs.Testing;
 /// keys share one report, one picture and one annotation.</summary>
 /// <remarks>Many different bugs can break one rule, so the wording of the reason must match too. But a thrown exception with a known line
 /// is identified by that line alone, whoever called it.</remarks>
-/// <param name="Rule">The kind of failure, and the section of the lab's README that the reason links to. If the reason has no link, its
-/// wording stands in for the section.</param>
+/// <param name="Rule">The kind of failure, and the section of the lab's pages (usually of <c>FAILURES.md</c>) that the reason links to. If
+/// the reason has no link, its wording stands in for the section.</param>
 /// <param name="Words">The kind of failure, and the reason without its names and numbers.</param>
 /// <param name="Code">The file name and line that threw or looped; empty if there is none.</param>
 internal sealed record BugKey(FailureSignature Rule, FailureSignature Words, string Code)
@@ -25,7 +25,7 @@ internal sealed record BugKey(FailureSignature Rule, FailureSignature Words, str
         }
 
         // The Cause, if any, is an earlier wrong state inside a server. It identifies the bug, whichever check failed later. The copy has
-        // no link to the README, because FailureSignature.Of prefers a link to the wording.
+        // no link, because FailureSignature.Of prefers a link to the wording.
         var words = new Violation((violation.Cause ?? violation).Text);
         return new BugKey(FailureSignature.Of(kind, violation), FailureSignature.Of(kind, words), line);
     }

@@ -8,8 +8,8 @@ namespace Labs.Testing;
 /// <remarks>For example, shrinking, which looks for a shorter run with the same failure, compares signatures. The reasons "term 3 has
 /// leaders 0 and 2" and "term 7 has leaders 1, 2 and 4" both become "term # has leaders #".</remarks>
 /// <param name="Kind">The kind of failure as a word, such as <c>safety</c>.</param>
-/// <param name="Rule">The section of the lab's README that the reason links to. Without a link, it is the reason with <c>#</c> in place of
-/// its names and numbers.</param>
+/// <param name="Rule">The section of the lab's pages (usually of <c>FAILURES.md</c>) that the reason links to. Without a link, it is the
+/// reason with <c>#</c> in place of its names and numbers.</param>
 internal sealed partial record FailureSignature(string Kind, string Rule)
 {
     public static FailureSignature Of(Failure failure) => Of(FailureReport.KindName(failure.Kind), failure.Violation);

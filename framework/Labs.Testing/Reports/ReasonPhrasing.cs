@@ -18,7 +18,7 @@ internal static class ReasonPhrasing
         // "server 0" is unambiguous only if the run has a single group of servers.
         string? group = trial.ServerGroup
             ?? NodeNames.FindOnlyServerGroup(trial.Run.Trace.Where(TracedEvents.IsAtNode).Select(e => e.Node));
-        // PhraseFormatter changes the notation, and Plain removes line breaks and control characters.
+        // PhraseFormatter changes the notation, and Plain escapes line breaks and control characters.
         var worded = PhraseFormatter.Reword(found, group).WithTexts(TraceText.Plain);
         return worded with { Text = WithUnwrittenLabel(worded) };
     }
