@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// <para>The diagnosis has already chosen the facts from the run's trace. The <i>lead</i>, the fact that it considers the likely cause, is
 /// marked with <c>&gt;</c>. Below a row come the fact's details, its source location, the quoted code, and the code's callers.</para>
 /// <para>To keep the report short, a location is normally printed only the first time it occurs, and the code itself is quoted only for the
-/// most important facts. Long lines are wrapped later.</para>
+/// most important facts.</para>
 /// </remarks>
 /// <param name="code">Formats source locations, and fetches the code at them.</param>
 internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)

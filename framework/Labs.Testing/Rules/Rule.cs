@@ -132,9 +132,9 @@ public record Rule
     public FailureException Broken(string seen) => new(Kind, Describe(seen));
 
     /// <summary>Ends the run with a failure that no fault excuses, such as a wrong answer to a client.</summary>
-    /// <remarks>Shrinking simplifies a failed trial by rerunning it with some faults left out. If <see cref="Check(bool, string)"/> fails
-    /// in such a rerun, the run is only inconclusive, because the check may have relied on the missing faults. Use this method for a
-    /// failure that proves a bug whichever faults have happened.</remarks>
+    /// <remarks>Shrinking simplifies a failed trial by rerunning it with some faults left out. If a <see cref="Check(bool, string)"/> in
+    /// the scenario's own body fails in such a rerun, the run is only inconclusive, because the check may have relied on the missing
+    /// faults. Use this method for a failure that proves a bug whichever faults have happened.</remarks>
     /// <param name="seen">What was seen.</param>
     /// <param name="details">More information, in lines.</param>
     /// <returns>The exception to throw, which also ends the scenario.</returns>

@@ -155,7 +155,6 @@ internal sealed class ClientMoves<TClient>(
             _faults.Recover(node);
     }
 
-    // Begins a random operation, and waits at most `within` for its answer. Does nothing if the client is null or not ready.
     private void Draw(TClient? client, bool? isWrite = null, TimeSpan within = default) => operations.Draw(client, isWrite, within);
 
     private void DrawDelayOnSlowLink(SearchMessage message)

@@ -27,8 +27,8 @@ internal sealed class ClockTies
         // already read the clock. Scenario.RunAsync has usually done it even earlier, but only if it knows that the scenario is a search.
         EqualClocks.Prepare(search.World);
         int earlierStepKindCount = search.Run.Forms.Count;
-        // Define returns an action that records the step in the plan and runs it. Passive steps are those that call no node. The first step
-        // does nothing: it is only the marker that Prepare looks for.
+        // Define returns an action that records the step in the plan and runs it. The first step does nothing: it is only the marker that
+        // Prepare looks for.
         _equalClocksStep = search.Steps.Passive.Define(EqualClocks.Step, static () => { });
         _tieOperationsStep = search.Steps.Passive.Define(
             "operations that follow each other begin at the same instant", () => _doOperationsTie = true);

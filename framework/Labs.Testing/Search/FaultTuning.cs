@@ -35,9 +35,9 @@ internal static class FaultTuning
     public const int CutFromOneNode = 50;
     public const int CutOfOwnMessages = 50;
 
-    // An ambush holds the messages from A to B, and delivers them right after B's next request from a third node. This finds state that
-    // changes during an await. AmbushAfterHold is the chance that delaying a message starts an ambush on its link. AmbushedMax is the
-    // number of messages after which an ambush gives up.
+    // An ambush holds the messages from A to B, and delivers them right after the next request that a third node sends to B. This finds
+    // state that changes during an await. AmbushAfterHold is the chance that delaying a message starts an ambush on its link. AmbushedMax
+    // is the number of messages after which an ambush gives up.
     public const int AmbushAfterHold = 25;
     public const int AmbushedMax = 12;
 
