@@ -17,7 +17,7 @@ namespace Labs.Testing;
 /// </remarks>
 public sealed class RandomFaults
 {
-    // A kind of point with this weight gets faults at exactly the rate PerMille. The rate is proportional to the weight.
+    // The basic rate of faults at a kind of point is proportional to its weight. With this weight, the rate is PerMille.
     private const int NeutralWeight = 2;
     private const int PerMillePerPercent = 10;
 
@@ -83,7 +83,6 @@ public sealed class RandomFaults
     public void DrawStyle()
     {
         Harm[] allowed = [.. Kinds.Where(harm => _faults.Allowed.HasFlag(harm))];
-        // SomeOf returns a random subset that is never empty.
         Harms = allowed.Length == 0 ? [] : _dice.SomeOf(allowed);
         _lengths = _dice.SomeOf(
             Length.Moment, Length.Short, Length.Timeout, Length.Long, Length.UntilPoint, Length.UntilPoint, Length.Forever);

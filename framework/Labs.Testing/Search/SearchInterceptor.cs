@@ -33,7 +33,7 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     /// point.</summary>
     public Func<SearchMessage, bool> TryAdmit { get; set; } = _ => true;
 
-    /// <summary>Whether no message counts as idle. Set it if the nodes' clocks are stopped, because steps then cause all
+    /// <summary>Whether no message counts as idle. For example, it is set if the nodes' clocks are stopped, because steps then cause all
     /// messages.</summary>
     public bool IsEveryMessageNew { get; set; }
 

@@ -67,7 +67,7 @@ public sealed class SearchTime
     /// expensive to simulate.</summary>
     internal bool IsHurried { get; set; }
 
-    // _run.Point is null except at a point. After an effect, the node's code is still on the stack, so no other event may run.
+    // At the point after an effect, the node's code is still on the stack, so no other event may run.
     private bool IsAfterEffect => _run.Point is { Message: null };
 
     /// <summary>Lets time pass. This is the step <c>wait TIME</c>.</summary>

@@ -144,7 +144,7 @@ public sealed class VersionedSteps<TReply, TResult>
     private Task GetAsync(VersionedClient<TReply, TResult> client, string key) => _clerkChecker.RunAndCheckAsync(client, async () =>
     {
         await client.GetAsync(key);
-        // Only a put has a status to report. The history has already recorded what the get returned.
+        // The checker needs only a put's status. The history has already recorded what the get returned.
         return OperationResult.Ok;
     });
 

@@ -62,7 +62,7 @@ public sealed class SearchEndings
     /// <param name="check">Demands that what was committed is applied everywhere, that what was begun is completed, and that what may be
     /// forgotten is freed. It must not begin an operation.</param>
     public void Quiet(int percent, Func<Task> check) =>
-        // Define returns the step: a delegate that records the text in the plan, and runs the action. Passive labels it as calling no node.
+        // Define returns the step: a delegate that records the text in the plan, and runs the action.
         _earlyEndings.Add((percent, _search.Steps.Passive.Define(
             "at the end, no new operation begins", () => _checkBeforeUsualEnd = check)));
 
@@ -176,8 +176,8 @@ public sealed class SearchEndings
             _search.Faults.Jump(node, -SecondsBack);
     }
 
-    // Some failed checks cost no points (CountsAsFailure is false), such as those of advisory rules. KeepIfAdvice saves such a failure as a
-    // warning for the report. The trial must then still go on to its usual end, which has the final reads.
+    // Some failed checks cost no points (CountsAsFailure is false), such as those of advisory rules. If the rule is advisory, KeepIfAdvice
+    // saves the failure as a warning for the report. The trial must then still go on to its usual end, which has the final reads.
     private async Task RunWithChecksAsync(Action repair, Func<Task> finish)
     {
         var kernel = _search.World.Kernel;
