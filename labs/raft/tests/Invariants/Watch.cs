@@ -32,8 +32,8 @@ internal sealed class Watch
         // first, so the check of the inner result has waited until now.
         _committedLog.CheckDeferredAnswer();
         var status = server.Status;
-        // The entries from Dated to Count were first applied in this event. They were committed no later than in the server's current term,
-        // so Date records that all leaders of later terms must have them. The status is null if the server has crashed during the event.
+        // The entries that have no stamp yet were first applied in this event. They were committed no later than in the server's current
+        // term, so all leaders of later terms must have them. The status is null if the server has crashed during the event.
         if (_committedLog.StampedCount < _committedLog.Count)
             _committedLog.StampCommitTerm(status?.Term);
         if (status is not null)

@@ -7,10 +7,8 @@ namespace Labs.RaftLab.Tests;
 /// reads arrange this worst case, and then ask the old leader for a read. Numbers such as 6.2 are sections of Ongaro's dissertation, which
 /// describes leases in 6.4.1.</para>
 /// <para>Most assertions are implicit. A read returns a log index, and <see cref="ReadWatch"/> fails the trial if that index misses an
-/// earlier commit. <c>BeginRead</c> starts a read without waiting, whereas <c>ReadsAsync</c> requires an index in time.
-/// <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old leader.
-/// <c>ResumeReadsAsync</c> ends all faults, commits a command, and requires that reads work. Waits fail the trial on a timeout, except for
-/// <c>OvertakeAsync</c> and <c>PassUntilAsync</c>.</para>
+/// earlier commit. <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old
+/// leader. <c>ResumeReadsAsync</c> ends all faults, commits a command, and requires that reads work.</para>
 /// <para><c>UseLeases</c> must come before a scenario's first wait, because the servers are told of it when they boot.</para>
 /// </remarks>
 public sealed class LeaseScenarios
@@ -138,7 +136,7 @@ public sealed class LeaseScenarios
         others[3].Crash();
         cluster.Separate(leader, others[1]);
         cluster.Separate(leader, others[2]);
-        // Wait until any server has led in a later term. The two texts describe this wait in a failure report.
+        // Wait until any server has led in a later term.
         await cluster.UntilAsync(
             Rules.LeaseElection,
             "a leader that can reach a majority",
@@ -188,7 +186,7 @@ public sealed class LeaseScenarios
 
     /// <summary>Prepares a round: ends all faults, gives the leader the slowest clock and all others the fastest, and returns that
     /// leader.</summary>
-    /// <remarks>It waits for longer than a heartbeat interval (at most 200 ms), so that the followers' promises are renewed under this
+    /// <remarks>Its wait exceeds the longest allowed heartbeat interval, 200 ms, so that the followers' promises are renewed under this
     /// drift. It ends with a read, which gives the leader a chance to renew its lease. <paramref name="round"/> only seeds the length of
     /// the wait. A solution without part E gets no reads, so that scenarios of part F can use this too.</remarks>
     internal static async Task<RaftServer> SettleAsync(RaftCluster cluster, int round)

@@ -11,7 +11,8 @@ namespace Labs.RaftLab.Tests;
 /// <list type="bullet">
 /// <item><c>MembersAgreeAsync</c>: the members that are up, or those listed, apply a new command. It returns their leader, which is then
 /// ready to accept a change. <c>MembersConvergeAsync</c> does the same after ending all faults, including crashes.</item>
-/// <item><c>AddAsync</c>, <c>RemoveAsync</c>: these members apply the change, which is retried if necessary. Both return the leader.</item>
+/// <item><c>AddAsync</c>, <c>RemoveAsync</c>: the members that are up, or those listed, apply the change, which is retried if necessary.
+/// Both return the leader.</item>
 /// <item><c>AcceptsChangeAsync</c>: a leader accepts the given member set, which need not commit. In contrast, a server's own
 /// <c>ChangeAsync</c> allows a refusal, and then returns null.</item>
 /// </list>
@@ -73,7 +74,7 @@ public sealed class MembershipScenarios
         leader.Restart();
         await cluster.PassAsync(Waits.NoCommit);
         // LastLedTerm is the highest term in which any server has led. Labs shrinks a failed trial by rerunning it with some faults
-        // suppressed, and an election may be legitimate in such a run. WithHints picks the section of FAILURES.md for the report.
+        // suppressed, and an election may be legitimate in such a run.
         Rules.Elected.WithHints("majority-of-the-members").Check(
             cluster.LastLedTerm == term || cluster.World.IsFaultSuppressed,
             $"a leader was elected in term {cluster.LastLedTerm}, but no two members were connected");
@@ -305,7 +306,6 @@ public sealed class MembershipScenarios
         await cluster.PassAsync(2.Seconds());
         cluster.World.Announce("two servers that don't know of their removal are connected again");
         cluster.EndFaults();
-        // Fails the trial if the members' leader or term changes during this time.
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), members);
         cluster.World.Announce("a server that has missed its removal is added again");
         // After all its failed elections, this server can be many terms ahead of the leader.

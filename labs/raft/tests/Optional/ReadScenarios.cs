@@ -9,7 +9,7 @@ namespace Labs.RaftLab.Tests;
 /// <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old leader.
 /// <c>ResumeReadsAsync</c> ends all faults, and requires that all reads return and that a leader returns indexes again.</para>
 /// <para>A leader has no read index until it has committed a command of its own term. <c>AgreeAsync</c> and <c>ResumeReadsAsync</c> both
-/// commit a command, and <c>CommittedAsync</c> requires that the listed servers apply a given proposal in time.</para>
+/// commit such a command.</para>
 /// </remarks>
 public sealed class ReadScenarios
 {

@@ -5,11 +5,11 @@ namespace Labs.RaftLab.Tests;
 /// <para>The leader stops accepting commands, brings the target's log up to date, and sends it <c>TimeoutNow</c>, the order to begin an
 /// election at once. Numbers such as 4.2.3 are sections of Ongaro's dissertation, which describes transfers in 3.10.</para>
 /// <para>Two helpers share a name. <c>server.TransferAsync(id)</c> only makes the request, and returns whether a transfer has begun. It
-/// fails the trial if that answer is wrong, or if the server accepts a command right after beginning.
+/// fails the trial if that answer is wrong, or if the server accepts a command right after it has begun the transfer.
 /// <c>cluster.TransferAsync(leader, target)</c> also requires that the transfer begins, and that the target leads next, in time.</para>
-/// <para><c>CommittedAsync</c> requires that the listed servers apply a given proposal in time. <c>AgreeAsync</c> proposes commands until
-/// all servers have applied one, and <c>ConvergeAsync</c> does the same after ending all faults. A cut, or a new latency, doesn't affect
-/// messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive.</para>
+/// <para><c>AgreeAsync</c> proposes commands until all servers have applied one, and <c>ConvergeAsync</c> does the same after ending all
+/// faults. A cut, or a new latency, doesn't affect messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them
+/// arrive.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {

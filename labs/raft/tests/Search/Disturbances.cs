@@ -10,7 +10,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>All clocks are stopped, and messages are <i>held</i> until a step delivers them. A step lists the servers that it reaches:
 /// <c>Steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only b gets the requests. To
 /// <i>draw</i> a step is to choose it at random and run it at once. A replay runs only the recorded steps, so this class may change servers
-/// and messages only through steps, such as those of <c>Steps</c>, <c>Messages</c> and <c>Time</c>, or the inherited <c>Restart</c>.</para>
+/// and messages only through steps.</para>
 /// <para>Chances are in percent. <c>Odds</c> holds the fixed ones, and <c>Style</c> those that the search picks anew for each round of
 /// turns. The order of the calls to <c>Dice</c> decides which trial a seed produces, so even reordering a condition changes the
 /// trials.</para>
@@ -28,8 +28,8 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
     /// <summary>May inject a fault in the middle of a step: the planned crash just after a node's effect, or a random fault just before a
     /// message arrives.</summary>
-    /// <remarks>The search calls this at each such moment. <c>point.Message</c> is null after an effect, and <c>point.What</c> then names
-    /// the effect. <c>HoldAll</c> and <c>HoldReplies</c> apply to the rest of the current step.</remarks>
+    /// <remarks><c>point.Message</c> is null after an effect, and <c>point.What</c> then names the effect. <c>HoldAll</c> and
+    /// <c>HoldReplies</c> apply to the rest of the current step.</remarks>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
@@ -95,7 +95,6 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         if (!isStalled || !Time.IsWorking(server.Node))
             return;
 
-        // HasCrashes, like HasCommands and HasSnapshots, says what the tested part of the lab allows.
         if (!Steps.HasCrashes || Dice.Chance(Odds.Disturbing.DisturbWhileStalled))
             Disturb(server, Draw(DisturbanceMix.ForStalledServer));
         if (Steps.HasCrashes && (Time.IsWorking(server.Node) || Dice.Chance(Odds.Disturbing.RestartAfterStall)))
@@ -130,8 +129,8 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 Steps.TimeOut(other, Dice.Chance(Odds.Disturbing.CandidateReachesOne) ? [server] : Sides.QuorumPeersOf(other));
                 break;
             case Disturbance.Timeout:
-                // The other server may first begin a few elections, so that the disturbed server's request meets a higher term. Stand
-                // raises a server's term like TimeOut, but holds its vote requests.
+                // The other server may first begin a few elections, so that the disturbed server's request meets a higher term.
+                // BecomeCandidate raises a server's term like TimeOut, but holds its vote requests.
                 for (int left = other.Leads ? 0 : Dice.Between(0, Odds.Disturbing.EarlierElectionsMax); left > 0; left--)
                     Steps.BecomeCandidate(other, Sides.QuorumPeersOf(other));
                 Steps.TimeOut(server, Dice.Chance(Odds.Disturbing.TimeoutReachesNobody) ? [] : [other]);

@@ -42,8 +42,8 @@ internal sealed record Drawing(
     public (int LongTime, int LongCommands, int UnusualCommand) RarePercents { get; set; }
 
     /// <summary>Whether a step may propose long commands, or many at once.</summary>
-    /// <remarks>It may not in a stress test that repeats steps many times, because the time limits of such a trial grow by only enough for
-    /// one short command per repetition. <c>Scale.Drawn</c> says which kind of stress test this trial is, if any.</remarks>
+    /// <remarks>This is false in a stress test that repeats steps many times, because the time limits of such a trial grow by only enough
+    /// for one short command per repetition. <c>Scale.Drawn</c> says which kind of stress test this trial is, if any.</remarks>
     public bool AllowsBulk => Scale.Drawn != Dimensions.Repetitions;
 
     /// <summary>Of the servers that believe that they lead, the one with the highest term; null if there is none.</summary>

@@ -4,10 +4,9 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>While a search injects faults, it checks only safety. It then repairs the faults, and requires that one more command commits. That
 /// alone would hide some damage, such as a follower that catches up only when a new command arrives. So some trials also run one of these
-/// stricter checks. The <c>Quiet</c> and <c>BadLinks</c> checks run before that command, and the <c>Healthy</c> checks after it.</para>
-/// <para>The cluster's waits, except <c>PassAsync</c>, fail the trial if they exceed the time limit of their rule. <c>AgreeAsync</c>
-/// proposes commands until the given servers (by default, all) have applied one. <c>SnapshotEvery(1)</c> makes the servers compact their
-/// logs after each command, and <c>SnapshotEvery(0)</c> stops that. The sentences in <see cref="Rules"/> repeat
+/// stricter checks. The checks of catching up and of bad links run before that command, and the checks of a healthy group after it.</para>
+/// <para><c>AgreeAsync</c> proposes commands until the given servers (by default, all) have applied one. <c>SnapshotEvery(1)</c> makes the
+/// servers compact their logs after each command, and <c>SnapshotEvery(0)</c> stops that. The sentences in <see cref="Rules"/> repeat
 /// <see cref="SlowLink"/> and the extra time for catching up, so change them together.</para>
 /// </remarks>
 internal static class EndChecks
@@ -47,7 +46,7 @@ internal static class EndChecks
     /// <summary>Requires that all servers apply a new command while the links of one server stay slow or lossy, as the caller has set
     /// them.</summary>
     /// <remarks>With <paramref name="hasSnapshots"/>, that server must then also receive a snapshot over these links. The rule is only
-    /// advice, so a timeout here gives a warning and costs no points.</remarks>
+    /// advice, so a timeout here gives only a warning, unless a course demands the rule.</remarks>
     public static async Task CheckBadLinksAsync(RaftCluster cluster, RaftServer server, bool hasSnapshots)
     {
         await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
@@ -95,8 +94,8 @@ internal static class EndChecks
             await ReplaceLeaderAsync(cluster, leader);
     }
 
-    /// <summary>Requires of a group whose members change that a bare majority of them can commit, and that a healthy leader can remove
-    /// itself in time.</summary>
+    /// <summary>For a group whose members change, requires that a bare majority of the members can commit, and that a healthy leader can
+    /// remove itself in time.</summary>
     public static async Task CheckMembersHealthyAsync(RaftCluster cluster)
     {
         if (cluster.Members.Take((cluster.Members.Count - 1) / 2).ToList() is [_, ..] minority)
@@ -120,8 +119,8 @@ internal static class EndChecks
             () => cluster.LastCommitted >= change.Index && !leader.LeadsIn(change.Term));
     }
 
-    // Waits until the followers have applied everything that the leader has applied, or has accepted in its term. Offers is the number of
-    // commands proposed so far, and so bounds the length of the log.
+    // Waits until the followers have applied everything that the leader has applied, or has accepted in its term. The time limit grows with
+    // the number of proposals, which bounds the length of the log.
     private static Task CatchUpAsync(RaftCluster cluster, RaftServer leader) =>
         cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.ProposalCount / 50) + 1) * TimeFor50Entries.Ticks)));
 
@@ -141,7 +140,7 @@ internal static class EndChecks
         // The renewal of a lease may take further requests.
         if (cluster.UsesLeases)
             return;
-        // The rule's limit is per server and second. Check fails the trial if the count exceeds the multiplied limit.
+        // The rule's limit is per server and second.
         Rules.IdleRequests.Times(cluster.Servers.Count * IdleSeconds).Check(
             cluster.World, cluster.Network.Calls - callsBefore, $"requests from {cluster.Servers.Count} idle servers in {IdleSeconds} s");
     }

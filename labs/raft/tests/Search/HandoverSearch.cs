@@ -8,7 +8,7 @@ namespace Labs.RaftLab.Tests;
 /// in <see cref="DrawLeadership"/> what each new leader does.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages <i>reach</i>. The other messages are held, and can be
 /// delivered late. For example, <c>_steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only
-/// b gets the requests. The base class provides these Raft steps, the <c>_cluster</c>, and the list of its servers, <c>_all</c>.</para>
+/// b gets the requests.</para>
 /// <para>A trial runs <see cref="Draw"/> and then <see cref="FinishAsync"/>, while the cluster checks safety after every event. To
 /// <i>draw</i> a step is to choose it at random, record it and run it at once. A <i>move</i> is a method that draws a few steps. A replay
 /// runs only the recorded steps, so a move must not change the servers in any other way, and a step must not use <c>Dice</c>.</para>
@@ -165,8 +165,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// loss.</remarks>
     protected void TryElectStaleServers(IReadOnlyList<RaftServer> missed)
     {
-        // Try at most three candidates, and only those that count these servers as a majority of their members. To catch a solution that
-        // miscounts, sometimes accept a candidate that is one vote short.
+        // Try only candidates that count these servers as a majority of their members. To catch a solution that miscounts, sometimes accept
+        // a candidate that is one vote short.
         var candidates = missed.Where(server =>
             server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(HandoverOdds.MinorityRuns) ? 1 : 0) >= Majority(server));
         foreach (var candidate in Dice.Shuffled(candidates).Take(3))
@@ -195,8 +195,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
     // Elects a new leader, mostly without the votes of the old leaders. These then still believe that they lead, and keep the entries that
-    // only they have. If none of up to four candidates wins, it falls back on the current leader, or else lets each server ask all others
-    // for votes. Returns null if there is still no leader.
+    // only they have. If none of the first few candidates wins, it falls back on the current leader, or else lets each server ask all
+    // others for votes. Returns null if there is still no leader.
     private RaftServer? ElectNextLeader()
     {
         var previousLeader = Leader;

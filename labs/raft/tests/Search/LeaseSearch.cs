@@ -53,7 +53,7 @@ internal sealed class LeaseSearch : PlanSearch
         cluster.DemandCopies(onDisk: true);
 
         // A step is recorded as its sentence, and a StepWord prints and parses the value for each {}. Saved plans contain the sentences, so
-        // don't reword them. Passive marks a step that calls no server.
+        // don't reword them.
         var server = StepWord.OneOf(_all);
         _commitAfterTermStep = Steps.Define(
             "a leader after term {} commits a command, if one is elected within {}",
@@ -177,7 +177,7 @@ internal sealed class LeaseSearch : PlanSearch
         if (isTransfer)
         {
             // Slow down the link from the leader to the target only while the transfer begins, so that the order may arrive after the
-            // leader has given up. Two of three transfers get no delay.
+            // leader has given up.
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
             _slowDownStep(others[0], [leader], delay);
             _transferStep(leader, others[0]);
@@ -231,7 +231,6 @@ internal sealed class LeaseSearch : PlanSearch
 
     private static SimulatedNode[] Nodes(IEnumerable<RaftServer> servers) => [.. servers.Select(server => server.Node)];
 
-    // Lets a random time pass.
     private void Wait(int millisecondsMax) => Time.Wait(Dice.Between(1, millisecondsMax).Milliseconds());
 
     // Waits for a leader of a term later than the given one and, if there is one in time, for it to commit a new command. LastLedTerm is
