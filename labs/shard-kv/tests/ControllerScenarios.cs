@@ -8,11 +8,10 @@ namespace Labs.ShardKvLab.Tests;
 /// old owner. Finally, it stores the new configuration. In a <i>recovery</i>, another controller completes the stored plan.</para>
 /// <para><c>StartAsync(groups, clients)</c> joins the groups, puts all keys at version 1, and returns a controller.
 /// <c>controller.JoinAsync</c> and the like only call the student's code, whereas <c>cluster.JoinAsync</c> and the like also limit the time
-/// and check the new configuration. <c>ChangedAsync</c>, <c>FinishAsync</c> and <c>WithinAsync</c> fail the trial if a task is late, and
-/// their strings name what was awaited. <c>Patience</c> limits each client operation (null: no limit), and <c>PatienceRule</c> sets it
+/// and check the new configuration. <c>Patience</c> limits each client operation (null: no limit), and <c>PatienceRule</c> sets it
 /// from a rule. <c>ConcludeAsync</c> ends all faults, crashes each group's leader, reads all keys, and checks linearizability.</para>
-/// <para><c>Announce</c> names the current phase for failure reports. With <c>using</c>, the phase ends with the block. After you change a
-/// scenario's steps, set its <c>ChangedIn</c> to the next release. "6.5840" names the matching tests of MIT's course.</para>
+/// <para>After you change a scenario's steps, set its <c>ChangedIn</c> to the next release. "6.5840" names the matching tests of MIT's
+/// course.</para>
 /// </remarks>
 public sealed class ControllerScenarios
 {
@@ -366,7 +365,6 @@ public sealed class ControllerScenarios
             cluster.World.Announce($"{leaving} has left and is shut down; the paused controller that began this change resumes");
             leaving.CrashAll();
             old.Node.Resume();
-            // WithHints picks the section of FAILURES.md to which a timeout refers the student.
             await cluster.WithinAsync(
                 Rules.AfterFaults.WithHints("no-change"), "a completed change to return", $"{old}; {leaving} has left", change);
             cluster.World.Announce($"{leaving} restarts, and joins again");

@@ -3,7 +3,8 @@ namespace Labs.RaftLab.Tests;
 /// <summary>The search (randomized test) for part G, which looks for membership changes that split the group into two majorities.</summary>
 /// <remarks>
 /// <para>A leader may only add or remove one server at a time, and only after it has committed the previous change and an entry of its own
-/// term. The cluster's invariants fail the trial if a leader accepts any other change, or if a committed entry is lost.</para>
+/// term. The cluster's invariants can't see every change that is accepted too early, so this search tries to provoke the damage, such as
+/// the loss of a committed entry.</para>
 /// <para>A trial has a few rounds. In each, the base class calls <see cref="DrawStyle"/>, and then elects one leader after another and
 /// passes it to <see cref="DrawLeadership"/>. That method asks for changes, safe or not. A change either stays on a minority, or is
 /// committed by the smallest majority. After the last round, <see cref="FinishAsync"/> ends the faults and demands progress.</para>

@@ -44,7 +44,6 @@ internal abstract class Moves(Drawing drawing)
     /// one.</summary>
     protected void Snapshot(RaftServer server)
     {
-        // The step's second argument is the number of applied commands to leave out.
         if (server.LastApplied > 0)
             Steps.Snapshot(server, Math.Min(server.LastApplied - 1, Dice.Pick(Odds.Disturbing.CommandsAfterSnapshot)));
     }

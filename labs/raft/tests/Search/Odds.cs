@@ -3,9 +3,8 @@ namespace Labs.RaftLab.Tests;
 /// <summary>The tuning of <see cref="RaftSearch"/>, the randomized test of parts A to D: how often it sets up each situation and
 /// fault.</summary>
 /// <remarks>
-/// <para>A single number is a chance in percent that what its name says happens, unless the name has a unit or ends in <c>Max</c>. From an
-/// array, one value is picked at random, so a repeated value is more likely. Arrays hold counts or sizes, except in
-/// <see cref="Style"/>.</para>
+/// <para>A single number is a chance in percent, unless its name has another unit or ends in <c>Max</c>. From an array, one value is picked
+/// at random, so a repeated value is more likely. Arrays hold counts or sizes, except in <see cref="Style"/>.</para>
 /// <para>A trial consists of a few <see cref="Rounds"/>. In most rounds, two sides take <i>turns</i> at leading, and both need one shared
 /// server, the <i>witness</i>, for a majority. All clocks are stopped, and a message is <i>held</i> unless a step lets it <i>reach</i> its
 /// receiver. The lab's parts are A (elections), B (commands, without crashes), C (crashes) and D (snapshots).</para>
@@ -160,7 +159,7 @@ internal static class Odds
         // Extra commands before the actual one: a command that the service proposes from inside Apply, and long commands.
         public const int CommandInsideApply = 5, LongCommandReaches = 50, LongCommandsMax = 4;
 
-        // Moves: the commands or heartbeats in a turn. Retries: how often a server resends its requests to a minority.
+        // MovesPerTurn: the commands or heartbeats in a turn. RetryCounts: how often a server resends its requests to a minority.
         // EarlierCommands: the commands that reach nobody, just before the actual one.
         public static readonly int[] MovesPerTurn = [1, 1, 1, 2, 3];
         public static readonly int[] RetryCounts = [1, 2];
@@ -173,7 +172,8 @@ internal static class Odds
     public static class Disturbing
     {
         // A disturbance, such as an old message or a rival's vote request, is aimed at one server, the victim.
-        // Witness: the victim is the witness, and not a random server. RestartBetweenTwo: it may restart between two disturbances.
+        // AtWitnessPercent: the victim is the witness, and not a random server.
+        // RestartBetweenTwo: the victim may restart between two disturbances.
         // UsualOtherServer: the rival is the server that the round suggests, and not a random one.
         // RaceAtTheReceiver: a disturbance just before a message arrives hits the receiver, and not the sender.
         public const int AtWitnessPercent = 85, RestartBetweenTwo = 50, UsualOtherServer = 80, RaceAtTheReceiver = 60;
@@ -228,12 +228,12 @@ internal static class Odds
     /// next and match indexes, and snapshots that don't fit the log.</summary>
     public static class Lagging
     {
-        // Minority replaces the round's RoundStyle.MinorityPercent. AllTypesAtOnce: the witness is stalled, and gets a request of each
-        // type.
+        // MinorityPercent replaces the value in the round's RoundStyle.
+        // AllTypesAtOnce: the witness is stalled, and gets a request of each type.
         public const int MinorityPercent = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
 
         // After the missed requests, the leader sends a command instead of a heartbeat (Command), or an extra heartbeat to the witness
-        // (Heartbeat). The witness restarts (Restart), or restarts with nothing but a snapshot (Compact).
+        // (HeartbeatPercent). The witness restarts (Restart), or restarts with nothing but a snapshot (CompactPercent).
         public const int Command = 85, HeartbeatPercent = 35, Restart = 25, CompactPercent = 15;
 
         // ChallengeAfterLongLog: the other side gets a turn after the witness has begun to catch up on the long log.
@@ -247,7 +247,7 @@ internal static class Odds
         // in which a server is down for a long time.
         public const int LongSilence = 15, SilenceSecondsMax = 60;
 
-        // Moves: the leader's commands or heartbeats after the witness has got the missed requests of one type.
+        // MovesAfterBacklog: the leader's commands or heartbeats after the witness has got the missed requests of one type.
         public static readonly int[] MovesAfterBacklog = [0, 1, 1, 2];
         public static readonly int[] HeartbeatsAfterLongLog = [1, 2, 4];
         public static readonly int[] MissedCommands = [1, 1, 2, 3];
@@ -263,7 +263,7 @@ internal static class Odds
 
         // AsManyAsWereLost: the successor gets as many commands as the former leader loses, and not just one.
         // FirstRequestsArriveLate: held requests reach the former leader before the successor's heartbeat.
-        // StaysFollower: the former leader doesn't lead again. Compact: it then restarts with nothing but a snapshot.
+        // StaysFollower: the former leader doesn't lead again. CompactPercent: it then restarts with nothing but a snapshot.
         public const int SuccessorProposes = 85, AsManyAsWereLost = 30, SuccessorReachesAll = 50, FirstRequestsArriveLate = 25;
         public const int StaysFollower = 70, StaysFollowerInALargeGroup = 30, CompactPercent = 60;
 

@@ -6,8 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>These elections are <i>open</i>: several candidates ask all servers for votes in the same term, before any server hears of a
 /// winner. This class checks nothing itself. The cluster's invariants notice when a server goes wrong.</para>
 /// <para>All clocks are stopped. Servers act only in <i>steps</i>, whose last argument lists the servers that their messages reach. So
-/// <c>Steps.TimeOut(a, [b])</c> makes a send heartbeats or vote requests, of which only b's arrives. The other messages are held, so this
-/// class can collect the vote requests of all candidates, and then deliver them in any order.</para>
+/// <c>Steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or vote requests, and only b gets them. The other messages are
+/// held, so this class can collect the vote requests of all candidates, and then deliver them in any order.</para>
 /// <para>The numbers in <see cref="Odds"/> are chances in percent, or lists of counts. The order of the calls to <c>Dice</c> decides which
 /// steps a seed generates.</para>
 /// </remarks>
@@ -20,8 +20,8 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     {
         for (int left = Dice.Pick(Odds.OpenElection.Elections); left > 0; left--)
         {
-            // Usually make the logs differ first, so that the voters have to compare them. ElectAnyLeader lets servers run for election
-            // until one leads. It begins with the newest leader or, if there is none, with the Witness, which is just a random server here.
+            // Usually make the logs differ first, so that the voters have to compare them. In this kind of round, Witness is just a random
+            // server.
             var leader = Steps.HasCommands ? turns.ElectAnyLeader(Drawing.Leader ?? Witness) : null;
             if (leader is not null && Dice.Chance(Odds.OpenElection.LogsConflict))
                 LetLogsConflict(leader);
@@ -80,7 +80,7 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     }
 
     // Brings the candidates to the same term, and lets each begin an election. Returns their held vote requests, grouped by candidate.
-    // CatchUp raises a server's term by timeouts that reach nobody. Stand lets only pre-votes through, and holds the real vote requests.
+    // CatchUp raises a server's term by timeouts that reach nobody. BecomeCandidate lets only pre-votes through.
     private List<SearchMessage> StartCandidacies(List<RaftServer> candidates)
     {
         foreach (var leader in candidates.Where(server => server.Leads))

@@ -8,8 +8,7 @@ namespace Labs.RaftLab.Tests;
 /// <see cref="Odds"/>. Afterwards, <see cref="FinishAsync"/> ends all faults and demands progress. This class only sets the search
 /// up.</para>
 /// <para><c>_steps</c> has the usual steps of Raft, such as <c>Elect</c>. <c>Steps.Define</c> adds a kind of step, and returns a delegate
-/// that records the sentence in the plan and runs the action. (<c>Passive</c> labels a step that calls no server.) Saved plans are parsed
-/// by these sentences, so don't reword them.</para>
+/// that records the sentence in the plan and runs the action. Saved plans are parsed by these sentences, so don't reword them.</para>
 /// <para>A replay runs only the recorded steps, and not <see cref="Draw"/>. So anything that affects the final check must be set by a
 /// step.</para>
 /// </remarks>

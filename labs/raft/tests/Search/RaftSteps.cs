@@ -36,7 +36,8 @@ internal sealed class RaftSteps
         ReachedServersWord = StepWord.ListOf(server, "no other server");
         Elect = steps.Define("{} runs for election, and reaches {}", server, ReachedServersWord, DoElect);
         TimeOut = steps.Define("{} times out, and reaches {}", server, ReachedServersWord, DoTimeOut);
-        BecomeCandidate = steps.Define("{} times out, and until its term rises, it reaches {}", server, ReachedServersWord, DoStand);
+        BecomeCandidate = steps.Define(
+            "{} times out, and until its term rises, it reaches {}", server, ReachedServersWord, DoBecomeCandidate);
         Propose = steps.Define("{} is proposed to {}, which reaches {}", StepWord.Text, server, ReachedServersWord, DoPropose);
         ProposeInApply = steps.Define("{} will be proposed inside the next Apply of {}", StepWord.Text, server, DoProposeInApply);
         Snapshot = steps.Define("{} takes a snapshot without the last {} commands", server, StepWord.Number(0, 100), DoSnapshot);
@@ -122,7 +123,7 @@ internal sealed class RaftSteps
 
     // In designs with a pre-vote, a server raises its term only after the others have agreed. So messages must arrive until the term
     // changes.
-    private void DoStand(RaftServer server, IReadOnlyList<RaftServer> others)
+    private void DoBecomeCandidate(RaftServer server, IReadOnlyList<RaftServer> others)
     {
         int term = server.Term;
         _messages.Exchange(Nodes(server, others), () => _time.TimeOut(server.Node, Rules.Election.Limit), () => server.Term != term);

@@ -17,12 +17,8 @@ namespace Labs.RaftLab.Tests;
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
-    // Generates elections and commands, with the round's faults mixed in:
-    // - Win(candidate, voters) runs an election unless the candidate already leads, and returns whether it leads afterwards. The voters
-    //   default to Sides.QuorumPeersOf. Turn() runs a whole turn, and returns whether the active side won.
-    // - ElectAnyLeader(first) lets one server after another run until one leads, and returns that server, or null.
-    // - Lead sends one command or heartbeat within the leader's Sides.QuorumPeersOf. ProposeWithExtras proposes one command, sometimes
-    // several.
+    // Generates elections and commands, with the round's faults mixed in. TryElect runs no election if the candidate already leads, and its
+    // voters default to Sides.QuorumPeersOf. Turn returns whether the active side has won.
     private readonly Turns _turns = new(drawing, disturbances);
 
     // Whether this trial was chosen to get one long log, and has not got it yet.
@@ -80,9 +76,9 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Steps.SnapshotEvery(bytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
     }
 
-    // The "Ballots" round. Both sides have the same log, so only the witness's memory of its vote keeps them from leading in the same term.
-    // RunInTheLeadersTerm asks for votes in a term that already has a leader. DisturbBetweenTurns may disturb and restart a server, usually
-    // the witness; its second argument is the preferred rival for a disturbance such as a vote request.
+    // The round whose probabilities are in Odds.Ballots. Both sides have the same log, so only the witness's memory of its vote keeps them
+    // from leading in the same term. DisturbBetweenTurns may disturb and restart a server, usually the witness; its second argument is the
+    // preferred rival for a disturbance such as a vote request.
     private void CompeteForVote()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
@@ -97,8 +93,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.RunInTheLeadersTerm(Sides.Active[0]);
     }
 
-    // The "Duel" round. The sides get different entries, and only the witness's log keeps one side from replacing what the other side has
-    // committed.
+    // The round whose probabilities are in Odds.Duel. The sides get different entries, and only the witness's log keeps one side from
+    // replacing what the other side has committed.
     private void CompeteWithEntries()
     {
         for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)

@@ -22,7 +22,7 @@ internal abstract class StoppedClockSearch : PlanSearch
         // The final checks may run a scripted scenario, and some of those propose extra commands to force a snapshot. Turn that off unless
         // a step asks for it, because the extra commands would change the runs of saved plans.
         cluster.DemandsSnapshots = false;
-        // A call to a server that is down fails almost at once: NoRouteDelay is the range of the time that this takes.
+        // A call to a server that is down fails almost at once.
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, TimeSpan.FromMicroseconds(500)) };
         StopClocks();
         Scale.RepetitionsMax = Odds.Trial.RepetitionsMax;

@@ -7,9 +7,9 @@ namespace Labs.RaftLab.Tests;
 /// (<c>TimeoutNow</c> in Ongaro's dissertation). If it still leads after about an election timeout, it gives up and accepts commands again.
 /// This class lets orders arrive at once, after further commits, or in a later term. The cluster's invariants notice any damage.</para>
 /// <para>The base class elects one leader after another, and passes each to <see cref="DrawLeadership"/>. All clocks are stopped. Servers
-/// act only in <i>steps</i>, which are recorded for replay. The last argument of <c>Command</c>, <c>Transfer</c> and <c>TryElect</c> (an
-/// election) lists the servers that the step's messages reach. Other messages are held, and can be delivered late. <c>PickQuorumPeers(a,
-/// b)</c> picks just enough other servers for a majority with a (now and then one too few), if possible without b.</para>
+/// act only in <i>steps</i>, which are recorded for replay. The last argument of <c>Command</c>, <c>Transfer</c> and <c>TryElect</c> lists
+/// the servers that the step's messages reach. Other messages are held, and can be delivered late. <c>PickQuorumPeers(a, b)</c> picks just
+/// enough other servers for a majority with a (now and then one too few), if possible without b.</para>
 /// </remarks>
 internal sealed class TransferSearch : HandoverSearch
 {

@@ -71,8 +71,8 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Steps.TimeOut(candidate, [inLaterTerm.Contains(Witness) ? Witness : Dice.Pick(inLaterTerm)]);
         }
 
-        // Sometimes begin an election whose vote requests stay held (Stand), and deliver replies to earlier requests during it. They must
-        // not count as votes in the new term.
+        // Sometimes begin an election whose vote requests stay held, and deliver replies to earlier requests during it. They must not count
+        // as votes in the new term.
         if (!candidate.Leads && HasOldReplies(candidate)
             && Dice.Chance(Steps.HasCommands ? Odds.Election.OldRepliesFirst : Odds.Election.OldRepliesFirstInPartA))
         {
@@ -138,9 +138,9 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     {
         if (Dice.Chance(Odds.Leading.CommandInsideApply))
             Steps.ProposeInApply(Drawing.NextCommand(), leader);
-        for (int left = Dice.Chance(Drawing.RarePercents.LongCommands)
-            ? Dice.Between(1, Odds.Leading.LongCommandsMax)
-            : 0; left > 0; left--)
+        for (int left = Dice.Chance(Drawing.RarePercents.LongCommands) ? Dice.Between(1, Odds.Leading.LongCommandsMax) : 0;
+            left > 0;
+            left--)
         {
             int bytes = Dice.Pick(Odds.Leading.LongCommandBytes);
             Drawing.ProposeLong(bytes, leader, Dice.Chance(Odds.Leading.LongCommandReaches) ? followers : []);
