@@ -38,7 +38,7 @@ public sealed class EdgeCaseScenarios
         await cluster.JoinAsync(controller, cluster.AddGroup());
         await cluster.LeaveAsync(controller, cluster.Groups[0]);
         cluster.Groups[0].CrashAll();
-        cluster.PatienceRule = Rules.Rerouted; // A longer limit. The clerk still believes in the group that is down.
+        cluster.PatienceRule = Rules.Rerouted; // A longer limit, because the clerk may first ask the group that is down.
         await cluster.Clients[0].GetsAsync(Odd, Odd, 1);
         await cluster.Clients[0].GetsAsync("", "", 1);
         await cluster.ConcludeAsync();

@@ -127,7 +127,7 @@ public sealed class MoveScenarios
             foreach (var client in cluster.Clients)
                 await client.GetAsync(ShardCluster.Keys[0]);
             foreach (var client in cluster.Clients.Skip(1))
-                client.ReachOnly([], [cluster.Store]); // Of the nodes in the second list, it reaches none.
+                client.ReachOnly([], [cluster.Store]);
             var cutOffLeader = leaderCase == KnownLeader.MissesTheMove ? await oldOwner.LeaderAsync() : null;
             using var phase = cluster.World.Announce(cutOffLeader is null
                 ? "a group joins, and a client that knew the old owner gets and puts the keys that have moved"
@@ -232,7 +232,7 @@ public sealed class MoveScenarios
                 $"a put with the right version returned {await put}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
             cluster.PatienceRule = Rules.Operation;
             var afterPut = await cluster.Clients[1].GetAsync(key);
-            Rules.OneCopy.WithHints("done-twice").Check( // A failure links to this section of FAILURES.md.
+            Rules.OneCopy.WithHints("done-twice").Check(
                 afterPut == new GetReply(GetStatus.Ok, $"round {round}", beforePut.Version + 1),
                 $"a client put \"{key}\" once, with version {beforePut.Version}, but now there is {afterPut}");
         }
@@ -280,7 +280,7 @@ public sealed class MoveScenarios
             // This clerk starts during the change and must first read the configuration and find the leader, so it gets extra time.
             var newcomer = cluster.Clients[workingClients.Count + round];
             await cluster.WithinAsync(
-                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit), // FirstOperation's limit.
+                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit),
                 "a new clerk's get of a shard that doesn't move",
                 $"{newcomer}, while the change waits for {joining}",
                 newcomer.LookAsync(load.Keys[0])); // A get that bypasses PatienceRule and the checks of the history.
@@ -338,7 +338,7 @@ public sealed class MoveScenarios
     public async Task Clients_get_answers_without_a_minority_of_each_group(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(3, 5);
-        var watch = new OperationWatch(cluster, Rules.Rerouted); // Times each operation, until the Dispose before ConcludeAsync.
+        var watch = new OperationWatch(cluster, Rules.Rerouted); // Times each operation until it is disposed.
         // With only a few keys, each is overwritten often, so a stale read is soon noticed.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0)] };
         load.Start(cluster.Clients);

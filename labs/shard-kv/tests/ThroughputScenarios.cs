@@ -33,7 +33,7 @@ public sealed class ThroughputScenarios
                 $"{(groups == 1 ? "1 group does" : $"{groups} groups do")} {count / Length.TotalSeconds:N0} operations a second");
         }
 
-        // The rule's limit is the required factor. It must stay below 4, because eight groups get only four times as many clients as one.
+        // The rule's limit is the required factor.
         Rules.Speedup.Times(Math.Max(1, countWithOneGroup)).Check(cluster.World, count, "operations by 8 groups in 1 s");
         cluster.World.Announce("a client puts with wrong versions, also when shards move; none of its messages is lost");
         await LeaderMemory.CheckAmongGroupsAsync(cluster, controller);

@@ -11,10 +11,10 @@ namespace Labs.ShardKvLab.Tests;
 /// writes, and <c>log.Check</c>, which also runs when the trial ends, demands that this order explains every result (strict
 /// serializability). <c>TransactAsync</c> takes earlier reads, or keys to read first, and returns whether it committed. It appends to the
 /// lists that its last argument selects, and only <i>checks</i> the versions of the others.</para>
-/// <para><c>cluster.StartAsync(groups, clients)</c> starts the service, and <c>Patience = null</c> lifts the time limit on plain gets and
-/// puts. <c>WithinAsync</c> fails the trial if a task outlasts a rule's limit; <c>FinishAsync</c> does so with
-/// <see cref="Rules.AfterFaults"/>. <c>ConcludeAsync</c> ends all faults, crashes each leader, and checks the plain keys. If you change a
-/// scenario's steps, set its <c>ChangedIn</c> to the next release. "DSLabs" names the matching tests of that course.</para>
+/// <para><c>cluster.StartAsync(groups, clients)</c> starts the service, and <c>Patience = null</c> lifts the time limit on single
+/// operations, including those of the log. <c>WithinAsync</c> fails the trial if a task outlasts a rule's limit; <c>FinishAsync</c> does so
+/// with <see cref="Rules.AfterFaults"/>. <c>ConcludeAsync</c> ends all faults, crashes each leader, and checks the plain keys. If you
+/// change a scenario's steps, set its <c>ChangedIn</c> to the next release. "DSLabs" names the matching tests of that course.</para>
 /// </remarks>
 public sealed class TransactionScenarios
 {

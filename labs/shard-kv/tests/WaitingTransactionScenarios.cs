@@ -48,7 +48,7 @@ public sealed class WaitingTransactionScenarios
     {
         var (crashing, slow, other) = (cluster.Clients[0], cluster.Clients[1], cluster.Clients[2]);
         var owners = (await cluster.AddController().QueryAsync()).Owners;
-        // KeysAsync returns one unused key of each group. The keys begin with the given text, which decides their order.
+        // KeysAsync returns one unused key of each group. The keys begin with the given text.
         string[] keys = [.. (await LockedKeys.KeysAsync(cluster, $"three {locked}{unreachable}")).Order(StringComparer.Ordinal)];
         string laterKey = (await LockedKeys.KeysAsync(cluster, $"two {locked}{unreachable}"))
             .First(key => OwnerOf(key) != OwnerOf(keys[locked]));
@@ -69,8 +69,7 @@ public sealed class WaitingTransactionScenarios
         foreach (var server in OwnerOf(keys[unreachable]).Servers)
             cluster.Network.Cut(slow.Node, server.Node);
         await cluster.PassAsync(2.Seconds()); // Time to find the abandoned lock, and perhaps to start over.
-        // While the slow client is paused, another client reads the unreachable key, and must resolve any lock left on it. UseLockedAsync
-        // fails the trial if that takes longer than Rules.OldLocks allows.
+        // While the slow client is paused, another client reads the unreachable key, and must resolve any lock left on it.
         slow.Node.Pause();
         await TransactionScenarios.UseLockedAsync(cluster, other, log.ReadAsync(other, keys[unreachable]));
         cluster.EndFaults(); // This also resumes the slow client, and restarts the crashed client.

@@ -66,8 +66,8 @@ internal static class AbandonedTransaction
 
     private static async Task RestartFromSnapshotsAsync(ShardCluster cluster)
     {
-        // Trigger a snapshot in each group with a value as long as the log limit. The put expects version 1 of a key that doesn't exist, so
-        // it is refused and only grows the log.
+        // Trigger a snapshot in each group, by putting a value whose length equals the log limit. The put expects version 1 of a key that
+        // doesn't exist, so it is refused and only grows the log.
         var client = cluster.Clients[1];
         foreach (string key in await LockedKeys.KeysAsync(cluster, "missing"))
             await cluster.FinishAsync($"{client}", client.PutAsync(key, new string('x', 500), 1));

@@ -90,7 +90,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
             throw Rules.RememberLeader.Broken($"{error}; its clerk asked the follower {follower}, although the leader had answered before");
     }
 
-    /// <summary>Gets a key without recording it in the history, and without a time limit.</summary>
+    /// <summary>Gets a key without recording it in the history. The time limit <c>Patience</c> doesn't apply.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public Task<GetReply> LookAsync(string key) => BeginAsync("gets", key, () =>
     {
@@ -99,7 +99,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         return get;
     });
 
-    /// <summary>Puts a value without recording it in the history, and without a time limit.</summary>
+    /// <summary>Puts a value without recording it in the history. The time limit <c>Patience</c> doesn't apply.</summary>
     internal Task<PutResult> PutUnrecordedAsync(string key, string value, long version) =>
         BeginAsync("puts", key, () => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 

@@ -25,7 +25,7 @@ public sealed class Controller : NodeHandle
     /// <summary>Adds a group to the configuration.</summary>
     public Task JoinAsync(Group group)
     {
-        var contract = group.Contract; // The group's number and addresses.
+        var contract = group.Contract;
         return CallAsync(controller => controller.JoinAsync(contract));
     }
 
@@ -74,7 +74,7 @@ public sealed class Controller : NodeHandle
     private async Task RecoverAfterArrivalAsync(TimeSpan arrival)
     {
         int incarnation = Node.Incarnation;
-        // Wait on the scenario's own node. The extra tick puts the recovery strictly after the arrival.
+        // The extra tick puts the recovery strictly after the arrival.
         await Node.World.Tester.Delay(arrival - Node.World.Now + TimeSpan.FromTicks(1));
         // A crash during the wait ends the call, even if the controller has restarted since.
         if (Node.Incarnation != incarnation)

@@ -1,6 +1,6 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Tests that a controller survives an interruption before or after any of its calls to the configuration store.</summary>
+/// <summary>Tests that a controller can safely be interrupted before or after any of its calls to the configuration store.</summary>
 /// <remarks>
 /// <para>A typical controller first writes the next configuration, its <i>plan</i>, to the store. It then moves each shard (freeze at the
 /// old owner, install at the new owner, delete), and finally marks the change as complete. Another controller can <i>recover</i> an
@@ -10,8 +10,7 @@ namespace Labs.ShardKvLab.Tests;
 /// stops at the point, and suffers a fault there. A second controller, the <i>successor</i>, then recovers, and the cluster's last client,
 /// which should be idle, checks that the shards are served.</para>
 /// <para>All changes go through <see cref="ChangeHistory"/>, which checks each resulting configuration. It silently skips a change that
-/// contradicts one under way. So while the victim is paused in its work on shard 0, the successor moves only shard 1. The cluster's
-/// <c>Pass...</c> methods only let time pass; its other waits fail the trial on timeout.</para>
+/// contradicts one under way. So while the victim is paused in its work on shard 0, the successor moves only shard 1.</para>
 /// </remarks>
 internal sealed class ControllerStops
 {
@@ -45,7 +44,7 @@ internal sealed class ControllerStops
     }
 
     /// <summary>Pauses the victim at each point. The cluster needs three groups, and no change may be under way.</summary>
-    /// <remarks>The successor moves a shard between the first two groups, so only the third is free to join and leave.</remarks>
+    /// <remarks>The victim may let the last group join and leave, while the successor moves a shard between the first two.</remarks>
     public static async Task PauseAtEachCallAsync(ShardCluster cluster)
     {
         var sweeper = await CreateAsync(cluster);
