@@ -95,7 +95,7 @@ public sealed class Group : Cluster<Server>
         var server = Servers[handle.Id];
         Func<IRaftHost, IRaft> startRaft = service =>
         {
-            // The guard keeps Raft from calling back into the state machine from inside Propose. AppliedHost updates server.AppliedIndex.
+            // The guard keeps Raft from calling back into the state machine from inside Propose.
             var guard = new ProposeGuard(node);
             var host = guard.ForRaft(new AppliedHost(service, server));
             server.Raft = _modelLog is not null ? new ModelRaft(_modelLog, node, host) : Subject.Create<IRaft>(node, host);

@@ -10,8 +10,7 @@ namespace Labs.ShardKvLab.Tests;
 /// keys in ordinal order, and take the first key as the home. Other clerks are hit at another point, and must pass too.</para>
 /// <para>Each method needs three groups and two idle clients. The keys come from <c>Lists</c>, of which the first two in ordinal order must
 /// be in different groups. Each key holds a list of numbers, and <c>log.TransactAsync(client, reads, _ => true)</c> appends to all lists
-/// that were read. At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.
-/// <c>UseLockedAsync</c> and <c>FinishAsync</c> only fail the trial if a task misses its time limit.</para>
+/// that were read. At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.</para>
 /// </remarks>
 internal static class HomeFaults
 {

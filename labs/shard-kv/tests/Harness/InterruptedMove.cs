@@ -3,7 +3,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>Checks that a recovery really completes a move, by interrupting the move at a point where it can't have finished.</summary>
 /// <remarks>A controller moves a shard by freezing it at the old owner and installing it at the new owner. If the controller crashes in
 /// between, nobody serves the shard until another controller's <c>RecoverAsync</c> completes the move. A crash at a random time may come
-/// too late for that, and a later move may repair the shard. Either would hide a recovery that does nothing.</remarks>
+/// after the move has finished, and a later move may repair the shard. Either would hide a recovery that does nothing.</remarks>
 internal static class InterruptedMove
 {
     /// <summary>Crashes a controller while its move waits for the new owner, which is down, and checks that the shard is served again after
@@ -15,7 +15,6 @@ internal static class InterruptedMove
         var (crashing, recovering, observer) = (cluster.AddController(), cluster.AddController(), cluster.AddController());
         var before = await observer.QueryAsync();
         string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != target.Id);
-        // Announce only names the current phase for a failure's report.
         using var phase = cluster.World.Announce("a controller crashes during a move to a group that is down; another one recovers");
         target.CrashAll();
         var change = ControllerScenarios.UnlessItCrashesAsync(crashing.MoveAsync(Shards.Of(key), target));

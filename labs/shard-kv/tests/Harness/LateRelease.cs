@@ -5,8 +5,9 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A transaction locks its keys one by one. If it finds the second key locked, the student's clerk (the client library) may release
 /// the first key and start over. This class delays that release. The clerk times out, resends the release, and locks the first key again.
 /// Then the original release arrives. If it frees the new lock, the transaction writes only its second key.</para>
-/// <para>A clerk that waits for the lock instead of starting over just sees one slow request, and passes. So does any clerk if the timing
-/// misses the race: <c>PassUntilAsync</c> simply returns when its time is up. After a change, test with a clerk that has the bug.</para>
+/// <para>A clerk that waits for the lock instead of starting over just sees one slow request, and passes. Any clerk passes if the timing
+/// misses the race, because <c>PassUntilAsync</c> simply returns when its time is up. So after a change here, test with a clerk that has
+/// the bug.</para>
 /// <para>Each key holds a list of numbers. <c>log.TransactAsync(client, reads, _ => true)</c> appends to all lists that were read, and
 /// <c>log.Check</c> detects half a transaction. <c>UseLockedAsync</c> waits for a task within the time limit for locked keys.</para>
 /// </remarks>

@@ -11,11 +11,11 @@ namespace Labs.ShardKvLab.Tests;
 /// in the report. Two arguments excuse a <c>Maybe</c>: <c>newOwner</c> if the clerk asked a follower of that group, and <c>mayWait</c>
 /// if a request timed out, because a server may hold a request for a frozen or locked key.</para>
 /// <para>The client under test is always the cluster's first, and <see cref="ShardCluster.Asked"/> must be recording its requests. All of
-/// <see cref="ShardCluster.Keys"/> must exist, so that version 0 is wrong. <c>FinishAsync</c> only adds a time limit to a task.</para>
+/// <see cref="ShardCluster.Keys"/> must exist, so that version 0 is wrong.</para>
 /// </remarks>
 internal static class LeaderMemory
 {
-    // A stalled move waits this long before a put begins, and as long again afterwards.
+    // A move stays stalled for this long before a put begins, and for as long again afterwards.
     private static readonly TimeSpan HalfOfSlowMove = 500.Milliseconds();
 
     // Slows a transaction down, so that its locks last long enough for puts to run into them.

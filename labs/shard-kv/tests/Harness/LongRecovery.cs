@@ -23,7 +23,7 @@ internal static class LongRecovery
         if (change is Change.Join)
             await cluster.LeaveAsync(controller, target);
         var before = await controller.QueryAsync();
-        // After only predicts the configuration. InterruptAsync makes the change.
+        // This only predicts the configuration. InterruptAsync makes the change.
         var expected = change.After(before);
         string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != expected.Owners[Shards.Of(key)]);
         bool isFrozen = await InterruptAsync(cluster, change, target, key);
@@ -39,7 +39,6 @@ internal static class LongRecovery
         await cluster.PassAsync(outages[1]);
         if (isFrozen)
         {
-            // Fails the trial if the recovery has already returned.
             controller.CheckUnfinished(
                 recovery, $"RecoverAsync has returned, but it can't have completed {change}: all servers of {target} were down");
         }

@@ -18,11 +18,10 @@ internal static class RepeatedOrders
     public static async Task MoveAwayAndBackAsync(ShardCluster cluster, Controller controller)
     {
         // Each delay counts from the original order. The copies from the move away arrive last, provided that the two moves are less than
-        // 100 ms apart. Messages on the reliable network take under a millisecond, but nothing checks that the student's code is that fast.
+        // 100 ms apart.
         var (returnCopyDelay, awayCopyDelay) = (Between(800, 1100), Between(1200, 1600));
         for (var round = 0; round < 2; round++)
         {
-            // Announce only names the current phase for a failure's report.
             using var phase = cluster.World.Announce("a shard moves away and back, and a copy of each order arrives about a second late");
             int shard = cluster.World.RandomFor("shards", round).Next(Shards.Count);
             int owner = (await controller.QueryAsync()).Owners[shard];

@@ -32,7 +32,7 @@ internal static class SlowTransaction
         await cluster.FinishAsync($"{reader}", reads);
         cluster.World.Announce("a client keeps reading two keys while another client's transaction changes them over slow links");
         // The delays differ, so that even requests that are sent together arrive far enough apart for the reader to get in between. Don't
-        // exceed 50 ms: Rules.OldLocks, the time limit for clients that compete for keys, allows for no longer delays.
+        // exceed 50 ms: Rules.OldLocks, the time limit for clients that compete for keys, assumes delays of at most that length.
         await SlowDownAsync(keys[0], 20.Milliseconds());
         await SlowDownAsync(keys[1], 50.Milliseconds());
         var slowTransaction = log.TransactAsync(writer, await reads, _ => true);

@@ -5,8 +5,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A configuration change (a join, leave or move) may take longer than an operation is allowed to, and an operation may have to wait
 /// for it. So if the two overlap, the operation's time starts when the change returns.</para>
 /// <para>The cluster's usual limit for operations can't be restarted like that. This class suspends that limit, and instead registers an
-/// invariant, which runs after every event in which a node's code ran. The usual limit is <c>Patience</c>, or <c>PatienceRule</c> if it
-/// comes from a rule. Setting either overwrites the other, so restoring the rule restores both.</para>
+/// invariant, which runs after every event in which a node's code ran. The usual limit is <c>Patience</c>. It is suspended and restored
+/// only if it was set through <c>PatienceRule</c>.</para>
 /// <para>Only the oldest pending call is watched, because it is the first that can be late.</para>
 /// </remarks>
 internal sealed class OperationWatch : IDisposable
