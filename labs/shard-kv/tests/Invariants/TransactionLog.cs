@@ -74,8 +74,8 @@ internal sealed class TransactionLog
             client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version), unconfirmed);
         // NoKey can't be right: either the key has had this version and so exists, or the version is 0, which creates the key.
         Rules.RightAnswer.Check(result != PutResult.NoKey, $"{client} puts \"{key}\" with version {version}, which was read, and is told NoKey");
-        // The outcome is certain after Ok. It is also certain after a refusal, unless the network duplicates requests, so that another copy
-        // may have been executed. Maybe means that the client itself doesn't know the outcome.
+        // The outcome is certain after Ok. It is also certain after a refusal, unless the network duplicates requests, in which case
+        // another copy may have been executed. Maybe means that the client itself doesn't know the outcome.
         if (result == PutResult.Ok || (result != PutResult.Maybe && !_cluster.HasDuplicates))
             _transactions.Remove(unconfirmed);
         if (result == PutResult.Ok)
@@ -117,8 +117,6 @@ internal sealed class TransactionLog
     }
 
     /// <summary>Fails the trial unless all transactions are strictly serializable.</summary>
-    /// <remarks><see cref="FirstAnomaly"/> finds the earliest violation, and <c>FindConflict</c> picks the read that shows it
-    /// best.</remarks>
     public void Check()
     {
         if (FirstAnomaly.In(_transactions) is not { Anomaly: var anomaly } first)

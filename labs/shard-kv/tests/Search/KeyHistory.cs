@@ -81,7 +81,7 @@ internal sealed class KeyHistory
         var transaction = Begin(client, puts, text, Claim.Either, isTransaction: true);
         bool isDone = await client.PutAllAsync(puts);
         // Another operation conflicts with the transaction if they share a key, and one of these holds:
-        // - It overlaps with the transaction in time. (Returned is TimeSpan.MaxValue while an operation is pending.)
+        // - It overlaps with the transaction in time. (ReturnedAt is TimeSpan.MaxValue while an operation is pending.)
         // - It is a transaction too, however old, because a late copy of its request can lock a key again.
         bool hadNoExcuse = !wasHindered() && !_operations.Exists(other => other != transaction
             && (other.IsTransaction || other.ReturnedAt > transaction.CalledAt) && puts.Exists(put => other.UsesKey(put.Key)));
@@ -97,8 +97,8 @@ internal sealed class KeyHistory
         if (_isChecked)
             return;
         _isChecked = true;
-        // If no order works, Longest is the one that got furthest, Keys is the state after it, and Blocked is the operation that must come
-        // next but doesn't fit.
+        // If no order works, LongestPrefix is the one that got furthest, Keys is the state after it, and BlockedOperation is the operation
+        // that must come next but doesn't fit.
         if (KeyOrder.Of(_operations) is not { BlockedOperation: { } blocked } order)
             return;
         var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {DescribeStored(order.Keys.GetValueOrDefault(put.Key))}");
@@ -160,7 +160,7 @@ internal sealed class KeyHistory
 
     private KeyOperation Begin(Client client, List<Put> puts, string text, Claim? claims, bool isTransaction = false)
     {
-        // The fault injector sets this flag when it duplicates one of the client's requests. A client runs one operation at a time.
+        // The search sets this flag when it duplicates one of the client's requests. A client runs one operation at a time.
         client.WasDuplicated = false;
         var operation = new KeyOperation(client, puts, _world.NextMoment())
         {

@@ -89,7 +89,6 @@ internal sealed class KeyOrder
 
     // Prunes and sorts the candidates, because otherwise every subset of the unanswered operations would be tried. An unanswered candidate
     // is kept only if it shares a key with an answered one, directly or through a chain of other candidates. Even then it is tried last.
-    // The loop grows the chosen set until it stops changing.
     private IEnumerable<int> WorthTrying(List<int> candidates)
     {
         HashSet<int> chosen = [.. candidates.Where(i => _operations[i].IsAnswered)];

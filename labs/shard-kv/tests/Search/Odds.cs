@@ -6,8 +6,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>Groups of one or three servers hold the shards. Clients read and write keys, and controllers change the configuration, which moves
 /// shards between groups. Both are <i>callers</i>. A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a
 /// write or a change. The search often <i>interrupts</i> an operation with a fault at one of its messages, and runs other actions
-/// <i>meanwhile</i>. In <c>ActionsMin</c>, <c>UsualFirstActionPercent</c> and the like, a "move" is an action, and not the move of a
-/// shard.</para>
+/// <i>meanwhile</i>.</para>
 /// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, the search picks
 /// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates, and how often the bugs
 /// named here are found.</para>
@@ -23,8 +22,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // change has returned.
     public const int ReplaceControllersPercent = 30;
 
-    // An ending is an extra check of progress after the plan. The next three exclude each other, so their sum must not exceed 100. In this
-    // one, the clients' pending operations must finish while all controllers are down.
+    // An ending is an extra check of progress after the plan. The first three endings exclude each other, so their sum must not exceed 100.
+    // In this one, the clients' pending operations must finish while all controllers are down.
     public const int QuietEndingPercent = 20;
 
     // A minority of each group of three stays unavailable. This finds code that waits for one particular server.
@@ -190,7 +189,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // When a typical solution resends a request. The lengths of untargeted faults are drawn below, around and above it.
     public static readonly TimeSpan Timeout = 400.Milliseconds();
 
-    // How long the search waits for a caller. Instant is for a few messages without a resend. ShortWait must exceed Timeout, to allow a
+    // How long the search waits for a caller. InstantWait is for a few messages without a resend. ShortWait must exceed Timeout, to allow a
     // resend. LongWait must exceed Limits.LockWaitMax, the time that a client may wait before it releases another client's old lock.
     public static readonly TimeSpan InstantWait = 25.Milliseconds();
     public static readonly TimeSpan ShortWait = 450.Milliseconds();
@@ -232,7 +231,7 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The chance that a change of the configuration moves one shard, instead of letting a group join or leave.
     public int MoveInsteadOfJoin => hasTransactions ? 92 : 75;
 
-    // The chance of waiting ShortWait, and not just an Instant, for a caller that may be blocked.
+    // The chance of waiting ShortWait, and not just InstantWait, for a caller that may be blocked.
     public int ShortWaitWhileBlocked => hasTransactions ? 50 : 20;
 
     // The chance that an interruption crashes a caller instead of pausing it, if the caller may crash. It is high in part B, which tests

@@ -63,7 +63,7 @@ internal sealed class ShardEndings(
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
         if (hasTransactions)
             await CheckOldLockAsync(client, cluster.Clients[1]);
-        // A lost leader can be replaced only in a group of several servers.
+        // Only a group of several servers can replace a lost leader.
         if (first.Servers.Count > 1)
             await LoseLeaderAsync(client, key);
         else if (!hasTransactions)
@@ -83,7 +83,7 @@ internal sealed class ShardEndings(
     {
         foreach (var other in cluster.Groups.Where(group => group != old))
             await ChangeAsync(new Change.Leave(other));
-        // Known.With only predicts the configuration after the join, so that the keys can be chosen beforehand.
+        // This only predicts the configuration after the join, so that the keys can be chosen beforehand.
         var (node, owners) = (old.Servers[0].Node, changes.LatestConfiguration.With(joining.Contract).Owners);
         long diskBefore = node.PersistedSize + node.SnapshotSize;
         await PutLongAsync(joining, "a", "b", "c", "d");
@@ -125,7 +125,6 @@ internal sealed class ShardEndings(
         await TransactAsync("an uncontended transaction", client, uncontended);
         if (locked.Length == 1)
             return;
-        // The client will crash right after it sends its next request.
         crashing.CrashAt(EffectKind.Send, 1, Boundary.After);
         await ControllerScenarios.UnlessItCrashesAsync(PutAllAsync(crashing, locked, mayFail: true));
         var (calls, start) = (client.Node.Calls, cluster.World.Now);

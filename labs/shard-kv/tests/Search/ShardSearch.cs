@@ -1,6 +1,6 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Generates a random test (<i>plan</i>) of the sharded service, <i>drawing</i> each step: choosing it and running it.</summary>
+/// <summary>Generates a random test (<i>plan</i>) of the sharded service. To <i>draw</i> a step is to choose it and run it.</summary>
 /// <remarks>
 /// <para>Groups of servers hold the shards. The <i>callers</i> are clients, which read and write, and controllers, which move shards and
 /// keep the configuration in the store. An operation takes a chain of messages, and bugs hide between them. So this class often interrupts
@@ -11,7 +11,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A replay runs only the recorded steps, and not this class. So change the world only through steps: those of
 /// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on.</para>
 /// <para><c>Has</c> lists the features of the lab's part, and <c>Changes</c> tracks the configuration. A fault of length zero ends at once,
-/// and one that is <c>Forever</c> lasts until <c>Faults.Recover</c>.</para>
+/// and one that is <c>Forever</c> lasts until a later step ends it, or the plan is over.</para>
 /// </remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
@@ -28,7 +28,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private (int Interrupt, int Race, int EqualValue, int CheckedKeys, int OldRequests) _roundOdds;
     private Action? _firstActionMeanwhile;
     private bool _isInterleaving;
-    private bool _hasEnlarged; // Whether Enlarge has taken effect, which it may do only once.
+    private bool _hasEnlarged; // Whether GrowIntoStressTest has taken effect, which it may do only once.
     private int _actionsLeft; // The rest of the round. Nested actions count too, which bounds the recursion.
     private int _outagesLeft;
     private int _transactionsMeanwhile; // How many transactions RunManyTransactions may still run in this round.
@@ -494,6 +494,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
         public bool CountsReplies { get; set; }
 
-        public bool IsInterrupted { get; set; } // The countdown has fired, and Continue has not yet acted on that.
+        public bool IsInterrupted { get; set; } // The countdown has fired, and DriveOperation has not yet acted on that.
     }
 }

@@ -7,13 +7,13 @@ namespace Labs.ShardKvLab.Tests;
 /// <remarks>
 /// <para>Groups of servers hold the shards. Clients get, put and run transactions. Controllers change the configuration, which is kept in a
 /// separate <i>store</i>, and move the shards accordingly. If a controller crashes during a change, a <i>recovery</i> completes it. A trial
-/// runs its steps, perhaps an ending (see <see cref="DefineEndings"/>), and then <see cref="FinishAsync"/>.</para>
+/// runs its steps, and then <see cref="FinishAsync"/>. Some trials add further checks (see <see cref="DefineEndings"/>).</para>
 /// <para>Each property whose name ends in <c>Step</c> is a delegate that records a line of text in the trial's <i>plan</i>, and then runs
 /// the action. Plans are saved, replayed and shrunk. So a step's text and effect must stay stable, and a step must do nothing if it doesn't
 /// apply in the current state. A step that begins an operation doesn't wait for it, so the operation goes on during later steps.</para>
 /// <para>The search must work with any student's protocol, so it sees only the results of operations, and who sends a message to whom. It
 /// demands progress only at the end, after all faults. There, the cluster's <c>UntilAsync</c>, <c>WithinAsync</c>, <c>ChangedAsync</c> and
-/// <c>FinishAsync</c> fail the trial if a rule's time limit runs out. <c>WithHints</c> only picks the advice in the report.</para>
+/// <c>FinishAsync</c> fail the trial if a rule's time limit runs out.</para>
 /// </remarks>
 internal abstract class ShardSteps : PlanSearch
 {
@@ -63,8 +63,8 @@ internal abstract class ShardSteps : PlanSearch
         (_history, Changes) = (new(cluster, Has.Transactions), new(cluster));
         AllowFaults();
 
-        // Define takes a step's text, a StepWord that prints and parses the argument for each {}, and the action. A Passive step calls no
-        // node. Time.WaitUntil just returns when its time is over.
+        // Define takes a step's text, a StepWord that prints and parses the argument for each {}, and the action. Time.WaitUntil just
+        // returns when its time is over.
         var (client, controller) = (StepWord.OneOf(Clients), StepWord.OneOf(Controllers));
         var (group, shard) = (StepWord.Choice("GROUP", Groups, one => $"{one}"), StepWord.Number(0, Shards.Count - 1));
         GetStep = Steps.Define("{} gets {}", client, StepWord.Text, (one, key) => Begin(one, () => _history.GetAsync(one, key)));
@@ -205,7 +205,6 @@ internal abstract class ShardSteps : PlanSearch
         // late request could start a change after the recovery, beside the change of the next controller.
         Messages.CanBeLate = message =>
             !Has.Recovery || message.To != Cluster.Store || Clients.Any(client => client.Node == message.From);
-        // Called whenever a fault begins or ends.
         Faults.Changed = (harm, node, _) =>
         {
             _disturbances++;
