@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// a time, a number, a string or a list. Uniformly random values would rarely interact, so the distributions favor small numbers, the ends
 /// of ranges, and recently used keys. A <i>key</i> selects a part of the service's state, as an account's name does.</para>
 /// <para>Adding, removing or reordering a random choice, or changing a constant here, changes the steps that a seed produces. Record such a
-/// change in <see cref="Release.SamePlansSince"/>.</para>
+/// change in <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 /// <param name="timeout">The time after which a typical solution gives up on another node. It sets the scale of random times.</param>
 /// <param name="text">Generates a string. Its argument is null if the string is not a key, and otherwise the number of string keys that the

@@ -1,8 +1,8 @@
 namespace Labs.Testing;
 
 /// <summary>Builds valid arguments for an operation or a request without random choices, for checks that just need some call.</summary>
-/// <remarks>Each <see cref="IStepParameter"/> (a <i>word</i>) describes one parameter, and has example values as text, such as <c>250
-/// ms</c>.</remarks>
+/// <remarks>Each <see cref="IStepParameter"/> (a <i>word</i>) describes one parameter, and has example values in the form of
+/// text.</remarks>
 internal static class ExampleInput
 {
     public static object?[] For(IEnumerable<IStepParameter> words) => [.. words.Select(ValueFor)];

@@ -5,8 +5,7 @@ namespace Labs.Testing;
 
 /// <summary>Formats and parses an argument that refers to an earlier message, in a saved list of test steps (a <i>plan</i>).</summary>
 /// <remarks>An example is <c>the 1st Put from client/0 to server/0 of step 3</c>. The first part is a <see cref="PointName"/>, which counts
-/// messages only within one step. So <see cref="PlanStep.Reference"/> (" of step ") follows, with the number of the step during which the
-/// message was due to arrive.</remarks>
+/// messages only within one step. So the second part gives the number of the step during which the message was due to arrive.</remarks>
 internal static class MessageWord
 {
     public static StepWord<(PointName Name, int Step)> For(World world) => new(

@@ -8,8 +8,8 @@ namespace Labs.Testing;
 /// minimized and replayed.</summary>
 /// <remarks>
 /// <para>Steps are either <i>drawn</i> (chosen at random while the trial runs) and come through <see cref="RunStep"/>, or are read from a
-/// saved plan and come through <see cref="RunReplayed"/>. Both paths meet in <see cref="RecordAndDo"/>. Drawing may look at the world, but
-/// every change must be a step. That is why the recorded steps alone give the same run again.</para>
+/// saved plan and come through <see cref="RunReplayed"/>. Drawing may look at the world, but every change must be a step. That is why the
+/// recorded steps alone give the same run again.</para>
 /// <para>A step happens in one of three ways:</para>
 /// <list type="bullet">
 /// <item>A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous main step.</item>

@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <para>A <i>plan</i> is the list of a trial's random steps. A large trial adds steps such as "repeat the last step 500 times" and "in the
 /// next step, each text has 9000 letters". For those, this class remembers the latest steps, and holds a pending change for the next step.
 /// A step's <i>texts</i> are its string arguments, and its <i>form</i> is its kind.</para>
-/// <para>A step is <i>repeatable</i> if it runs at the top level of the plan, and its kind has not been excluded. The caller checks
-/// that.</para>
+/// <para>A step is <i>repeatable</i> if it runs at the top level of the plan, rather than inside or in the middle of another step, and its
+/// kind has not been excluded. The caller checks both conditions.</para>
 /// </remarks>
 internal sealed class RepeatableSteps
 {

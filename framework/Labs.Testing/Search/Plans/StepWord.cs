@@ -15,7 +15,7 @@ namespace Labs.Testing;
 /// </remarks>
 public static partial class StepWord
 {
-    // The longest time that parses. It must not be less than the longest generated time (LargeTrial.SecondsAsleepMax).
+    // The longest time that parses. It must cover every generated time, such as LargeTrial.SecondsAsleepMax and the labs' own sleeps.
     private const int SecondsMax = 10_000;
 
     /// <summary>A length of time, as in <c>250 ms</c> or <c>1.5 s</c>.</summary>

@@ -6,9 +6,9 @@ namespace Labs.Testing;
 /// <summary>Defines the steps that turn a trial of a randomized test (a <i>search</i>) into a stress test, called a <i>large</i>
 /// trial.</summary>
 /// <remarks>
-/// <para>They add many repetitions, many lost messages, long strings, or a long time. Each is a single line of the trial's list of steps
-/// (its <i>plan</i>), such as "repeat the last step 500 times, with new values". So a large trial can be replayed and minimized like any
-/// other. The sentences are stored in plan files, so they must keep their meaning.</para>
+/// <para>These steps add many repetitions, many lost messages, long strings, or a long time. Each is a single line of the trial's list of
+/// steps (its <i>plan</i>), such as "repeat the last step 500 times, with new values". So a large trial can be replayed and minimized like
+/// any other. The sentences are stored in plan files, so they must keep their meaning.</para>
 /// <para>Rules for a new step:</para>
 /// <list type="bullet">
 /// <item>A long step must stop early once <see cref="WorkCap.MayGrow"/> is false, which means that the trial has done too much work.</item>
@@ -70,8 +70,8 @@ internal sealed class LargeSteps
         // The steps defined above must not themselves be repeated or lengthened.
         search.Run.ExcludeFromRepeats(firstForm);
 
-        // TryAdmit sees each arriving message before a fault can be injected there. Drop the messages of a run of losses first, so that
-        // they get no other fault, and don't appear in the search's list of messages.
+        // TryAdmit sees an arriving message before a fault can be injected there. Drop the messages of a run of losses first, so that they
+        // get no other fault, and don't appear in the search's list of messages.
         var usualHandling = search.Interceptor.TryAdmit;
         search.Interceptor.TryAdmit = message => !losses.TryLose(message) && usualHandling(message);
     }

@@ -13,7 +13,7 @@ namespace Labs.Testing;
 /// <para>This class runs only while the steps are generated (<i>drawn</i>), and not when they are replayed. So it must change the world
 /// only through <paramref name="steps"/>, whose delegates record a step and run it at once.</para>
 /// <para>Adding, removing or reordering a use of <paramref name="dice"/>, or changing a percentage, changes the steps that a seed produces.
-/// Record such a change in <see cref="Release.SamePlansSince"/>.</para>
+/// Record such a change in both <see cref="Release.SamePlansSince"/> and <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 /// <param name="repetitionsMax">The lab's limit on how often steps are repeated.</param>
 internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
@@ -98,7 +98,6 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
         if (!mayBegin || !dice.Chance(LossPercentAtMessage))
             return;
         (_largeStepsLeft, _mustAwaitLosses) = (0, true);
-        // Lose this message and a log-uniform number of further ones on its link.
         steps.Lose(dice.Magnitude(min: 4, max: LossesMax));
     }
 
@@ -115,10 +114,8 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
             return;
         }
 
-        // A value that is listed twice is twice as likely.
         var change = dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        // Repeat the last one to three steps. If the lab's limit is below RepetitionsMin, the drawn count exceeds it, but the step itself
-        // still stops at the limit.
+        // If the lab's limit is below RepetitionsMin, the drawn count exceeds it, but the step itself still stops at the limit.
         steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(RepetitionsMin, Math.Max(RepetitionsMin, repetitionsMax)), change);
     }
 

@@ -55,8 +55,8 @@ internal sealed class LivelockWatch(SearchContext search)
     /// <summary>Whether a client is waiting for an operation to return.</summary>
     public bool HasPendingOperation => search.Pending() > 0;
 
-    // Describes what the scenario is waiting for. OpenWait is its newest unfinished wait with a time limit. WaitingFor is only a
-    // description, which a scenario can also set by itself.
+    // OpenWait is the scenario's newest unfinished wait with a time limit. WaitingFor is only a description, which a scenario can also set
+    // by itself.
     private string Awaited => search.Cluster.OpenWait?.What ?? _kernel.Progress.WaitingFor ?? "an operation to return";
 
     /// <summary>Fails the trial if too much work has been done since the last answer. If links are still bad, it repairs them
