@@ -89,9 +89,8 @@ internal sealed class FinalReads(
         return changes.Count(other => key is null || (other.Operation.KeyOf(other.Input) ?? key) == key);
     }
 
-    // Whether an update such as claim(id) is the only way to see what is stored under an id. Words are the parameters of an operation, and
-    // a Source says that the argument must be an earlier result of another call. The id must be the only parameter of the update, and no
-    // observer may take ids from the same operation.
+    // Whether an update such as claim(id) is the only way to see what is stored under an id. The update's only parameter (word) must be an
+    // id that another call has returned (it has a Source), and no observer may take ids from the same operation.
     private bool IsOnlyUseOfId(ServiceOperation operation) =>
         operation is { Role: OperationRole.Update, Words: [{ Source: { } source }] }
         && !service.Operations.Any(other => other.IsObserver && other.Words.Any(word => word.Source?.Operation == source.Operation));

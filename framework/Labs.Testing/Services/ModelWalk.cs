@@ -51,8 +51,8 @@ internal static class ModelWalk
 
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
-        // inputs generates random arguments. known remembers results, such as versions, that later calls must take as arguments. The hasher
-        // compares states by their content.
+        // KnownResults remembers results, such as versions, that later calls must take as arguments. The hasher compares states by their
+        // content.
         var (inputs, known, hasher) =
             (new InputGenerator(dice, service.Timeout), new KnownResults(service.Operations), SearchModelOf(service).CreateStateHasher());
         // Choose this walk's pools of keys and values.
@@ -101,7 +101,7 @@ internal static class ModelWalk
         for (int step = 0; step < Steps; step++)
         {
             var operation = dice.Pick(service.Operations);
-            // Resolve replaces placeholders such as "the newest result" with real values. The clients take turns.
+            // Resolve replaces placeholders such as "the newest result" with real values.
             object?[] input = known.Resolve(step % Clients, operation, inputs.Draw(operation));
             // Words describes the operation's parameters. A key is a parameter that names the part of the state which the call touches.
             nonKeyInputs.AddRange(input.Zip(operation.Words).Where(argument => !argument.Second.IsKey));

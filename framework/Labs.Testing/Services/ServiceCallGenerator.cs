@@ -154,7 +154,6 @@ internal sealed class ServiceCallGenerator : ICallGenerator
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
         {
             var operation = attempt == 0 ? DrawOperation(isWrite, _changersOfMix) : DrawOperation(isWrite: null, _changers);
-            // If an earlier call is passed, the new arguments share a key with it.
             object?[] newValues = Inputs.Draw(operation, _usesLastWrittenKey ? LastChange() : null);
             object?[]? earlierValues = DrawEarlierValues(operation);
             object?[] values = earlierValues ?? newValues;

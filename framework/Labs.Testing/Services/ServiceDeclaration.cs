@@ -86,7 +86,6 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     public void Add(ServiceOperation operation)
     {
         string name = operation.Name;
-        // The name must be a single word, and not a built-in command of "labs run".
         CheckCommandName("an operation", name);
         Require(!_operations.Exists(other => other.Name == name), $"two operations are named '{name}'; rename one");
         _operations.Add(operation);
@@ -126,7 +125,6 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
     public void Validate()
     {
-        // First the checks that services share with protocols, which are systems without clients.
         CheckSettings();
         Require(ClientFaults is not null, "the service has no clients; call AddClients, or declare a Protocol instead");
         Require(

@@ -7,8 +7,8 @@ namespace Labs.Testing;
 /// <summary>Performs and records the clients' calls to a service during one trial, and checks at the end that they are
 /// linearizable.</summary>
 /// <remarks>
-/// <para>The check compares the calls with the <i>model</i>, the sequential specification in the service's declaration. It runs however the
-/// trial ends, even after a timeout, so that a wrong answer can't hide behind a milder failure.</para>
+/// <para>The check compares the calls with the <i>model</i>, the sequential specification in the service's declaration. It runs even after
+/// a timeout, so that a wrong answer can't hide behind a milder failure.</para>
 /// <para>A call is <i>open</i> until it returns, and <i>waiting</i> while it is open and its client hasn't crashed. After a crash, the call
 /// may or may not have taken effect, so it stays open forever.</para>
 /// </remarks>
@@ -63,7 +63,7 @@ internal sealed class ServiceHistory
     /// <exception cref="InvalidOperationException">The client is still busy with another call.</exception>
     public ServiceCall Begin(NodeHandle client, ServiceOperation operation, object?[] input)
     {
-        // A call from before the client's last crash doesn't make the client busy. Each restart begins a new incarnation.
+        // A call from before the client's last crash doesn't make the client busy.
         if (WaitingCalls.FirstOrDefault(other =>
             other.Client == client && other.Incarnation == client.Node.Incarnation && client.IsUp) is { } busy)
             throw new InvalidOperationException($"{busy}, and has no answer yet; a client does one operation at a time");

@@ -60,8 +60,8 @@ internal sealed class LossesInRow(SearchContext search, WorkCap cap)
     public void AwaitEnd()
     {
         // A search may stop the nodes' clocks, so that only steps fire timers. Then TimeOut fires the caller's timers until it sends a
-        // request, and Exchange lets the messages between the link's two ends arrive. That request may go to another node, so allow a few
-        // waits without a loss.
+        // request, and Exchange lets the messages between the link's two ends arrive. The caller may send its request to another node, so
+        // allow a few waits without a loss.
         int waitsMax = search.Time.AreClocksStopped ? 3 : 1;
         for (int waitsWithoutLoss = 0; _lossesLeft > 0 && cap.MayGrow && waitsWithoutLoss < waitsMax;)
         {

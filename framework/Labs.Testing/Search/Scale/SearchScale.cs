@@ -7,7 +7,8 @@ namespace Labs.Testing;
 // - LargeSteps defines and runs the steps that make a trial large. It exists in a replay, too.
 // - LargeTrial chooses where to insert those steps among the lab's own. It exists only while a plan is generated.
 // - WorkCap limits the work that the steps cause.
-// Adding, removing or reordering a use of _dice changes the plan that a seed produces. Then raise Release.SamePlansSince.
+// Adding, removing or reordering a use of _dice changes the plan that a seed produces. Then raise both Release.SamePlansSince and
+// Release.SameDeclaredPlansSince.
 
 /// <summary>Turns some trials of a search into stress tests (<i>large</i> trials), to find bugs that appear only with much data or after a
 /// long time.</summary>
@@ -47,8 +48,8 @@ public sealed class SearchScale
         _search = search;
         _cap = new WorkCap(search.World, search.Time, new LivelockWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
-        // A full-size run replays a saved plan without cutting long steps short. Even a plain wait can then be very long, so the limits of
-        // a large trial apply from the start.
+        // A full-size run replays a saved plan with higher limits, so that its long steps can run in full. Even a plain wait can then be
+        // very long, so the limits of a large trial apply from the start.
         if (search.World.Kernel.Options.IsFullSize)
             _cap.MakeLarge();
     }

@@ -25,7 +25,6 @@ internal sealed class StepRepeater(SearchContext search, SearchScale scale, Work
     {
         // From now on the trial counts as a stress test: budgets no longer apply, and the cap limits its work.
         cap.MakeLarge(Dimensions.Repetitions);
-        // Recent holds at most three steps, oldest first.
         var steps = search.Run.Repeatable.Recent.TakeLast(stepCount).ToList();
         // Give the clients' pending operations a chance to finish. If the search has stopped the nodes' clocks, so that only steps fire
         // timers, run only what is ready at this instant.

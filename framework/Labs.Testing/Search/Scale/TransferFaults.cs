@@ -10,7 +10,8 @@ namespace Labs.Testing;
 /// <para>A search records its steps as a <i>plan</i>, and a replay runs that plan without this class. So every fault must be a step, as
 /// <c>Messages.Lose</c> and <c>Faults.Crash</c> are. Before each fault, ask <c>Faults.Allows</c> whether the lab permits it. For a request
 /// and its reply alike, the question is about the node that made the call.</para>
-/// <para>Any change in the use of the dice changes the plan that a seed produces; see <see cref="Release.SamePlansSince"/>.</para>
+/// <para>Any change in the use of the dice changes the plan that a seed produces. Then raise both <see cref="Release.SamePlansSince"/> and
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class TransferFaults(SearchContext search, Dice dice)
 {
