@@ -30,9 +30,8 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepPar
     public bool IsObserver => role == OperationRole.Read || (role == OperationRole.Update && Array.TrueForAll(words, word => word.IsKey));
 
     /// <summary>The parameters as they appear in a <i>plan</i>, the replayable list of a trial's steps.</summary>
-    /// <remarks>A word with a <c>Source</c> takes its value from an earlier result of that operation, such as a version that a get
-    /// returned. A plan doesn't state that value, but a reference such as "the newest result", for which <see cref="KnownResults.Word"/> is
-    /// the word.</remarks>
+    /// <remarks>A word with a <c>Source</c> takes its value from an earlier result, such as a version that a get returned. Instead of that
+    /// value, a plan stores a reference such as "the newest result"; see <see cref="KnownResults"/>.</remarks>
     public IStepParameter[] PlanWords => field ??= Array.ConvertAll(words, word => word.Source is null ? word : KnownResults.Word);
 
     /// <summary>Creates the linearizability checker's entry for a call that has not returned, from the client's number, the input and the

@@ -86,7 +86,6 @@ internal sealed class ServiceRules
         };
         HasBadLinks = service.Servers.Faults.HasFlag(Harm.Lose | Harm.Hold) && service.Clients.Faults.HasFlag(Harm.Lose | Harm.Hold);
 
-        // Null stands for a rule that doesn't apply, and OfType drops it.
         List<Rule?> rules =
         [
             Linearizable,

@@ -13,13 +13,14 @@ namespace Labs.Testing;
 /// <item><see cref="FinishAsync"/> ends all faults, and checks that the service answers.</item>
 /// <item>Some trials run one more ending, <see cref="HealthyAgainAsync"/>.</item>
 /// </list>
-/// <para>This class only checks that calls return in time. <see cref="ServiceHistory"/> checks that their results are linearizable.</para>
+/// <para>This class checks that calls return in time, but not their results. <see cref="ServiceHistory"/> checks that those are
+/// linearizable.</para>
 /// <para>A seed must keep its plan from one release to the next. If you add, remove or reorder a random choice or an ending, raise
 /// <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class ServiceSearch : PlanSearch
 {
-    // RecoveryTime grows by this fraction of a large trial's extra time. LAB-AUTHORS.md tells authors to use the same divisor.
+    // RecoveryTime grows by a large trial's extra time, divided by this number. LAB-AUTHORS.md tells authors to use the same divisor.
     private const int GraceDivisor = 8;
 
     private readonly ServiceDeclaration _service;
@@ -63,7 +64,6 @@ internal sealed class ServiceSearch : PlanSearch
         bool hasBlockingOperations = facts.Blocking.Count > 0;
         // IsReady says whether a client is up, not paused, and without an operation under way.
         _liveness = new ServiceFinalChecks(service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
-        // Dice is the source of the plan's random choices.
         _workload = new ServiceCallGenerator(Parts, Dice, service, facts, clients, IsReady, Operate)
         {
             // If set, the workload avoids blocking its last free client, as with take() on an empty queue, because no call could follow.
@@ -126,8 +126,9 @@ internal sealed class ServiceSearch : PlanSearch
         var limit = new CrashLimit(Faults, _service.Servers.Nodes, RecoveryTime);
         Faults.CrashLimit = limit;
 
-        // Setting CrashLimit is enough to enforce the limit. The two delegates are set only because the author's DefineSteps hook may wrap
-        // them, and would then call null. Permits can forbid a fault, and Changed is called when a fault begins or ends.
+        // Setting CrashLimit is enough to enforce the limit. The two delegates are set only because the author's DefineSteps hook may call
+        // their previous values, which therefore must not be null. Permits can forbid a fault, and Changed is called when a fault begins or
+        // ends.
         Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
         Faults.Changed = (_, _, _) => { };
     }
@@ -178,7 +179,8 @@ internal sealed class ServiceSearch : PlanSearch
             Parts.Run.RunStep(new StepCall(step, arguments));
     }
 
-    // Sometimes names a situation that some trials should reach. "labs soak" reports how often they do; no verdict depends on it.
+    // Each call of Sometimes names a situation that some trials should reach. "labs soak" reports how often they do; no verdict depends on
+    // it.
     private void DefineCoverageGoals()
     {
         foreach (var operation in _service.Operations)

@@ -168,8 +168,8 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
         // Only a generated scenario sets Operate.
         (_declared.Operate ?? throw new InvalidOperationException("Begin works only inside a step of DefineSteps"))(client, operations);
 
-    /// <summary>Always false: <see cref="MayBeAway"/> says how many servers the service can do without, so it need not have a
-    /// majority.</summary>
+    /// <summary>Always false: <see cref="MayBeAway"/> says how many servers the service can do without, and the remaining servers need not
+    /// be a majority.</summary>
     /// <remarks>If this were true, a timeout without a connected majority would make the trial inconclusive instead of failing
     /// it.</remarks>
     protected override bool NeedsMajority => false;

@@ -9,6 +9,7 @@ internal sealed record RunOrigin(Attempt? Attempt)
     /// <summary>The trace hash of the long run from which this one was shrunk; null if it was not shrunk.</summary>
     public ulong? ShrunkFrom { get; init; }
 
-    /// <summary>A run that passes with one fault fewer, which the reader can compare with this one; null if none is known.</summary>
+    /// <summary>A run that passes without one of this run's faults, delays, operations or steps, so that the reader can compare the two;
+    /// null if none is known.</summary>
     public PassingRun? Passing { get; init; }
 }
