@@ -97,7 +97,6 @@ internal sealed class ReturnValueSpy
             object? result = Value is Task { IsCompletedSuccessfully: true } task ? ContractNulls.ResultOf(task) : Value;
             try
             {
-                // Formats the value by its content, on one line, and cuts the middle out of a long text.
                 return Shortening.InMiddle(ContentText.Of(result));
             }
             catch (Exception)

@@ -53,7 +53,7 @@ public sealed class Subject
     {
         ArgumentNullException.ThrowIfNull(images);
         ArgumentOutOfRangeException.ThrowIfZero(images.Count, nameof(images));
-        // Each submission gets its own load context, which also weaves the images unless they are all woven already.
+        // Each submission gets its own load context, which also does any weaving that is still needed.
         var assemblies = new SubjectLoadContext(images, weave).LoadAll();
         return new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
     }

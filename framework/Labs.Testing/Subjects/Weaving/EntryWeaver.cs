@@ -82,7 +82,8 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         return type.Namespace == "System" && !OpaqueTypes.Contains(name);
     }
 
-    // Matches only by signature, whatever class declares the method. In IL, an instance method that implements an interface is virtual.
+    // Matches only by name and number of parameters, whatever class declares the method. In IL, an instance method that implements an
+    // interface is virtual.
     private bool IsEntry(MethodDefinition? method) =>
         method is { IsVirtual: true, IsGetter: false } && _contractSignatures.Contains(SignatureOf(method));
 

@@ -14,8 +14,8 @@ namespace Labs.Testing;
 /// <para>The marks only feed reports: an access without a mark still works, but isn't reported. A mark must leave the stack as the original
 /// instruction expects it. Earlier passes make the code count its calls and loop iterations, to stop endless loops. This pass must not
 /// change that count, so it runs after them and adds no branches.</para>
-/// <para>The marks are always added, even for grading, where they do nothing. Keeping a second, unmarked assembly wouldn't work: the
-/// student's own tests can reference the types of only one of the two.</para>
+/// <para>A student's assembly gets the marks even for grading, where they do nothing. Keeping a second, unmarked assembly wouldn't work:
+/// the student's own tests can reference the types of only one of the two.</para>
 /// </remarks>
 internal sealed class FieldWeaver(ModuleDefinition module)
 {
@@ -142,7 +142,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         return uses.Count == 0 ? null : new Site(ArgumentsOf(called), [.. uses]);
     }
 
-    // Elements of rarer types, such as short, char, uint and double, have opcodes of their own that are not listed, and get no marks.
+    // Elements of rarer types, such as short, char and double, are loaded and stored by other opcodes, which get no marks.
     private Site? ArraySite(Instruction instruction)
     {
         var types = module.TypeSystem;

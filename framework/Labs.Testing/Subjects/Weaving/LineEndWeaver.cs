@@ -10,8 +10,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>The content of a message helps to decide whether the simulator drops or delays it, so a CR LF would change the run. This pass
 /// redirects members such as <c>Environment.NewLine</c> to their replacements in <see cref="UnixLineEnds"/>.</para>
-/// <para>A replacement must have the same effect on the stack as the instruction that it replaces. Each overload that the submission may
-/// call needs its own replacement, or weaving throws.</para>
+/// <para>A replacement must have the same effect on the stack as the instruction that it replaces. Each overload that is redirected needs
+/// its own replacement, or weaving throws.</para>
 /// </remarks>
 internal sealed class LineEndWeaver(ModuleDefinition module)
 {

@@ -39,7 +39,6 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     {
         if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
             return false;
-        // A type's Scope is the module or assembly that declares it.
         bool isOwn = method.DeclaringType.Scope == module;
         return isOwn
             ? OutermostClassOf(method.DeclaringType) != OutermostClassOf(site.Body.Method.DeclaringType)
@@ -101,7 +100,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     private bool IsReply(TypeReference type) => _replyTypes.Contains(type.GetElementType().FullName);
 
     // A replicated state machine, such as a store on top of Raft, returns each command's result as bytes. So an object that is serialized
-    // is treated as a reply too. IsBytes matches ReadOnlyMemory<byte>.
+    // is treated as a reply too.
     private static bool Serializes(MethodReference method) => ReturnWeaver.IsBytes(method.ReturnType)
         || method.ReturnType.FullName == "System.Byte[]" || method.Name.StartsWith("Serialize", StringComparison.Ordinal);
 

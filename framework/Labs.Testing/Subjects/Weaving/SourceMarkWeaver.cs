@@ -65,8 +65,8 @@ internal sealed class SourceMarkWeaver
         site.Surround(before, after);
     }
 
-    // Returns the IL to insert before and after a site. MarkCallWithLine(mark, name) pushes the site's file, its line and the name, and
-    // calls the mark. Any earlier argument of the mark must be on the stack already.
+    // MarkCallWithLine(mark, name) pushes the site's file, its line and the name, and calls the mark. Any earlier argument of the mark must
+    // be on the stack already.
     private (Instruction[] Before, Instruction[] After) EffectMarks(MarkSite site)
     {
         // Both are empty for the effects MakesReply, Acts and CompletesTask, so those cases leave them out.
@@ -76,7 +76,7 @@ internal sealed class SourceMarkWeaver
             // A reply is sent only after its handler has returned, so the line is attached to the reply object.
             // In C#: the site; SourceMarks.Makes(reply, file, line, method).
             SiteEffect.MakesReply => ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Makes), site.ContainingMethod)]),
-            // The site sends, saves, prints or the like. SourceMarks.Acts leaves the line for the next such event to pick up.
+            // SourceMarks.Acts leaves the line for the next effect, such as a send or a save, to pick up.
             SiteEffect.Acts => (site.MarkCallWithLine(nameof(SourceMarks.Acts), site.ContainingMethod), []),
             // The site calls a contract for a result. The callee may be test code, which has no marks, so its effect gets this line.
             SiteEffect.AsksContract =>
@@ -96,7 +96,7 @@ internal sealed class SourceMarkWeaver
 
     // Brackets a call that returns a task, so that the callee's requests can name the calling line even after an await.
     // In C#: SourceMarks.BeginsCall(arguments or null, file, line, name); the call; SourceMarks.EndsCall().
-    // No try/finally is needed, because the simulator forgets all calls in progress when an exception is thrown.
+    // No try/finally is needed, because the simulator forgets all calls in progress when a node's code throws.
     private (Instruction[] Before, Instruction[] After) TaskCallMarks(MarkSite site)
     {
         var method = (MethodReference)site.Instruction.Operand;

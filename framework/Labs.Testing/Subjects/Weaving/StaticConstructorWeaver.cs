@@ -66,7 +66,7 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
             HandlerStart = handlerStart,
             HandlerEnd = end,
         });
-        // Begin is inserted last, so that it lies outside the try block. For a generic class, its argument must be C<T>, not the open C<>.
+        // Insert Begin only now, so that it lies before the try block. For a generic class, its argument must be C<T>, not the open C<>.
         var type = body.Method.DeclaringType;
         TypeReference self = type.HasGenericParameters ? type.MakeGenericInstanceType([.. type.GenericParameters]) : type;
         var begin = new GenericInstanceMethod(_begin) { GenericArguments = { self } };
