@@ -37,7 +37,7 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
         var token = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "cancellationToken");
         if (token is not { ArgumentKind: ArgumentKind.Explicit } || CannotFireLater(token.Value))
             return;
-        // The grader splits the message at its first "; " into the problem and the advice. node.Delay waits in simulated time.
+        // The grader splits the message at its first "; " into the problem and the advice.
         string message = $"If this token is cancelled while {name} waits, your code continues on another thread, and the trial fails; "
             + $"remove the token, and end the wait with writer.TryComplete(). {name} then {behaviorWhenClosed}. "
             + "For a timeout, await WaitToReadAsync() or WaitToWriteAsync() in an async method, and pass its task to Task.WhenAny with a node.Delay.";

@@ -59,7 +59,7 @@ internal sealed class GenericUseFinder(Compilation compilation, CancellationToke
             }
             else if (next.HelperDepth < HelperDepthMax && seen.Add(next.Type))
             {
-                // Substitute puts in the type arguments of one use. They may be another helper's type parameters, so queue the result.
+                // The type arguments of a use may be another helper's type parameters, so queue the result.
                 foreach (var (use, name) in UsesOf(helper))
                     pending.Enqueue((TypeArguments.Substitute(next.Type, use, compilation), name, next.HelperDepth + 1));
             }

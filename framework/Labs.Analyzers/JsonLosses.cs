@@ -79,7 +79,7 @@ internal sealed class JsonLosses
     }
 
     // The serializer writes only the members of the declared type, unless that type lists its subtypes with [JsonDerivedType].
-    // - If none are listed, any subtype in the type's own assembly loses data. The warning names one example, preferably a concrete one.
+    // - If none are listed, the warning names one subtype from the type's own assembly as an example, preferably a concrete one.
     // - A listed subtype is written in full, but can be read back only if it has a discriminator.
     private void CheckDerivedTypes(INamedTypeSymbol type, int depth)
     {
@@ -108,7 +108,8 @@ internal sealed class JsonLosses
 
     private void CheckMembers(INamedTypeSymbol type, int depth)
     {
-        // JsonMembers predicts what the serializer writes and reads back. It overlooks harmless omissions, such as a private cache.
+        // JsonMembers predicts what the serializer writes and reads back. It ignores omissions that are probably harmless, such as a
+        // private cache.
         var members = new JsonMembers(type);
         _losses.AddRange(members.LeftOutFields().Select(DescribeLeftOut));
         foreach (var member in members.Written)

@@ -17,7 +17,6 @@ internal sealed class JsonMembers
 
     public JsonMembers(INamedTypeSymbol type)
     {
-        // MembersOf includes inherited members.
         var members = JsonTypes.MembersOf(type)
             .Where(member => !member.IsStatic && member is IFieldSymbol or IPropertySymbol { IsIndexer: false })
             .ToList();

@@ -63,7 +63,7 @@ internal static class JsonTypes
     public static bool IsIgnored(ISymbol member) => member.GetAttributes().Any(attribute =>
         attribute is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.Length: 0 });
 
-    // The types that are accepted without looking inside. The scalars are numbers, strings, enums, dates, times and the like.
+    // The types that are accepted without looking inside.
     private static bool IsLeaf(ITypeSymbol type) =>
         Immutability.IsScalar(type)
         || (NamespaceOf(type), type.Name) is ("System.Text.Json", "JsonElement" or "JsonDocument")

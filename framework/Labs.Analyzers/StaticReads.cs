@@ -66,7 +66,7 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
         _ => null,
     };
 
-    // Lists the code that runs when a member is member. A constructor also runs its type's instance initializers. Entries are null where
+    // Lists the code that runs when a member is used. A constructor also runs its type's instance initializers. Entries are null where
     // there is no source or no initializer.
     private static IEnumerable<SyntaxNode?> CodeRunBy(ISymbol member) => member switch
     {
