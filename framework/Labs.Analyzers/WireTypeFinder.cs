@@ -40,14 +40,14 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
     public static bool IsUnknown(ITypeSymbol type, int depth = 0) =>
         type.TypeKind == TypeKind.Error || (depth < DepthMax && TypeArguments.Of(type).Any(argument => IsUnknown(argument, depth + 1)));
 
-    // Finds the student's non-generic types that implement IRequest<TReply>, the interface that RequestId names.
+    // Finds the student's non-generic types that implement IRequest<TReply>.
     private IEnumerable<(ITypeSymbol Type, Location Place)> DeclaredRequests() =>
         from type in _declared.ListIn(compilation.Assembly)
         where !type.IsGenericType && new SymbolType(type, _declared).FindSupertype(TypeCheck.RequestId) is not null
         select ((ITypeSymbol)type, type.Locations[0]);
 
     // Finds the types that are sent with IPeer.CallAsync. Its type argument is the reply's type, so the request's type must be taken from
-    // the argument expression. Here and below, call.Name is the syntax node of the method's name.
+    // the argument expression.
     private IEnumerable<(ITypeSymbol Type, Location Place)> SentRequests() =>
         from call in _uses.OfGenericMethods("Labs.Framework.IPeer")
         let request = RequestTypeIn(call.Name)

@@ -12,7 +12,8 @@ public sealed record CheckLimit
     /// <remarks>
     /// <para>A configuration is a set of operations that have taken effect, together with the resulting state. The count is the same on
     /// every machine, and a trial must be reproducible, so trials use only this limit.</para>
-    /// <para>The limit applies only until the verdict is known. Locating a violation for the report has a separate budget.</para>
+    /// <para>Once a violation is certain, the search that locates it for the report has a separate budget, and may visit more
+    /// configurations.</para>
     /// </remarks>
     public long StatesMax { get; init; } = long.MaxValue;
 

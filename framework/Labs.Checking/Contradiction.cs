@@ -33,7 +33,6 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
             // value starts out empty.
             int lastPut = writes.FindLastIndex(write => write.Kind != OperationKind.Append);
             string valueBeforeAppends = writes.ElementAtOrDefault(lastPut)?.Value ?? "";
-            // FindIn returns the append that the value lacks or repeats, or null if it finds none.
             return new MissedAppendFinder(valueBeforeAppends, writes[(lastPut + 1)..]).FindIn(read) ?? writes.LastOrDefault();
         }
     }

@@ -24,8 +24,8 @@ internal sealed class KvModel : SequentialModel
         _ => state.Value == operation.Value ? state : null,
     };
 
-    // Completes the phrase "the key ...". If Quote shortens a long value, it keeps the part that differs from beside, the value with which
-    // the message contrasts it.
+    // Completes the phrase "the key ...". If Quote shortens a long value, it keeps the part that differs from "beside", the value with
+    // which the message contrasts it.
     internal override string Describe(KeyState state, string? beside) =>
         state.Value?.Length > 0 ? $"holds {OperationText.Quote(state.Value, beside)}" : "is empty";
 
@@ -37,7 +37,7 @@ internal sealed class KvModel : SequentialModel
     {
         if (operation.Result != OperationResult.Ok)
             return $"a {OperationText.Name(operation.Kind)} of {Name} can't have the result '{OperationText.Name(operation.Result)}'";
-        // Return is the time of the return. Only a get that never returned may lack a value.
+        // Only a get that never returned may lack a value.
         bool needsValue = !operation.IsRead || operation.Return is not null;
         return needsValue && operation.Value is null ? "it has no value" : null;
     }

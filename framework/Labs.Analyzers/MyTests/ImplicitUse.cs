@@ -57,8 +57,8 @@ internal static class ImplicitUse
 
     private static bool IsCalledByCompiler(SyntaxToken name) => NamesCalledByCompiler.Contains(name.ValueText);
 
-    // An initializer runs when its object or class is initialized, even if nothing reads the member. This is false in three cases: there is
-    // no initializer, it is a literal, or it is a literal with a postfix operator, as in "= null!".
+    // An initializer runs when its object or class is initialized, even if nothing reads the member. A literal doesn't count as code. Nor
+    // does null!, the usual initial value of a field that a [SetUp] method fills.
     private static bool RunsCode(EqualsValueClauseSyntax? initializer) =>
         initializer?.Value is not (null or LiteralExpressionSyntax or PostfixUnaryExpressionSyntax { Operand: LiteralExpressionSyntax });
 }

@@ -40,8 +40,8 @@ internal sealed class MyTestsCode
         var alwaysUsed = nodes.OfType<MethodDeclarationSyntax>().Where(ImplicitUse.IsImplicitExtension)
             .Concat(attributes[AttributeKind.ModuleInitializer]);
         HasPlainTests = plainTests.Count > 0;
-        // UsedCode collects all declarations that are reachable from the given ones. If the student and the lab have a type of the same
-        // name, a scenario means the lab's type. So resolve the scenarios' names without the submission.
+        // If the student and the lab have a type of the same name, a scenario means the lab's type. So resolve the scenarios' names without
+        // the submission.
         _usedByScenarios = new(() => new UsedCode(WithoutSubmission, attributes[AttributeKind.Scenario].Concat(alwaysUsed), cancel));
         _usedByPlainTests = new(() => new UsedCode(compilation, plainTests, cancel));
     }

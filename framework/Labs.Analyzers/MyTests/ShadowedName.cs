@@ -18,7 +18,6 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
     public string Text => syntax.Identifier.ValueText;
 
     /// <summary>Finds all shadowed names, in scenarios and in plain NUnit tests alike.</summary>
-    /// <param name="code">Supplies the tests' compilation, both with and without the reference to the submission's assembly.</param>
     public static IEnumerable<ShadowedName> FindIn(MyTestsCode code, CancellationToken cancel)
     {
         if (code.Submission is not { } submission)
