@@ -33,7 +33,7 @@ internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
         get
         {
             string scenarioCount = Tests.Count == 1 ? "1 scenario" : $"{Tests.Count} scenarios";
-            // A scenario tolerates a few unlucky trials, so it can pass although not all of its trials did.
+            // A scenario may tolerate a few failed or inconclusive trials, so it can pass although not all of its trials did.
             if (IsPassed) return Tests.Any(test => test.Passed < test.Trials) ? "passed, within tolerance" : $"{scenarioCount} passed";
             if (IsUnwritten) return "not written yet";
             if (FailsOnlyOnUnwrittenCode) return $"{Lost.Count} of {Tests.Count} not written yet";

@@ -73,7 +73,6 @@ internal sealed class ReportText(StudentReport unredacted)
     public IEnumerable<string> GradingRemarks()
     {
         foreach (string note in _report.PolicyNotes) yield return PlainText.Line(note);
-        // Coverage is set only if some of the lab was left out.
         if (Result.Coverage is { } coverage) yield return $"This grade covers {coverage.Describe(MaxScore + Result.HiddenPoints)}.";
         // Seeds that are derived from an instructor's secret differ from those on the student's own machine ("at home"). The instructor may
         // still choose to show them.
@@ -104,8 +103,8 @@ internal sealed class ReportText(StudentReport unredacted)
     public bool IsPassed(TestResult test) => _report.IsPassed(test);
 
     /// <summary>Describes the result of a scenario's trials in one line, such as <c>2 failed in 100 trials, 1 not checked</c>.</summary>
-    /// <remarks>A trial is <i>not checked</i> if it ended without a verdict. A scenario's <i>tolerance</i> lets it pass despite a few
-    /// unlucky trials.</remarks>
+    /// <remarks>A trial is <i>not checked</i> if it ended without a verdict. A scenario may have a <i>tolerance</i>, which lets it pass
+    /// although a few of its trials did not.</remarks>
     public string DescribeTrials(TestResult test)
     {
         if (IsRefused) return "not run";
