@@ -35,7 +35,8 @@ public abstract class SequentialModel : ServiceModel
     internal override ISearchModel SearchModel => new BuiltInSearchModel(this);
 
     /// <summary>Applies an operation to the state of its key, and checks the operation's recorded result against that state.</summary>
-    /// <remarks>If the client never learned the outcome (<see cref="Operation.IsUncertain"/>), the operation takes effect here.</remarks>
+    /// <remarks>If the client never learned the outcome (<see cref="Operation.IsUncertain"/>), the operation is assumed to have taken
+    /// effect.</remarks>
     /// <returns>The next state; null if the operation can't have had its result in this state.</returns>
     public abstract KeyState? Apply(KeyState state, Operation operation);
 

@@ -17,7 +17,9 @@ namespace Labs.Checking.Models;
 /// <para>The fallback writes any value in which the usual writer meets a delegate or a cycle. It also writes each result whose declared
 /// type has an <i>opaque</i> part: a type that doesn't reveal its content, such as <c>StringBuilder</c>. The author is warned in both
 /// cases.</para>
-/// <para>History files store the texts of results, so changing which types are opaque can change their verdicts.</para>
+/// <para><c>CompareBy</c> takes a function from a value to its content, and not a comparer, because the search needs a hash of each state,
+/// and messages need its text. History files store the texts of results, so changing which types are opaque can change their
+/// verdicts.</para>
 /// </remarks>
 internal sealed class ContentEquality
 {
@@ -76,7 +78,6 @@ internal sealed class ContentEquality
     {
         if (seen.Contains(type) || seen.Count > TypesMax || type.IsGenericParameter) return null;
         seen.Add(type);
-        // The shape lists the parts that ContentText would write. Its Type is "type" without any Nullable<>.
         var shape = ContentShape.Of(type);
         // With an override, only the type that its function returns matters. If that is the same type again, inspect it as usual.
         if (Overrides.TryGetValue(shape.Type, out var content) && content.Type != shape.Type) return FindOpaque(content.Type, seen);
@@ -92,12 +93,12 @@ internal sealed class ContentEquality
     {
         if (type.IsAssignableTo(typeof(Delegate))) return true;
 
-        // A .NET class, such as StringBuilder, is opaque, because its private fields can differ between equal values. A .NET struct is not,
-        // but FindOpaque goes on to inspect its fields. Nor is "object", because the value's run-time class is written instead.
+        // A .NET class, such as StringBuilder, is opaque, because its private fields can differ between equal values. A .NET struct is
+        // judged by its fields instead. The type "object" is not opaque, because the value's run-time class is written instead.
         if (IsLibraryTypeComparedByFields(shape)) return type.IsClass && type != typeof(object);
 
-        // An interface is opaque if it has neither known implementations (Cases) nor properties. IsOpen tests for the latter here: an
-        // interface without Cases is open only if it has no properties or items to compare.
+        // An interface is opaque if it has neither known implementations (Cases) nor anything to compare. Without Cases, IsOpen is true
+        // only if the interface has no properties or items.
         return shape is { IsOpen: true, Type.IsInterface: true, Family.Cases: [] };
     }
 

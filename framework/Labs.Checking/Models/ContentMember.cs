@@ -21,8 +21,6 @@ internal sealed record ContentMember(Type Type, Func<object, object?> Read)
     public static ContentMember LengthsOfArray { get; } = new(typeof(int[]), array => LengthsOf((Array)array));
 
     /// <summary>Lists the fields to compare, including private ones, beginning with those of the topmost base class.</summary>
-    /// <param name="family">The type, with its supertypes.</param>
-    /// <param name="kind">The type's notation. A <c>Simple</c> value, such as a number or string, has no parts.</param>
     public static IEnumerable<ContentMember> FieldsOf(TypeFamily family, ContentKind kind)
     {
         if (kind == ContentKind.Simple) return [];

@@ -68,8 +68,8 @@ internal sealed class ContentShape
     /// <summary>Returns the shape with which to write a value of this declared type: this shape or, for an open type, a
     /// subclass's.</summary>
     /// <remarks>A student may subclass one of the lab's classes, and the added name and fields must not make a right result look wrong. So
-    /// a student's <c>MyFound : Found</c> is written as the lab's <c>Found</c>. The student's own class is used only if it has no such base
-    /// class of the declared type, other than <c>object</c>.</remarks>
+    /// a student's <c>MyFound : Found</c> is written as the lab's <c>Found</c>. But if the nearest base class from outside the submission
+    /// is <c>object</c>, or is not of the declared type, the student's own class is used.</remarks>
     public ContentShape CaseOf(object value)
     {
         if (!IsOpen || value.GetType() == Type) return this;

@@ -16,7 +16,6 @@ namespace Labs.Checking.Models;
 /// </remarks>
 /// <param name="equality">Its <c>Overrides</c> hold the functions that the model's author has registered with <c>CompareBy</c>. Each maps a
 /// value of one type to the content that is written in its place.</param>
-/// <param name="text">The buffer to append to.</param>
 /// <param name="writeString">Appends a string: quoted for readable text, or in a cheaper form for hashing.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
@@ -34,7 +33,6 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
 
     /// <summary>Returns the text of a value, without applying any <c>CompareBy</c> functions.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data: it contains a delegate or a cycle, for example.</exception>
-    /// <remarks><c>TextOf</c> runs <see cref="Write"/> on a new buffer, with <see cref="Quote"/> for the strings.</remarks>
     public static string Of<T>(T value) => DefaultEquality.TextOf(value, typeof(T));
 
     /// <summary>Formats an operation's input as an argument list. A tuple loses its parentheses, as in <c>"a", 1</c>.</summary>
@@ -111,7 +109,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
     };
 
     // Whether the keys of a sorted collection are strings, numbers or the like, in ascending order. If so, the collection is written as a
-    // set, because stored histories contain it in that form. Otherwise, as with a reversed comparer, it is written as a list.
+    // set, because stored histories contain it in that form. Otherwise, as with a reversed comparer or several tuples as keys, it is
+    // written as a list, so its order counts.
     private static bool IsAscending(IEnumerable items)
     {
         object?[] keys = [.. ((items as IDictionary)?.Keys ?? items).Cast<object?>()];

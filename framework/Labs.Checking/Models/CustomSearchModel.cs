@@ -5,8 +5,7 @@ namespace Labs.Checking.Models;
 /// <summary>Adapts a <see cref="Model{TState}"/>, which a lab's author has defined, to the linearizability search.</summary>
 /// <remarks>
 /// <para>The search looks for a <i>legal order</i>: a sequence of the recorded operations in which the model allows every result. It knows
-/// only numbered states, while such a model has arbitrary objects as states and a function for each operation. The checker calls
-/// <see cref="Split"/>, then <see cref="Compile"/> for each group, and <see cref="Explain"/> only for a group without a legal order.</para>
+/// only numbered states, while such a model has arbitrary objects as states and a function for each operation.</para>
 /// <para>Every operation must have an <see cref="Operation.ModelCall"/>. Its <c>Keys</c> name the parts of the state that the operation
 /// touches. Its <c>Outcomes</c> function lists, for a given state, each possible result (as text) with the next state.</para>
 /// </remarks>
@@ -63,7 +62,7 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
         var texts = states.Select(state => Equality.TextOf(state, stateType));
         return new Contradiction(blocked.Key, order, $"is {AnyOf(texts, beside: null)}, so {expectation}", blocked, isFirst)
         {
-            // The most similar of the results shown. If the message shortens the wrong result, it keeps the part that differs from this.
+            // The most similar of the results shown. If the message shortens the wrong result, it keeps the part that differs.
             RightValue = TextContrast.Closest(blocked.Value, results.Distinct().Take(AlternativesShownMax)),
         };
     }

@@ -2,7 +2,6 @@ namespace Labs.Checking.Models;
 
 /// <summary>An operation of a <see cref="Model{TState}"/> bound to its input, such as <c>push(7)</c>, so that the checker can try the call
 /// in any state without knowing the model's types.</summary>
-/// <param name="Model">The model that defined the operation.</param>
 /// <param name="IsRead">Whether the operation never changes the state.</param>
 /// <param name="Keys">The keys that the call reads or changes; empty if it may touch the whole state.</param>
 /// <param name="Outcomes">Runs the model's function on a state. It lists each possible result, as text, with the state that follows. An

@@ -65,7 +65,6 @@ internal sealed class RuntimeContentText(StringBuilder text, Action<StringBuilde
             case ReadOnlyMemory<byte> bytes: Write(bytes.ToArray(), declared: null, depth); break;
             case ITuple tuple: WriteItems('(', Enumerable.Range(0, tuple.Length).Select(i => tuple[i]), ')', depth); break;
             case IEnumerable items when IsSet(declared is { IsInterface: true } ? declared : value.GetType()):
-                // WriteSet writes each item with the callback, sorts the texts, and puts them in braces.
                 ContentText.WriteSet(text, items, item => Write(item, declared: null, depth + 1));
                 break;
             case IEnumerable items: WriteItems('[', items, ']', depth); break;

@@ -53,9 +53,8 @@ internal static class SearchCost
         return (configurations, lettersAhead);
     }
 
-    // Creates an operation that is called after all others and is never legal. Call and Return are times; a null Return means that an
-    // operation never returned. The automaton tells operations apart by name, input and result, so the empty name keeps this copy distinct
-    // from group[0].
+    // Creates an operation that is called after all others and is never legal. The automaton tells operations apart by name, input and
+    // result, so the empty name keeps this copy distinct from group[0].
     private static Operation ImpossibleLastOperation(IReadOnlyList<Operation> group, Action<object?> onFinalState)
     {
         long end = group.Max(operation => operation.Return ?? operation.Call) + 1;

@@ -20,7 +20,6 @@ internal sealed class StateHasher
 
     public StateHasher(ContentEquality equality, Type stateType)
     {
-        // The writer appends to _text, and calls WriteString for each string in a state. "equality" has the model's custom comparisons.
         _writer = new ContentText(equality, _text, WriteString);
         _stateType = stateType;
     }
