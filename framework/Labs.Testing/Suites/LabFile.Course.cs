@@ -34,7 +34,7 @@ internal sealed partial class LabFile
         Check(root, at: "", required: [], optional: CourseKeys);
         // Items reads the list under a key, and parses each element with the given function.
         string[]? labs = Has(root, "labs") ? Items(root, at: "", "labs", ExistingLab) : null;
-        // Wrong creates the error "FILE, line N: labs is empty; list the labs ...". Its first argument only supplies the line.
+        // Wrong creates the error "FILE, line N: labs is empty; list the labs ...".
         if (labs is [])
             throw Wrong(root.GetProperty("labs"), "labs", "is empty", "list the labs that students get");
         return new CourseSettings
@@ -54,7 +54,6 @@ internal sealed partial class LabFile
             return null;
         if (dueParts.ValueKind != JsonValueKind.Object)
             throw Wrong(dueParts, "dueParts", $"is {DescribeKind(dueParts)}", "write an object, such as { \"LAB\": [\"A\", \"B\"] }");
-        // Members also rejects duplicate keys.
         return Members(dueParts, "dueParts").Where(lab => !IsDeleted(root, lab.Name))
             .ToDictionary(lab => lab.Name, lab => DuePartsOf(dueParts, lab));
     }

@@ -208,7 +208,7 @@ internal sealed partial class LabFile
     }
 
     // Parses "retiredNames", which has the form { "1.0.0": { "Old_name": "Current_name" } }, and attaches each old name to its scenario.
-    // Both retired and former names still select a scenario. But its seeds come from its oldest former name, and never from a retired one.
+    // Both retired and former names still select a scenario. But only a former name can decide the scenario's seeds.
     private LabScenario[] WithRetiredNames(JsonElement root, LabScenario[] scenarios)
     {
         if (!root.TryGetProperty("retiredNames", out var releases))

@@ -215,7 +215,7 @@ public sealed class Scenario
     }
 
     // An exception in a lab's scenario makes the trial inconclusive. In a student's own scenario, it is an ordinary failure, which gets
-    // a full report.
+    // a full report. The three excluded types already say how the run ends: with a failed check, without a verdict, or with a setup error.
     private async Task RunMineAsync(Trial trial)
     {
         try
@@ -224,11 +224,9 @@ public sealed class Scenario
         }
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
-            // The three excluded types already say how the run ends: with a failed check, without a verdict, or with a setup error.
             var failure = FailureOf(error, trial.World.Now);
             // The report names the announced phase in which the exception was thrown, but unwinding may have ended that phase.
             trial.World.Kernel.Announcer?.RestorePhaseOf(error);
-            // Fail records the failure, and returns normally.
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }

@@ -55,7 +55,7 @@ internal sealed class FieldHistory
     public IReadOnlyList<FieldStep> Steps => Log.Steps;
 
     /// <summary>Whether the fields were recorded up to the end of the run, without reaching the log's size or cost limit.</summary>
-    /// <remarks>After that limit, each node has only one more step, which jumps to its values at the end of the run.</remarks>
+    /// <remarks>Once that limit is reached, each node has only one more step, which jumps to its values at the end of the run.</remarks>
     public bool IsRecordedToEnd => Log.FullAt is null;
 
     /// <summary>The nodes for which any field was recorded.</summary>

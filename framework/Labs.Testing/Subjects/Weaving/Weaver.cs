@@ -147,7 +147,7 @@ internal sealed class Weaver(ModuleDefinition target)
         CheckBeforeCreating(body);
         // This comes last, so that CallEnter's call lies outside any try block or loop that starts at the first instruction.
         // A static constructor's call is not counted: it runs once per process, so the first trial would count more steps than the others.
-        // Guard instead wraps its body, to keep the constructor from carrying data from one trial to the next.
+        // Instead, its body is wrapped, to keep the constructor from carrying data from one trial to the next.
         if (method is { IsConstructor: true, IsStatic: true })
             _statics.Guard(body);
         else
