@@ -71,7 +71,8 @@ internal sealed record StoredFailure
         Cause = failure.Cause,
         Place = failure.Place,
         Unwritten = failure.IsUnwritten,
-        // RepeatableAt is At, but null if there is no TraceHash, as when the trial was killed. So regrading writes the same value.
+        // RepeatableAt is At, but null if there is no TraceHash, as when the trial was killed. The time of such a trial could differ when
+        // it is graded again.
         AtSeconds = failure.RepeatableAt is { } at ? Seconds.Of(at) : null,
         TraceHash = failure.TraceHash,
         Replay = failure.Replay,

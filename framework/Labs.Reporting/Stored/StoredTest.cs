@@ -6,8 +6,8 @@ namespace Labs.Reporting;
 /// <remarks>
 /// <para>The properties' names and order are those of the file, and null properties are omitted. Files of all earlier releases must still
 /// load, so a new property must be optional. Copy it in both <see cref="Of"/> and <see cref="ToResult"/>.</para>
-/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>, and a test checks that this schema is up to
-/// date.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>, and a test checks that this schema is up to date.
+/// <see cref="TestResult"/> explains the members in more detail.</para>
 /// </remarks>
 internal sealed record StoredTest
 {

@@ -58,7 +58,7 @@ internal sealed class DiskWriter
         {
             while (WaitForPending() is var (save, parts))
             {
-                // Write replaces the whole state atomically, and returns only after the flush.
+                // The file's Write replaces the whole state atomically, and returns only after the flush.
                 _file.Write(parts);
                 Volatile.Write(ref _lastConfirmed, save);
                 _onConfirmed();

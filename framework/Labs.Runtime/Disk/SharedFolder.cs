@@ -23,7 +23,6 @@ internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFo
 
     public Task<string?> ReadAsync(string name)
     {
-        // Check throws ArgumentException for an invalid name, with the same rules as in the simulator.
         SharedFileName.Check(name);
         return RunWhenDurableAsync(() => _files.Read(name));
     }

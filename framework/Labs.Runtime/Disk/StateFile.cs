@@ -127,7 +127,6 @@ internal sealed class StateFile : IDisposable
     private bool TryAppend(IStoredFile file, byte[][] parts)
     {
         long checksum = _checksum;
-        // Make encodes the changes from _parts to parts, and replaces the checksum with that of the new record.
         var record = StateRecord.Make(before: _parts, after: parts, ref checksum);
         if (_end + record.Length > _capacity)
             return false;
