@@ -57,7 +57,6 @@ internal static partial class MessageSeries
         if (records.Count < texts.Count || CommonLabels(records) is not { } labels)
             return null;
         var members = labels.Select((label, place) => label + MergeValues(records.ConvertAll(record => record.Members[place].Value)));
-        // JoinMembers restores the type name and the brackets. If any record was cut, the result ends in "..." too.
         return records[0].JoinMembers(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Ellipsis) : members);
     }
 

@@ -53,7 +53,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         if (!isEqual && (IsNullOrAbsent(path) || other.IsNullOrAbsent(path)))
             return [path];
         List<int> inner = [.. History.PartsOf(path).SelectMany(part => Differences(part, other))];
-        // Prefer the parts that differ. The path itself is listed only if its own text differs and none of its parts does.
+        // The path itself is listed only if its own text differs and none of its parts does.
         return isEqual || inner.Count > 0 ? inner : [path];
     }
 
@@ -98,7 +98,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         // A text that ends in a digit is taken for a number.
         bool areNumbers = items.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']);
         int room = areNumbers ? Math.Max(length, NumbersLength) : length;
-        // Take avoids formatting all of a huge collection. It can't hide items, because a text with that many is too long and is rejected.
+        // Take avoids formatting all of a huge collection. If it drops any items, the text is too long anyway, and is rejected below.
         string text = $"{{{string.Join(", ", items.Take(room).Select(item => DescribeItem(item, room)))}}}";
         return text.Length <= room && !items.Exists(item => History.Paths[item].IsCut) ? text : null;
     }
@@ -123,7 +123,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         return text switch
         {
             _ when text.Length <= length + Tolerance => text,
-            // Both cases keep a third of the length from the start, and half from the end. InMiddle also keeps the brackets balanced.
+            // InMiddle keeps the brackets balanced.
             ['{', .., '}'] or ['[', .., ']'] => Shortening.InMiddle(text, length / 3, length / 2),
             _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",
         };

@@ -56,7 +56,7 @@ public static class TraceText
     public static string Excerpt(string text, int at)
     {
         ArgumentNullException.ThrowIfNull(text);
-        // Around picks the part. Notation.Of quotes and escapes it, unless it looks like JSON.
+        // Notation.Of quotes and escapes the part, unless it looks like JSON.
         return Plain(Notation.Of(TextContrast.Around(text, at)));
     }
 

@@ -8,8 +8,7 @@ namespace Labs.Testing;
 /// <para>Trials run in parallel and finish in any order, but the reported results must not depend on that order. So the running tally is
 /// used only to stop early. A <i>recount</i> then goes through the results in the order of the trials, and ignores those that a single
 /// thread would never have run.</para>
-/// <para>A batch runs its trials in up to three rounds, which differ in their number of threads. A round resumes at
-/// <see cref="RecountUntilGap"/>, and <see cref="RecountAll"/> comes after the last round. This class is not thread-safe.</para>
+/// <para>This class is not thread-safe.</para>
 /// </remarks>
 internal sealed class BatchResults(int trialCount, VerdictRule rule)
 {

@@ -31,8 +31,8 @@ internal static class SavedPlanRunner
         // IsFullSize raises the limits. The load cutoff is the event after which a slow submission gets less work, and this run has none.
         var fullSize = Prober.Run(simulator, options with { IsFullSize = true, LoadCutoff = TrialOptions.NoLoadCutoff });
 
-        // A replay for a report comes through this method again, with the cutoff that the result stores. The replay must repeat the first
-        // run above, so Copy returns the full-size result with the first run's cutoff.
+        // A replay for a report comes through this method again, with the cutoff that the result stores. That cutoff applies only to the
+        // first run above, so Copy returns the full-size result with the first run's cutoff.
         var result = LoadCutoff.Copy(from: first, to: fullSize);
         return HasPassedCutShort(result) ? AsInconclusive(result) : result;
     }

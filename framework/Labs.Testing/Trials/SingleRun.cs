@@ -72,7 +72,7 @@ internal sealed class SingleRun
         }
         catch (SubjectException missing)
         {
-            // Add the part of the lab (A, B, ...) to the message. IsUnwritten makes reports say "not written yet".
+            // IsUnwritten makes reports say "not written yet".
             throw new SubjectException($"{missing.Message} Part {_scenario.Part} needs it.", missing.IsUnwritten);
         }
         catch (SuiteException broken)
