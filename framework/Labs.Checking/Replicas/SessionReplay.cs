@@ -102,7 +102,6 @@ internal sealed class SessionReplay
         var session = _sessions[step.Client];
         if (step.IsCall)
         {
-            // Each put gets a copy of the session's vector clock, Seen.
             foreach (var put in step.Operations) _puts[put].Seen = [.. session.Seen];
             return null;
         }

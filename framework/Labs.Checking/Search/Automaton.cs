@@ -39,7 +39,8 @@ internal abstract class Automaton
 
     public int Initial { get; protected init; }
 
-    /// <summary>The state that stands for all values that no read has returned; -1 if the automaton has no such state.</summary>
+    /// <summary>The state that stands for the values whose effect no operation's result shows; -1 if the automaton has no such
+    /// state.</summary>
     /// <remarks>Every operation that is legal in this state must be legal in all other states too. The search relies on that to handle the
     /// writes that lead here in bulk, instead of trying each of their orders.</remarks>
     public int UnobservedState { get; protected init; } = -1;

@@ -49,8 +49,8 @@ internal struct Configuration
     }
 
     // Each operation that is not done is in one of four circular linked lists, sorted by call time. ListHeadOf chooses the list. A write is
-    // "unobserved" if no read in the whole history returned its value. The head of a list is a sentinel node, whose number is above those
-    // of the operations. Iterate with Next, from the head until the head comes up again.
+    // "unobserved" if no read in the whole history shows its effect. The head of a list is a sentinel node, whose number is above those of
+    // the operations. Iterate with Next, from the head until the head comes up again.
     public int ReadsHead { get; }
 
     public int WritesHead { get; }

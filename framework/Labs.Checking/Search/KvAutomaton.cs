@@ -30,7 +30,7 @@ internal sealed class KvAutomaton : Automaton
     private readonly List<Prefix> _states;
     private readonly Dictionary<Prefix, int> _partialStates = [];
 
-    // The distinct appended texts. An append's StepClass stores an index into this list and _isUnobservedAppend as its Detail.
+    // The distinct appended texts. The Detail of an append's StepClass is an index into this list and into _isUnobservedAppend.
     private readonly List<string> _appends = [];
     private readonly Dictionary<string, int> _appendNumbers = [];
     private readonly bool[] _isUnobservedAppend;
@@ -43,7 +43,6 @@ internal sealed class KvAutomaton : Automaton
 
     public KvAutomaton(IReadOnlyList<Operation> operations)
     {
-        // ClassOf must end up with the class id of each operation.
         ClassOf = new int[operations.Count];
         _values = NumberValuesOfGets(operations, ClassOf);
         // The default Prefix represents OtherText: its range is empty, so it leads to no value.
@@ -76,7 +75,7 @@ internal sealed class KvAutomaton : Automaton
 
     private Prefix EmptyPrefix => new(0, _values.Length, 0);
 
-    /// <summary>Whether a write always leads to <see cref="OtherText"/>, which saves the search from trying it in every order.</summary>
+    /// <summary>Whether a write is known to always lead to <see cref="OtherText"/>, so that the search need not try every order.</summary>
     public override bool IsUnobservedWrite(int classId) =>
         Classes[classId].Rule == StepRule.Computed ? _isUnobservedAppend[Classes[classId].Detail] : base.IsUnobservedWrite(classId);
 

@@ -164,7 +164,6 @@ internal sealed class LinearizationSearch : IDisposable
         if (isBlind) DoUnobservedWrites();
         if (_current.IsComplete) return true;
         _current.MarkDone(operation);
-        // MarkDone has taken the operation off its list and advanced the frontier, but has not changed the model's state.
         return TryMoveTo(next, hasUnreadOptionalWrite: isOptional);
     }
 

@@ -9,8 +9,8 @@ internal sealed class RegisterAutomaton : Automaton
     // A register can hold null, but a dictionary key can't be null, hence the pair.
     private readonly Dictionary<(bool IsNull, string Text), int> _stateOfValue = [];
 
-    // Demands let LookAhead prune dead ends. An operation that is legal in only one state "demands" that state, and an operation that leads
-    // to the state "produces" the demand. A demand has the same number as its state. This array holds 0, 1, 2, ..., so that Produces can
+    // Demands let LookAhead prune dead ends. An operation that is legal in only one state "demands" that state, and a write that leads to
+    // the state "produces" the demand. A demand has the same number as its state. This array holds 0, 1, 2, ..., so that Produces can
     // return a slice of it without allocating.
     private readonly int[] _demands;
 
@@ -30,7 +30,7 @@ internal sealed class RegisterAutomaton : Automaton
         // values, but not in the state of the value that it expected.
         bool hasRefusals = operations.Any(IsRefused);
         UnobservedState = hasRefusals ? -1 : _stateOfValue.Count;
-        // The search handles operations with equal StepClasses as one class. RegisterClass returns the index of the class in Classes.
+        // The search handles operations with equal StepClasses as one class.
         ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
     }
 

@@ -150,7 +150,8 @@ internal sealed class SearchInput
         {
             int previous = lastOfClass[Class[i]];
             // The only candidate is the previous operation of the same class, which must also return no later. The search won't place i
-            // before its equivalent, so an operation that certainly took effect must not get an optional equivalent.
+            // before its equivalent, so an operation that certainly took effect must not get an optional equivalent, which the search may
+            // leave out.
             bool goesFirst = previous >= 0 && ReturnTime[previous] <= ReturnTime[i] && (!IsOptional[previous] || IsOptional[i]);
             equivalents[i] = goesFirst ? previous : -1;
             lastOfClass[Class[i]] = i;

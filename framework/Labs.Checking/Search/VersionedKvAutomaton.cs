@@ -38,7 +38,7 @@ internal sealed class VersionedKvAutomaton : Automaton
         }
 
         Initial = Missing;
-        // The search handles operations with equal StepClasses as one class. RegisterClass returns the index of the class in Classes.
+        // The search handles operations with equal StepClasses as one class.
         ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
         var demands = Classes.Select(FindDemand).ToArray();
         // The look-ahead checks only the lowest-numbered open demands. Sort by version, because the key outgrows the lowest version first.
