@@ -40,7 +40,6 @@ internal static class DiagramLanes
     /// <remarks>Every node is cut off from an isolated node, so tinting for any cut link would tint all columns.</remarks>
     public static bool IsCutOff(RunIndex index, NodeCondition condition)
     {
-        // The event that began the condition tells whose condition it is.
         string group = TracedEvents.GroupOf(condition.Since.Node);
         int groupSize = index.Nodes.Count(node => TracedEvents.GroupOf(node) == group);
         int cutOffInGroup = condition.CutOffFrom.Count(node => TracedEvents.GroupOf(node) == group);

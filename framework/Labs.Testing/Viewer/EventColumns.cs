@@ -35,7 +35,7 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
             // Kind is the event's kind as a word, which a lab may choose itself. Event is the same kind as an enum.
             Column("kind", happened => texts.IndexOf(happened.Kind)),
             Column("text", happened => RowTextIndex(happened)),
-            // How many events back the event's cause is; 0 if it has none. Events have consecutive Ids.
+            // How many events back the event's cause is; 0 if it has none.
             Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id),
             // How many events back the event's remote call or client operation began; 0 in its first event, and NoEvent outside any call.
             Column("call", happened => happened.Call == 0 ? PageData.NoEvent : happened.Id - happened.Call),

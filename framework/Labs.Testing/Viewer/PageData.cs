@@ -66,7 +66,7 @@ internal static partial class PageData
     public sealed record Diagram(int[] State, EventLook[] Looks, int[] Nodes, object[][] Conditions, Operation[] Operations);
 
     /// <summary>What the page shows about the failure, and how the page opens.</summary>
-    /// <param name="Violation">The event at which a check first noticed something wrong.</param>
+    /// <param name="Violation">The first sign of trouble: a server's wrong state, a client's wrong result, or else the failure.</param>
     /// <param name="Breaking">The event on a node that led to <paramref name="Violation"/>. If there is none, as for a timeout, it equals
     /// <paramref name="Violation"/>.</param>
     /// <param name="IsBrokenByEvent">Whether there is such an event on a node.</param>
@@ -113,7 +113,7 @@ internal static partial class PageData
     /// <summary>An operation in <see cref="Panels.Accused"/>. <paramref name="Steps"/> are the events that belong to it.</summary>
     public sealed record Suspect(string Title, int[] Steps);
 
-    /// <summary>A row of the failure report's timeline, which states one fact that led to the failure.</summary>
+    /// <summary>A row of the failure report's timeline, which states one fact about the run. It need not be a cause.</summary>
     /// <param name="At">The virtual time, formatted for display.</param>
     /// <param name="Text">What the node does, without a subject, such as <c>restarts</c>.</param>
     /// <param name="Details">The lines below the text, such as the changes of fields.</param>

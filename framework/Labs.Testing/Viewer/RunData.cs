@@ -9,9 +9,9 @@ namespace Labs.Testing;
 /// failure.</summary>
 /// <remarks>
 /// <para>The diagnosis has two halves. Its <c>Scene</c> says what the failure is about: which events, operations and nodes. Its
-/// <see cref="Evidence"/> is the facts that led to the failure, each of which the page shows as a row.</para>
-/// <para><see cref="PageData"/> defines the format and explains each member. The JSON is one flat object, made of four parts (head,
-/// diagram, panels and tables) and one array for each property of the events.</para>
+/// <see cref="Evidence"/> is a list of facts that may explain the failure. The page shows a selection of them as rows.</para>
+/// <para><see cref="PageData"/> defines the format and explains each member. The JSON is one flat object, merged from several
+/// parts.</para>
 /// <para>To keep the page small, the parts of that format refer to strings and source lines by number. Building a part adds entries to
 /// those two tables, <c>_texts</c> and <c>_excerpts</c>, so the tables must be built last. The page refers to an event by its index in the
 /// trace, and not by its <c>Id</c>, so convert each event with <see cref="EventIndex"/>.</para>
@@ -178,8 +178,8 @@ internal sealed class RunData
     {
         var scene = diagnosis.Scene;
         var stepEvents = new StepEvents(scene.Index);
-        // FirstSymptom is the event at which a check first noticed something wrong, and OffendingEvent is the event on a node that led to
-        // it. A timeout has no such event, but a Chain: what the late work waited for, what that waited for, and so on, one clue per link.
+        // FirstSymptom is the first sign of trouble, such as a wrong result, and OffendingEvent is the event on a node that led to it.
+        // A timeout has no such event, but a Chain: what the late work waited for, what that waited for, and so on, one clue per link.
         return new PageData.Panels(
             Violation: EventIndex(scene.FirstSymptom),
             Breaking: EventIndex(scene.OffendingEvent ?? scene.FirstSymptom),

@@ -55,7 +55,7 @@ internal sealed class RunFocus(FailureScene scene)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
         var causes = CausesBetween(begin, end);
-        // CallOf returns the remote call that an event belongs to, if any. Send is the event that sent the call's request.
+        // CallOf returns the remote call that an event belongs to, if any.
         var earlierRequests = causes.Select(_index.CallOf).Where(call => call?.Caller == begin.Node && call.Send.Id < begin.Id)
             .Select(call => call!.Send);
         var crashes = _index.Events.Where(crash => crash.Event == EventKind.Crash && crash.Id > begin.Id && crash.Id < end.Id);
