@@ -38,7 +38,7 @@ internal static class RecordReader
         body.Add(Expression.Assign(record, CallConstructor(typeof(T), rules, values)));
         for (int i = 0; i < values.Count; i++)
         {
-            // Matches compares the names, ignoring case.
+            // A parameter matches the member of the same name, ignoring case.
             if (!parameters.Any(parameter => parameter.Matches(rules.Members[i])))
                 body.Add(Expression.Assign(Expression.Property(record, members[i]), values[i]));
         }

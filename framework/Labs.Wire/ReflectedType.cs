@@ -51,7 +51,7 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override IEnumerable<TypeView> Interfaces => type.GetInterfaces().Select(Of);
 
-    // Only direct subclasses, because the rules recurse. Only in the same assembly, because the format allows no others.
+    // Lists only direct subclasses, because the rules recurse. The format allows no subclasses from other assemblies.
     public override IEnumerable<TypeView> Derived => type.IsSealed
         ? []
         : LoadableTypesOf(type.Assembly).Where(other => other.BaseType is { } parent && Definition(parent) == Definition(type)).Select(Of);

@@ -26,7 +26,7 @@ internal sealed class TupleShape<T> : Shape<T>
         // A RecordMember gets one item from a tuple, and passes it to that item's serializer to be written or described.
         _items = [.. items.Select((item, i) => RecordMember<T>.Make(names[i], Expression.Lambda(item, tuple), shapes[i]))];
 
-        // Compiles "new T(shapes[0].Read(ref reader), shapes[1].Read(ref reader), ...)". RecordReader.Read builds each of these calls.
+        // Compiles "new T(shapes[0].Read(ref reader), shapes[1].Read(ref reader), ...)".
         var reader = Expression.Parameter(typeof(MessagePackReader).MakeByRefType(), "reader");
         Expression[] values = [.. items.Select((item, i) => RecordReader.Read(shapes[i], item.Type, reader))];
         _read = Expression.Lambda<RecordReader<T>>(Construct(typeof(T), values), reader).Compile();
@@ -81,7 +81,6 @@ internal sealed class TupleShape<T> : Shape<T>
     {
         var parameters = tuple.Type.GetConstructors()[0].GetParameters();
         Expression[] members = [.. parameters.Select(parameter => Expression.PropertyOrField(tuple, parameter.Name!))];
-        // TupleRest is seven, so a tuple with more members than that ends with Rest.
         return members.Length > WireForms.TupleRest ? [.. members[..^1], .. ItemsOf(members[^1])] : members;
     }
 

@@ -6,8 +6,8 @@ namespace Labs.Wire;
 /// <summary>Translates tuples, sequences and dictionaries between MessagePack and JSON, delegating each item to its own
 /// translator.</summary>
 /// <remarks>
-/// <para><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. Neither sees null: they are called through
-/// the base class's <c>ToJson</c> and <c>FromJson</c>, which handle it.</para>
+/// <para><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. They are called through the base class's
+/// <c>ToJson</c> and <c>FromJson</c>, which handle null if the type can be null.</para>
 /// <para>The MessagePack comes from our own serializer, and is trusted. The JSON comes from a student, and can be anything. Reading a value
 /// begins with its first token current, and must end with its last token current.</para>
 /// </remarks>
@@ -32,7 +32,7 @@ internal static class CollectionTranslators
 
         protected override void Read(ref JsonSource json, ref PackTarget pack)
         {
-            // Expect only checks the current token, and doesn't advance. Type is for its error message.
+            // Expect only checks the current token, and doesn't advance.
             json.Expect(JsonTokenType.StartArray, Type);
             // MessagePack puts the count first, but JSON reveals it only at the end. So write a placeholder, which SetCount overwrites.
             int countOffset = pack.BeginArray();
