@@ -70,7 +70,7 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     public IEnumerable<string> FullLines() =>
         [Reason, .. ScenarioContext, .. Timeline, .. StackTrace(), .. RuleAndLinks, Trial, .. OtherScenarios()];
 
-    /// <summary>Returns a line each for <see cref="Command"/> and <see cref="ModelSuggestion"/>, unless it is null.</summary>
+    /// <summary>Returns one line for <see cref="Command"/> and one for <see cref="ModelSuggestion"/>, omitting any that is null.</summary>
     public IEnumerable<string> CommandLines()
     {
         if (Command is { } replay) yield return $"  {replay}";

@@ -64,14 +64,13 @@ internal sealed class ListHistory
             if (!_keys.TryGetValue(step.Key, out var key)) _keys.Add(step.Key, key = new KeyAppendOrder(step.Key));
             // An access sums up one transaction's steps on one key: the values that it appended, and the result of its last read.
             var access = key.GetOrAddAccess(i);
-            // AddWriter returns false if the value already has a writer.
             if (step.Appended is { } value && !key.AddWriter(value, access))
             {
                 string twice = $"it appends {value} to {OperationText.Quote(step.Key)}, as another step does";
                 throw new HistoryException(twice, operation: i, other: key.WriterOf(value)?.Transaction);
             }
 
-            // Skip a read (List is its result) unless its transaction committed. Appends always count, since others may have read them.
+            // Only the reads of committed transactions are checked. Appends are always recorded, since others may have read their values.
             if (step.List is not null && !transaction.IsCommitted) continue;
             bool fitsEarlierSteps = access.Add(step);
             if (!fitsEarlierSteps)

@@ -87,8 +87,8 @@ internal sealed class OrderGraph
         if (from != to) _edges[from].Add(new Edge(from, to, kind, key));
     }
 
-    // Adds the edges that one key's values prove. The longest list that was read gives the order of the values, and Writer(i) is the
-    // transaction that appended the value at index i of that list.
+    // Adds the edges that one key's values prove: the three kinds of dependencies of the Elle checker (see ListAppendChecker). The longest
+    // list that was read gives the order of the values, and Writer(i) is the transaction that appended the value at index i of that list.
     private void AddDependencyEdges(KeyAppendOrder key)
     {
         var longest = key.LongestRead;
@@ -96,7 +96,7 @@ internal sealed class OrderGraph
 
         // Write-write: each value's writer precedes the next value's writer, and the last of them precedes the writers of unread values.
         for (int i = 1; i < longest.Count; i++) Add(Writer(i - 1), Writer(i), OrderKind.AppendedBefore, key);
-        // An unread value was appended by a transaction that took effect, but appears in no read. This constructor adds auxiliary vertices
+        // An unread value was appended by a transaction that took effect, but appears in no read. UnreadAppends adds auxiliary vertices
         // that lead to the writers of such values.
         var unread = new UnreadAppends(key, _lists.TookEffect, AddVertex, (from, to) => Add(from, to));
         if (longest.Count > 0) AddEdgesToUnread(Writer(longest.Count - 1), OrderKind.AppendedBefore);
