@@ -11,7 +11,7 @@ namespace Labs.Simulation;
 /// <param name="VirtualTime">The virtual time at which the run ended.</param>
 /// <param name="TraceHash">A fingerprint of what happened in the run, which shows whether a replay took the same course. Untraced runs have
 /// it too.</param>
-/// <param name="Events">The number of callbacks that the event loop ran, which is unrelated to the length of the trace.</param>
+/// <param name="Events">The number of callbacks that the event loop ran. This is not the length of the trace.</param>
 /// <param name="Calls">The number of calls between nodes.</param>
 /// <param name="Bytes">The payload bytes of all requests and replies.</param>
 /// <param name="Margins">How close the run came to each limit of the scenario, in the order in which the limits were first used.</param>

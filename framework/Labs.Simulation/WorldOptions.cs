@@ -4,9 +4,9 @@ namespace Labs.Simulation;
 
 /// <summary>Configures one run of a <see cref="World"/>: its seed, its limits, and what it records.</summary>
 /// <remarks>
-/// <para>The limits count work and not real time, so that they don't depend on the machine. An <i>event</i> is one callback of the event
+/// <para>The limits never measure real time, so that they don't depend on the machine. An <i>event</i> is one callback of the event
 /// loop, such as a timer or the code after an await. A <i>step</i> is a method call or a loop iteration in the student's code.</para>
-/// <para>The limits can decide a verdict, and <c>grader/reference/limits.md</c> documents them. Keep that page in sync.</para>
+/// <para><c>grader/reference/limits.md</c> documents the limits that can decide a verdict. Keep that page in sync.</para>
 /// </remarks>
 public sealed record WorldOptions
 {

@@ -7,8 +7,6 @@ namespace Labs.Simulation;
 /// looks for the cause of a failure.</para>
 /// <para>Probes are optional and may be buggy, and most runs don't read them. So code that reads probes must never change the verdict: it
 /// runs with <see cref="IsObserving"/> set, and its exceptions are caught here.</para>
-/// <para>The order after an event is <see cref="RecordState"/> (only in a traced run, which collects the details for a report), then
-/// <see cref="CheckProbes"/> (even if the event has failed the run), and then <see cref="CheckInvariants"/>.</para>
 /// </remarks>
 /// <param name="isProbed">Whether this run looks for wrong states in the probes. Most runs don't, because that takes time.</param>
 internal sealed class InvariantRunner(Kernel kernel, bool isProbed)

@@ -37,8 +37,7 @@ internal sealed class NodeExceptions(Incarnation owner)
             return;
         var suiteCode = owner.Node.World.SuiteCode;
         // The lab's test suite also runs code on nodes, above all the scenario, which runs on the tester node. The suite's exceptions must
-        // not be reported as the student's. EndRunWithError ends the run as failed for a FailureException, as inconclusive for an
-        // InconclusiveException, and otherwise with an error of the suite.
+        // not be reported as the student's. That includes its failed checks (FailureException).
         if (owner.IsTester || error is SetupException or FailureException or InconclusiveException || suiteCode.IsLabError(error))
             suiteCode.EndRunWithError(error, isScenario: owner.IsTester);
         else if (error is NotImplementedException or MessageException)
@@ -48,8 +47,8 @@ internal sealed class NodeExceptions(Incarnation owner)
     }
 
     /// <summary>Inspects an exception at the moment it is thrown, even if the node's code will catch it.</summary>
-    /// <remarks><c>PendingFailures</c> fails the run only after the current event. So if the exception goes uncaught, <see cref="FailRun"/>
-    /// comes first and its reason wins. That is why the reasons here can say that the code caught the exception.</remarks>
+    /// <remarks><c>PendingFailures</c> fails the run only after the current event. If the exception goes uncaught in that event,
+    /// <see cref="FailRun"/> comes first and its reason wins. So the reasons here say that the code caught the exception.</remarks>
     public void InspectFirstChance(Exception error)
     {
         // .NET remembers a failed static initializer, and throws the same exception to every server that uses the type.

@@ -13,7 +13,7 @@ internal sealed class RunProgress(Kernel kernel)
         set
         {
             field = value;
-            // WaitRecorders exists only in a run that is repeated for a report. It remembers the waits, so that the report can show them.
+            // WaitRecorders exists only in a run that is repeated for a report.
             kernel.WaitRecorders?.Scenario.SetCurrent(value);
             if (value is null)
                 Completions++;

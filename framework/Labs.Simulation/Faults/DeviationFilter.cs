@@ -30,8 +30,9 @@ internal sealed class DeviationFilter(Schedule schedule, Kernel kernel)
     public int LatestEvent { get; private set; }
 
     /// <summary>The key of the first fault that the scenario injected but the schedule left out; null if there is none.</summary>
-    /// <remarks>The scenario's own checks may rely on that fault. So if such a check fails, the run is only inconclusive
-    /// (<see cref="RunJudge.FailScenario"/>). A broken invariant still counts.</remarks>
+    /// <remarks>If a check of the scenario fails while a fault is left out, the run is only inconclusive
+    /// (<see cref="RunJudge.FailScenario"/>). This key extends that rule to the checks that also rely on faults which have already ended.
+    /// A broken invariant still counts.</remarks>
     public string? FirstSuppressedFault { get; private set; }
 
     public Schedule Schedule => schedule;
@@ -41,7 +42,7 @@ internal sealed class DeviationFilter(Schedule schedule, Kernel kernel)
 
     /// <summary>Whether the scenario follows a <i>plan</i> of generated steps, which decides its faults and operations.</summary>
     /// <remarks>A plan is shrunk by removing whole steps, so each step is one deviation, added with <see cref="Record"/>. The faults and
-    /// operations within a step then always happen, and are not recorded.</remarks>
+    /// operations that the step itself causes are neither filtered nor recorded.</remarks>
     public bool IsPlanned { get; set; }
 
     /// <summary>Returns whether the schedule allows a deviation, and records an allowed deviation the first time that its key comes
@@ -62,7 +63,7 @@ internal sealed class DeviationFilter(Schedule schedule, Kernel kernel)
     {
         _recordedByKey.Add(deviation.Key, deviation);
         string kind = deviation.Key.Split(' ', 2)[0];
-        // The trace attributes faults to "world" instead of a node. It groups similar events by their Type.
+        // The trace attributes faults to "world" instead of a node.
         LatestEvent = kernel.Trace.Record(TraceEvent.Of(deviation.At, "world", EventKind.Deviates, deviation.Text) with
         {
             Type = kind,
@@ -83,8 +84,8 @@ internal sealed class DeviationFilter(Schedule schedule, Kernel kernel)
         return TryRecord($"{key} #{ordinal}", text);
     }
 
-    /// <summary>Like <see cref="TryRecordNext"/>, for a fault that the scenario injects, so it also sets
-    /// <see cref="FirstSuppressedFault"/>.</summary>
+    /// <summary>Like <see cref="TryRecordNext"/>, for a fault that the scenario injects. The first such fault that is left out
+    /// becomes the <see cref="FirstSuppressedFault"/>.</summary>
     public bool TryRecordFault(string key, Func<string> text)
     {
         if (TryRecordNext(key, text))
