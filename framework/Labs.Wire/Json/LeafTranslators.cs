@@ -11,8 +11,9 @@ namespace Labs.Wire;
 
 /// <summary>Translates the simple values, such as numbers and strings, between MessagePack and the JSON of <c>LabCodec</c>.</summary>
 /// <remarks>
-/// <para>Each class overrides the hooks of <see cref="Translator"/>, which deals with null itself. <c>Write</c> consumes one MessagePack
-/// value and appends its JSON. <c>Read</c> converts the current JSON token to MessagePack, and must not advance to the next token.</para>
+/// <para>Each class overrides the hooks of <see cref="Translator"/>, which handles null if the type can be null. <c>Write</c> consumes one
+/// MessagePack value and appends its JSON. <c>Read</c> converts the current JSON token to MessagePack, and must not advance to the next
+/// token.</para>
 /// <para>A dictionary's key may become a JSON property name, which must be a string, as in <c>{"7":true}</c>. So a key is written by
 /// <c>ToName</c>, which must add quotes to a number. It is read by the usual <c>Read</c>: both <c>IsString</c> and <c>MayBeNumber</c> are
 /// true for a property name.</para>
@@ -57,7 +58,6 @@ internal static class LeafTranslators
 
         public override void ToName(ref MessagePackReader pack, JsonTarget json) => json.AppendQuoted(ValueOf(ref pack));
 
-        // AppendPlain formats in the invariant culture, without quotes.
         protected override void Format(T value, JsonTarget json) => json.AppendPlain(value);
 
         protected override T? Parse(in JsonSource json) =>

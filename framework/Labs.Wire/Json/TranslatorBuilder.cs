@@ -54,8 +54,8 @@ internal sealed class TranslatorBuilder
         (Translator)Activator.CreateInstance(translator.MakeGenericType(type))!;
 
     // Returns the record's "$type" in JSON; empty if it derives from no abstract record. NameOf includes the record's namespace only if the
-    // given abstract record is in another one. The tag must be the same whichever base type the value is declared as, so the topmost
-    // abstract record is always given. Hierarchy lists the topmost base last.
+    // given abstract record is in another one. The tag must be the same whichever base type the value is declared as, so always pass the
+    // topmost abstract record, which is the last one in Hierarchy.
     private static string TypeTagOf(TypeView record) =>
         record.Hierarchy.LastOrDefault(level => level is { IsRecord: true, IsAbstract: true }) is { } topmost
             ? RecordKind.NameOf(record, topmost)

@@ -11,8 +11,8 @@ namespace Labs.Wire;
 /// </remarks>
 internal sealed class KeyRules
 {
-    // A generic record can contain itself with ever longer type arguments. So the search accepts the key after this many types, or at a
-    // type with an absurdly long name (IsHuge).
+    // A generic record can contain itself with ever longer type arguments. So the search stops descending after this many types, or at a
+    // type with an absurdly long name (IsHuge). What it hasn't examined is accepted.
     private const int TypesMax = 256;
 
     private readonly HashSet<TypeView> _seen = [];

@@ -65,8 +65,9 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     /// <summary>Checks a value that need not be a record, by the rules for a message's members.</summary>
     public void CheckPart(TypeView type) => Part(type, () => "The value", "is");
 
-    // Checks any type by its WireForm, the way in which it is encoded. None means that it is refused. member and verb begin the sentence of
-    // an error, as in "Put.Key is" or "Put.Keys contains". member is a function so that the name is built only for an error.
+    // Checks any type by its WireForm, the way in which it is encoded. None means that it is refused. The parameters member and verb begin
+    // the sentence of an error, as in "Put.Key is" or "Put.Keys contains". The first is a function, so that the name is built only for an
+    // error.
     private void Part(TypeView type, Func<string> member, string verb)
     {
         var form = WireForms.Of(type);

@@ -160,7 +160,6 @@ internal sealed class FieldView(object source, string name, string access) : Mem
     /// <summary>Returns the name of the property or parameter for which the compiler made a field, or else the field's own.</summary>
     /// <remarks>The field of a property is <c>&lt;Name&gt;k__BackingField</c>, and that of a parameter <c>&lt;name&gt;P</c>.</remarks>
     public static string SourceNameOf(string name) =>
-        // Takes the text between the angle brackets, unless it is empty.
         name.Length > 0 && name[0] == '<' && name.LastIndexOf('>') is > 1 and var end ? name.Remove(end).Remove(0, 1) : name;
 }
 
