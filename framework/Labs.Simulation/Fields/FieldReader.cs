@@ -117,7 +117,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             LayoutKind.Summarized when value is Peer peer => Leaf(place, peer.Address),
             LayoutKind.Summarized => ReadStringBuilder(place, (StringBuilder)value),
             LayoutKind.Unreadable => Leaf(place, $"({layout.Name}, left out)", isTruncated: true),
-            // What remains is Foreign: a delegate, a timer, or an object of the suite, whose type name may be secret.
+            // What remains is Foreign, such as a delegate, a timer, or an object of the suite, whose type name may be secret.
             _ => Leaf(place, "(not shown)"),
         };
     }

@@ -119,8 +119,7 @@ internal static partial class FieldText
     private static string GapNote(long length, ReadOnlySpan<byte> whole) =>
         $"...({length - Head - Tail} more, hash {(uint)MessageCodec.Hash(whole):x8})...";
 
-    // Matches a long run of word characters, Base64 symbols and backslashes. The minimum length spares 128 bits in hexadecimal (32 digits),
-    // and the lookahead spares them in decimal (up to 39 digits).
+    // Matches a long run of word characters, Base64 symbols and backslashes. The lookahead spares decimal numbers of up to 40 digits.
     [GeneratedRegex(@"(?![0-9]{1,40}\b)[\w+/=\\]{33,}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LongWord();
 }

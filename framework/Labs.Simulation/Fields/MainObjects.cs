@@ -3,8 +3,9 @@ namespace Labs.Simulation;
 /// <summary>Tracks a node's <i>main objects</i>: the student's objects from which each snapshot of the node's fields starts, when the
 /// fields are recorded for a failure report.</summary>
 /// <remarks>
-/// <para><i>Given</i> objects stay until the node crashes. One example is the target of a request handler. Another is a student's object
-/// behind a <i>wrapper</i>, which is an object of the test suite that holds it.</para>
+/// <para><i>Given</i> objects stay until the node crashes. They are those that the test suite has created or received, such as the server
+/// or the target of a request handler. An object behind a <i>wrapper</i>, an object of the suite that holds it, also counts as
+/// given.</para>
 /// <para><i>Found</i> objects last for one snapshot. They are discovered in the fields of other main objects, for example because they
 /// implement one of the lab's interfaces.</para>
 /// <para>Objects must be compared by reference, because calling a student's <c>Equals</c> could change the run.</para>

@@ -3,7 +3,7 @@ namespace Labs.Simulation;
 /// <summary>Reduces the raw reads and writes of one step (an uninterrupted stretch of a node's code) to the earlier state that the step
 /// depended on, so that a failure report can trace an action back to its causes.</summary>
 /// <remarks>
-/// <para>A <i>path</i> is the number of a field or item, such as <c>Server._next[2]</c>. Two kinds of read are dropped:</para>
+/// <para>A <i>path</i> is the number of a field or item, such as <c>Server._next[2]</c>. These reads don't count as dependencies:</para>
 /// <list type="bullet">
 /// <item>A read of a field that the step itself has already assigned.</item>
 /// <item>A read that only leads to something inside the value. For <c>_next[2]</c>, the code reads the field and then the item, but it

@@ -27,8 +27,7 @@ internal sealed class StepPlacer(RenumberedEvents events)
         // Without a starting event, take the first event that follows the step and is not earlier in time, or else the run's last event.
         int preferred = startingEvent?.Id ?? events.FinalNumberFollowing(recorded.NextEvent - 1, step.At);
 
-        // A node's steps must stay in order, even if the events that caused them happened in a different order. IsOfEvent is false if that
-        // moves the step away from its starting event.
+        // A node's steps must stay in order, even if the events that caused them happened in a different order.
         int number = Math.Max(preferred, _lastEventOfNode.GetValueOrDefault(step.Node));
         _lastEventOfNode[step.Node] = number;
         return step with

@@ -147,7 +147,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
         return family ?? type.GetInterfaces().Where(known => own.Contains(known.Assembly)).MinBy(NameOf, StringComparer.Ordinal);
     }
 
-    // Classifies a type whose fields are not shown.
+    // An opaque type is a type whose fields are not shown.
     private static LayoutKind KindOfOpaqueType(Type type)
     {
         // Peer (a handle for remote calls to another node) and AsyncLock are the framework's types for students.

@@ -38,7 +38,7 @@ internal static class FirstChanceExceptions
             StepBudget.Charge(Steps);
         // Current is the node whose code is running:
         // - The tester runs the scenario. For the report, remember the phase in which it threw, such as "the leader is cut off".
-        // - Any other node runs the student's code. Ignore it after its crash, and while its state is only being read (IsObserving).
+        // - For any other node, ignore the exception after the node's crash, and while its state is only being read (IsObserving).
         if (kernel.Current is { IsTester: true })
             kernel.Announcer?.RememberPhaseOf(args.Exception);
         else if (!_isRecording && kernel is { Current: { IsAlive: true } node, Checks.IsObserving: false })
