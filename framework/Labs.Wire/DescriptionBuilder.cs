@@ -8,8 +8,8 @@ namespace Labs.Wire;
 /// the methods for lists and dictionaries are reentered for nested collections.</para>
 /// <para>A value may be as large as a whole log. So strings and collections are abbreviated as they are appended, and <see cref="Finish"/>
 /// truncates the result if it is still too long.</para>
-/// <para><c>RecordText</c> and <c>ShortText</c> in <c>Labs.Testing</c> parse this text, including markers such as <c>... 59 more</c>.
-/// Change the format only together with them.</para>
+/// <para>The code for reports in <c>Labs.Testing/Traces</c>, such as <c>RecordText</c> and <c>ShortText</c>, parses this text, including
+/// markers like <c>... 59 more</c>. Change the format only together with that code.</para>
 /// </remarks>
 /// <param name="text">The builder to append to. Text that it already holds doesn't count toward the limit.</param>
 internal sealed class DescriptionBuilder(StringBuilder text)
@@ -82,7 +82,7 @@ internal sealed class DescriptionBuilder(StringBuilder text)
         foreach (var entry in entries)
         {
             count++;
-            // Only count this entry if an earlier one was omitted (count > shown + 1), or if a limit has been reached.
+            // Omit this entry if an earlier one was omitted (count > shown + 1), or if a limit has been reached. It is still counted.
             if (count > shown + 1 || count > ItemsMax || IsFull)
                 continue;
             int start = text.Length;

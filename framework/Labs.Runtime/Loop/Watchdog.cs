@@ -79,7 +79,7 @@ internal sealed class Watchdog : IDisposable
         }
 
         // The abort had no effect, because code that sleeps or waits can't be aborted. Its stack stays unknown. Fail only records the
-        // failure and asks the loop to stop. The stuck loop will never call Close, which publishes the failure, so call it here.
+        // failure and asks the loop to stop. The stuck loop can't call Close, which publishes the failure, so call it here.
         if (_checksInSameTurn == ChecksUntilAbort + _graceChecks)
         {
             node.Host.Fail(new NodeFailure(node.Address, $"{node.Address} hangs: its code waits without await, or sleeps.", Details: ""));

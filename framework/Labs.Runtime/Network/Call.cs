@@ -40,8 +40,6 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
     }
 
     /// <summary>Ends the call without a reply after a short random delay, for when it is known that no reply can come.</summary>
-    /// <remarks>It must never end the call synchronously, because <see cref="Route"/> calls it while enumerating its pending calls, from
-    /// which <see cref="Ended"/> removes this one.</remarks>
     public void EndWithoutReply()
     {
         if (!IsDone)

@@ -77,7 +77,7 @@ internal sealed class Network : IDisposable
     /// <param name="type">The full name of the request's type, by which the receiving node selects its handler.</param>
     public void Send(Call call, string type, byte[] payload)
     {
-        // Options.Ports maps each node's address, such as "raft/2", to the port of its process. Options.Port is this process's port.
+        // Ports maps each node's address, such as "raft/2", to the port of its process.
         int port = _host.Options.Ports[call.Target];
         if (IsCut(call.Target))
         {
@@ -182,7 +182,6 @@ internal sealed class Network : IDisposable
             using var timeout = new CancellationTokenSource(HandshakeTimeout);
             // Throws unless the other end knows the run's secret key.
             await Handshake.AcceptAsync(stream, _host.Options.Key, timeout.Token).ConfigureAwait(false);
-            // The constructor calls Add.
             var connection = new Connection(_host, stream);
             // Nothing needs to happen here when the connection closes, because the pending calls are tracked at the other end.
             _host.Loop.Post(new Work(Owner: null, _ => connection.Start(frame => Receive(connection, frame), closed: () => { }), null));

@@ -7,8 +7,8 @@ namespace Labs.Runtime;
 /// <remarks>
 /// <para>The route connects on demand, and buffers requests until the connection is open. If the connection fails or breaks, all pending
 /// calls end without a reply, and the next request connects again. No request is ever resent; retrying is up to the student's code.</para>
-/// <para>A call that ends without a reply returns null to the student's code. <see cref="Call.EndWithoutReply"/> only schedules that, after
-/// a short random delay, so it is safe to use while enumerating the pending calls.</para>
+/// <para>A call that ends without a reply returns null to the student's code. <see cref="Call.EndWithoutReply"/> ends a call in this way
+/// after a short random delay.</para>
 /// <para>Only the event loop's thread, which runs all nodes of this process, can use this class. Connecting continues on other threads, and
 /// posts its outcome back to the loop.</para>
 /// </remarks>
