@@ -24,7 +24,7 @@ internal sealed class FirstFailure
     // The counts of results so far, by scenario name. Only the scenarios whose failures may be shown early have an entry.
     private readonly Dictionary<string, TrialTally> _tallies = [];
 
-    // Trial 0 has the same seed in every scenario, so a seed alone does not identify a trial.
+    // Unless the seeds are secret, trial 0 has the same seed in every scenario. So a seed alone does not identify a trial.
     private readonly HashSet<(string Scenario, ulong Seed)> _failedLastTime = [];
     private readonly Dictionary<string, int> _positionsInSuite;
 
@@ -43,7 +43,6 @@ internal sealed class FirstFailure
         bool givesPoints = request.Scenarios.Any(scenario => scenario.Points > 0);
         foreach (var scenario in request.Scenarios)
         {
-            // A hidden scenario is one that the instructor keeps secret from students.
             if (scenario.IsHidden || (givesPoints && scenario.Points == 0)) continue;
             _tallies[scenario.Name] = TrialTally.Empty;
             // Seeds are remembered under the SeedName, which stays the same when a scenario is renamed.

@@ -31,7 +31,7 @@ internal static class GradeResult
             Tests = [.. request.Scenarios.Select(scenario => Score(scenario, table, submission))],
             // A student's copy of a lab lacks the instructor's hidden scenarios. The result states how many points it therefore omits.
             HiddenPoints = builtSuite.Suite.HiddenPointsBeside(request.Selected),
-            // This says how much of the lab was graded. It is null for the whole lab.
+            // This says how much of the lab was graded. It is null if no scenario with points was left out.
             Coverage = builtSuite.CoverageOf(request.Selected),
             WallTime = wallTime,
             // The compiler has handled untrusted code, too. So the result claims only the protections that it also had.

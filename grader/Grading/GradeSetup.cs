@@ -35,7 +35,7 @@ internal sealed class GradeSetup(GradeRequest request)
         };
 
         // A scenario that has lost its points may skip its remaining trials, if this grade allows it (MayEndEarly). It does so once its
-        // failures have cost the points and are enough for a report (EndsAfter).
+        // failures have cost the points and are numerous or expensive enough (EndsAfter).
         foreach (var scenario in request.Scenarios.Where(request.MayEndEarly))
             table.EndAfterFailures(scenario.Name, new FailureCutoff(failures => request.EndsAfter(scenario, failures)));
         return table;

@@ -109,10 +109,9 @@ internal sealed record LoadedSubmission(string Name, int FileCount, string Sourc
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, files, suite.Files.Contracts);
         var findings = checksBans ? Verifier.Check(compiled, CancellationToken.None) : new Findings(Violations: [], Warnings: []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
-        // An image is a compiled assembly. Reports never show the fields of one that is marked as a reference. The lab's own must be first.
+        // Reports never show the fields of an assembly (an image) that is marked as a reference. The graded lab's image must come first.
         var references = below.Select(earlierLab => earlierLab.Image with { IsReference = true });
         var job = new WorkerJob(suite.Files, [compiled.Image, .. references]) { Models = models ?? [] };
-        // Plans are hidden tests that are saved lists of steps. The command that replays one names its file instead of a seed.
         var commands = new SuggestedCommands(suite.Suite.Lab.Name, name, WithReference: []) { Plans = suite.Plans };
         if (models is [_, ..]) commands = commands.WithModels(suite.Suite.Lab, models);
         return new LoadedSubmission(name, files.Count, Grader.SourceHash.Of(files), job, commands) { Warnings = findings.Warnings };

@@ -79,7 +79,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     };
 
     // Few tests use the student's classes. So first try to compile without those classes, which keeps the build valid while the student
-    // edits the solution. Check throws if that fails. If the tests have a real error, the second attempt reports it.
+    // edits the solution. If the tests have a real error, the second attempt reports it.
     private static CheckedSubmission Compile(
         CompilerClient compiler, MyTestsSources sources, SubmissionChoice choice, Lab lab, CancellationToken cancel)
     {

@@ -8,8 +8,8 @@ namespace Labs.Grader.Grading;
 /// <para>A scenario that ran to its end shows the planned number of trials. For example, if two scenarios passed 20 trials each, and a
 /// third failed and has 7, then 20 were planned.</para>
 /// <para>The difficulty is that the file doesn't mark the scenarios that ended early. In any grade, a scenario ends after three
-/// <i>costly</i> trials, which are those that hit a limit of time or memory or looped endlessly. In a student's own grade, a scenario may
-/// also end because it is <i>lost</i>: it can't get its points anymore.</para>
+/// <i>costly</i> trials, which are those that looped endlessly, or whose process was killed or died. In a student's own grade, a scenario
+/// may also end because it is <i>lost</i>: it can't get its points anymore.</para>
 /// </remarks>
 internal sealed class PlannedTrials(SavedResult saved)
 {

@@ -21,7 +21,6 @@ namespace Labs.Grader.Grading;
 /// <param name="schedule">The schedule; null for a line without one.</param>
 internal sealed partial class ReplayCaveats(Scenario scenario, string recordedName, string? release, ScheduleFile? schedule = null)
 {
-    // The version of Labs that recorded the trial, if the record or the user states it.
     private readonly string? _statedRelease = schedule?.Release ?? release;
 
     /// <summary>Whether the steps come from a saved plan, so that it doesn't matter if the scenario generates other steps today.</summary>

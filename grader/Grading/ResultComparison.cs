@@ -72,7 +72,7 @@ internal static class ResultComparison
             : [$"{path}: {Summarize(stored)} in the file, {Summarize(now)} now"];
     }
 
-    // Returns the member names of both objects, each only once, because Except also removes duplicates.
+    // Except also removes duplicates, so a name that both objects have is returned only once.
     private static IEnumerable<string> ComparedNames(JsonElement stored, JsonElement now) =>
         stored.EnumerateObject().Concat(now.EnumerateObject()).Select(member => member.Name).Except(Ignored);
 

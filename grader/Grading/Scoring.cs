@@ -102,7 +102,6 @@ internal static class Scoring
             // This is a virtual time, which is unknown if the trial's process was killed or died.
             At = AbortedTrials.IsAborted(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
-            // True if the trial failed in code that the student hasn't written yet.
             IsUnwritten = reason.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,
             Replay = replay.ReplayTrial(scenario, result.Seed),
