@@ -45,7 +45,6 @@ internal sealed class TrialJournal : IDisposable
             if (!_file.CanSeek || !(isOwnFile || StartsLikeJournal(identity) || HasOnlyZeros()))
                 throw new InputException($"{path} is not a journal and was not changed; name another file");
             if (!resume) _file.SetLength(0);
-            // If Load keeps nothing, the file is empty and needs its first line.
             if (!Load(path, identity)) Append(identity);
         }
         catch (IOException error)
@@ -126,7 +125,7 @@ internal sealed class TrialJournal : IDisposable
         {
             var entry = Read(path, line);
             // If the journal is from an earlier release, these trials run again:
-            // - those that stopped without a verdict (HasEndedEarly), and those with Advice: some unchecked trials were stored as passes;
+            // - those that stopped without a verdict (HasEndedEarly) or broke an advisory rule (Advice): some were stored as passes;
             // - inconclusive trials: the reason why they have no verdict was not stored;
             // - large trials (stress tests): the way in which they were large was not stored.
             bool isDoubtful = entry.Result.HasEndedEarly()

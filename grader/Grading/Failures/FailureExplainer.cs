@@ -36,7 +36,7 @@ internal sealed class FailureExplainer(GradeRequest request, Func<TrialRequest, 
         // InFiles gives the settings for a reader on another machine: paths are relative to the repository, and nothing is saved.
         var destination = request.Submission.InFiles() with { CommandsFor = (_, _) => commands };
         var graded = ReportOn(request.Suite.Suite, test, failure);
-        // Of skips the replay if its events could explain nothing, as after a hang. ForReport asks for a fully traced run.
+        // ShownFailure.Of skips the replay if its events could explain nothing, as after a hang.
         var shown = ShownFailure.Of(scenario, graded, () => replay(TrialRequest.ForReport(test.Name, failure.Seed)), destination);
         _shown[(test.Name, failure.Seed)] = shown;
         return shown;

@@ -29,7 +29,6 @@ internal sealed class EventLines(string? servers, int? last)
         // Only the address of a real node has a slash, so this leaves out the pseudo nodes.
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = ChosenNodes([.. nodes]);
-        // Keep the events of the chosen nodes, and the faults of all nodes. Of the deviations, keep only those that IsOperation accepts.
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
             .Where(happened => chosen?.Contains(happened.Node) != false || happened.HasRole(EventRoles.Fault))
             .Where(happened => happened.Event != EventKind.Deviates || IsOperation(happened))

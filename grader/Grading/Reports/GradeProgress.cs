@@ -48,7 +48,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     {
         _work.Add(scenario, result);
         _bar?.Increment((Percent * _work.FractionDone) - _bar.Value);
-        // Optional work that the student hasn't written yet is no failure, whether it lacks some code (IsLeftOut) or its class (IsMissing).
+        // An optional part of the lab that the student hasn't written yet doesn't count as a failure.
         if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
         if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
@@ -67,7 +67,6 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     {
         string lab = request.Suite.Suite.Lab.Name;
         bool isVerbose = detail == GradeDetail.Verbose;
-        // The lab's default base seed is named only in verbose output.
         string seed = isVerbose || request.BaseSeed != Seeds.OfLab(lab) ? $", base seed {Seeds.Format(request.BaseSeed)}" : "";
         string jobs = isVerbose ? $", {Count(request.Jobs, "trial")} at a time" : "";
         int withoutPoints = request.Scenarios.Count(scenario => scenario.Points == 0);

@@ -58,8 +58,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     /// <param name="replay">Runs a trial again, traced.</param>
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
-        // The scenario is still running, so the report is made from this one trial, as if it were trial 0, and has no count of failed
-        // trials.
+        // The scenario is still running, so the report is made from this one trial, and has no count of failed trials.
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Commands);
         _earlyFailure = Explain(ReportOf(test) with { Count = "" }, replay);
         // This saves the picture, saves the trial for a debugger and the next grade, and adds the picture's path and the shrink command to
@@ -169,7 +168,6 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     }
 
     // Groups the scenarios that have run and didn't pass by their bug, and picks the failure to fix first. Returns null if there are none.
-    // Each scenario is represented by the report of one failed trial, to which Adapt adds the terminal's paths and commands.
     private FailureOverview? OverviewOf(LabResult result)
     {
         var tests = result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0);

@@ -24,7 +24,6 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
     /// <summary>Returns a line for each part, with its points and its outcome.</summary>
     public IReadOnlyList<Markup> PartLines()
     {
-        // PartResult words a part's Points ("3 of 5") and its Outcome ("2 of 5 scenarios failed").
         var rows = Parts.Select(part => new PartResult(part.Part.Name, part.Tests) { Title = Truncate(part.Part.Title) }).ToList();
         return
         [
@@ -40,7 +39,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
     /// <summary>Returns a table with a bold row for each part, the part's scenarios below it, and a last row with the totals.</summary>
     public Table Scenarios()
     {
-        // An unchecked (Inconclusive) trial has neither passed nor failed. The column for such trials appears only if there are any.
+        // An unchecked (Inconclusive) trial has neither passed nor failed.
         bool hasUncheckedTrials = result.Tests.Any(test => test.Inconclusive > 0);
         var table = new Table().Border(TableBorder.Simple).AddColumn("Scenario");
         string[] titles =

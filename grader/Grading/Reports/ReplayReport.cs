@@ -196,7 +196,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         Print("The reason may be a Log call with side effects, or code that behaves differently in each process.");
     }
 
-    // Returns the verdict and, unless the trial passed, its reason. The empty first argument of a ReportLine is its prefix.
+    // Returns the verdict and, unless the trial passed, its reason.
     private List<ReportLine> ResultOf(Scenario scenario, TrialResult result)
     {
         string duration = $"after {TraceText.Time(result.Run.VirtualTime)} of virtual time";
