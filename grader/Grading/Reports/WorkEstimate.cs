@@ -63,10 +63,9 @@ internal sealed class WorkEstimate(GradeRequest request)
         // WillEndEarly is true.
         private readonly List<TrialResult> _failures = [];
 
-        // Counts the trials by their outcome.
         private TrialTally _tally = TrialTally.Empty;
 
-        // The trials and repetitions that have neither run nor been skipped. RepeatCheck.CountOf gives the number of repetitions.
+        // The trials and repetitions that have neither run nor been skipped.
         public int RunsLeft { get; private set; } = request.TrialsOf(scenario) + RepeatCheck.CountOf(request.TrialsOf(scenario));
 
         // The trials that have a result.

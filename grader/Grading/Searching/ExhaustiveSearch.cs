@@ -50,7 +50,8 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     /// <summary>Whether all levels have been finished without a failure.</summary>
     public bool IsComplete => Faults > faultsMax;
 
-    /// <summary>Runs level after level, until a run doesn't pass, all levels are done, a level is too large, or the time is up.</summary>
+    /// <summary>Runs level after level, until a run doesn't pass, all levels are done, a level is too large, the time is up, or the user
+    /// stops the search.</summary>
     /// <param name="progressed">Called after each run that lets the search go on.</param>
     /// <returns>A failed or inconclusive run with the fewest faults; null if there was none.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)

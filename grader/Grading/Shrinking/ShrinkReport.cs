@@ -50,7 +50,6 @@ internal sealed class ShrinkReport(IAnsiConsole console)
                 Stall.Explain(smallest.Run)));
         Print("");
         Print($"{Summary(before, after)}. Shrinking took {Count(shrinker.Attempts, "run")} and {run.Elapsed.TotalSeconds:0.0} s.");
-        // CutShort is the grader's own sentence about why shrinking ended early, such as a time limit.
         if (run.CutShort is { } reason) Print(reason);
         // The original trial stalled, but there was no time left to record its events for the comparison above.
         if (before.Failure.Kind == FailureKind.Liveness && run.Stalled is null)

@@ -17,7 +17,6 @@ internal sealed class LastGrades(LabCatalog catalog)
     public void Store(BuiltSuite built, LabResult result)
     {
         var suite = built.Suite;
-        // result.Tests has one entry for each scenario that was graded.
         foreach (var part in result.Tests.GroupBy(test => test.Part))
         {
             Scenario[] scenarios = [.. suite.Scenarios.Where(scenario => scenario.Part == part.Key)];

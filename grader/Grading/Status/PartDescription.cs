@@ -51,7 +51,6 @@ internal sealed class PartDescription(Staleness staleness)
     // Returns null if the points say it all.
     private static string? RemarkOnScenarios(LabResult grade)
     {
-        // Tests has one entry for each scenario. A scenario counts as unwritten if its first failure comes from missing code.
         if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return "not written yet";
         // NeedsWork is true for a scenario that has not passed, unless it is both optional and unwritten.
         int failed = grade.Tests.Count(test => test.NeedsWork);

@@ -32,8 +32,7 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
     {
         try
         {
-            // LabsBelow lists the earlier labs whose sources are compiled with this one. Read and ReadBelow load a lab's sources, of which
-            // only the paths are needed here.
+            // This loads the sources of the lab and of the earlier labs that are compiled with it, but only their paths are needed.
             var earlierLabs = choice.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab).Sources);
             _sourcePaths = [.. earlierLabs.Append(choice.Read(lab)).SelectMany(PathsOf)];
         }
@@ -64,8 +63,8 @@ internal sealed class SourceWatcher(SubmissionChoice choice, Lab lab)
     // because a new folder has no files yet through which it would be listed.
     private IEnumerable<string> PathsOf(SubmissionSources sources)
     {
-        // Root is the folder to which the sources' paths are relative. It is null if the submission doesn't have the layout of labs/. If
-        // the submission is then a single file, such as an archive, watch that file. Otherwise watch all C# files in its folder.
+        // Root is the folder to which the sources' paths are relative. It is null unless the submission is a folder with the layout of
+        // labs/. Without a Root, watch the submission itself if it is a file, such as an archive, and otherwise all C# files in its folder.
         if (sources.Root is null && File.Exists(choice.Folder)) return [choice.Folder];
         string[] files = sources.Root is { } root
             ? [.. sources.Files.Select(file => Path.Combine(root, file.Path))]
