@@ -25,7 +25,6 @@ internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong
         string count = $"{percent} % of {Quantity.Count(total, "trial")} done";
         if (console.Profile.Capabilities.Interactive)
         {
-            // IsMine marks a test that the student has written. Any other scenario belongs to a part of the lab, such as "B".
             string place = next.IsMine ? MyTests.Folder : $"part {next.Part}";
             Rewrite(CutToWindow($"{count}; {place}: {PlainText.Line(next.Title)}"));
         }

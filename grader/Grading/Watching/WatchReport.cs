@@ -10,9 +10,9 @@ namespace Labs.Grader.Grading;
 /// <summary>Composes the screens of <c>labs watch</c>, which tell the student after each save what fails, where, and what to do
 /// next.</summary>
 /// <remarks>
-/// <para>Each save starts a <i>round</i>. The caller calls <see cref="BeginRound"/>, compiles the code, calls <see cref="WarnOf"/>, and
-/// then shows one screen after another as the trials go on. A screen has a heading, the main message, the warnings about the submission,
-/// and the <i>standing lines</i>, which are repeated on every screen, such as the lab's parts (A, B, ...) that have passed.</para>
+/// <para>Each save starts a <i>round</i>, which shows one screen after another as the trials go on. A screen has a heading, the main
+/// message, the warnings about the submission, and the <i>standing lines</i>, which are repeated on every screen, such as the lab's parts
+/// (A, B, ...) that have passed.</para>
 /// <para>Methods named Show replace the screen. Methods named Add print one more line below it. The caller must add at most one line to a
 /// screen, because <see cref="WatchScreen"/> reserves no room for more.</para>
 /// <para>A <i>line</i> is text of any length, and <i>rows</i> are text that is wrapped to the window. <see cref="WatchScreen"/> takes rows.

@@ -7,7 +7,7 @@ namespace Labs.Grader.Grading;
 /// <para>Trials normally run on optimized code, whose stack traces may name a wrong line or omit inlined methods. So if a trial's stack
 /// traces are needed, it runs a second time on an unoptimized copy of the submission. <see cref="ExactLines.Merge"/> takes only the stack
 /// traces from that run. The verdict must remain that of the first run.</para>
-/// <para>An <i>image</i> is a compiled assembly in memory, and carries its unoptimized copy with it. A <i>traced</i> run
+/// <para>An <i>image</i> is a compiled assembly in memory, and may carry its unoptimized copy with it. A <i>traced</i> run
 /// (<c>KeepTrace</c>) records its events for a report.</para>
 /// </remarks>
 internal sealed class ExactExecutor(WorkerJob job)

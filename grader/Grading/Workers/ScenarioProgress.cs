@@ -35,7 +35,6 @@ internal sealed class ScenarioProgress
     public static bool IsCostly(TrialResult result) => result.Run.Failure is { } failure && CostlyKinds.Contains(failure.Kind);
 
     /// <summary>Whether a scenario's stored result lists enough costly trials to have ended the scenario early.</summary>
-    /// <remarks>A stored result has the kinds of failure as text, which <c>KindName</c> produces.</remarks>
     public static bool HasEndedAsCostly(TestResult test) =>
         test.Failures.Count(failure => CostlyKinds.Select(FailureReport.KindName).Contains(failure.Kind)) >= CostlyMax;
 

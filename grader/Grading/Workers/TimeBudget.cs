@@ -26,7 +26,7 @@ internal sealed class TimeBudget(TimeSpan total)
     // The large trials get the total divided by this, on top of the total.
     private const int LargeTrialsDivisor = 3;
 
-    // The warning must come early, because the grader reacts to it by reordering the remaining trials, which helps only if time is left.
+    // MayRunOut must warn early, because the grader reacts to it by reordering the remaining trials, which helps only if time is left.
     private const int MayRunOutDivisor = 20;
 
     private readonly ConcurrentDictionary<string, int> _costlyRunsByScenario = new();
