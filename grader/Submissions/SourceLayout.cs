@@ -18,7 +18,7 @@ namespace Labs.Grader.Submissions;
 /// </remarks>
 internal sealed class SourceLayout
 {
-    /// <summary>The standard subfolders of a lab in the course's repository. The last is <c>my-tests</c>, for a student's tests.</summary>
+    /// <summary>The standard subfolders of a lab in the course's repository.</summary>
     public static readonly IReadOnlyList<string> LabFolders = ["api", "src", "tests", MyTests.Folder];
 
     private readonly string _lab;

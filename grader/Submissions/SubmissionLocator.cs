@@ -47,7 +47,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         if (!Path.Exists(full))
             throw new InputException($"there is no file or folder {full}; give --submission a repository, a folder of it or an archive");
         var located = FindOnDisk(full);
-        // RequireOne throws if there are no sources, or if the places differ. Its argument only names the submission in the message.
+        // RequireOne throws if there are no sources, or if the places differ.
         if (located.Found.Count > 0 || SiblingLabFolder(full) is not { } sibling) return located.RequireOne(full);
         return LocatedSources.Combine([located, FindOnDisk(sibling)]).RequireOne(sibling);
     }

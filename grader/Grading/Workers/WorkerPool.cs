@@ -37,7 +37,8 @@ internal sealed class WorkerPool : IDisposable
         Retries = new Retries(_supervisor, limits);
     }
 
-    /// <summary>Lets a caller of <see cref="RunInOrder"/>, which never retries, retry an individual killed trial.</summary>
+    /// <summary>Gives a killed trial its retry. <see cref="RunInOrder"/> never retries, so its caller can use this for single
+    /// results.</summary>
     public Retries Retries { get; }
 
     /// <summary>The sandbox protections that were in force in every worker so far.</summary>

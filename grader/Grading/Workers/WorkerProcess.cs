@@ -106,7 +106,6 @@ internal sealed class WorkerProcess : IDisposable
         var cpuAtStart = _process.ProcessorTime;
         var wallClock = Stopwatch.StartNew();
         // Send code only if the worker doesn't have it yet; null means "keep what you have". Builds are compared by reference.
-        // Models names the earlier labs that the suite replaces with fakes. The worker uses it when it loads Images.
         request = request with
         {
             Images = _loadedImages == job.Images ? null : job.Images,

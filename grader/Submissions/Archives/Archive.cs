@@ -136,7 +136,6 @@ internal sealed class Archive : IDisposable
         // A zip archive may not say how its names are encoded. RawEncoding has kept their bytes, which ZipNames now decodes.
         var nameDecoder = new ZipNames(entries.Select(entry => entry.FullName), userEncoding);
         Names = nameDecoder;
-        // A name that ends in a separator is a folder.
         return
         [
             .. entries.Select(entry => (Entry: entry, Name: nameDecoder.Decode(entry.FullName)))
