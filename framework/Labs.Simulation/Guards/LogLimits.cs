@@ -5,8 +5,8 @@ namespace Labs.Simulation;
 /// <para>There is a limit on lines and a limit on characters. Beyond either limit, the submission's further lines are dropped from the
 /// trace.</para>
 /// <para>Only a traced run (the replay from which a report is made) formats and keeps log lines, but it must have the same result as an
-/// untraced run. Both kinds of run count lines, so the limit on lines may affect the result. Only a traced run counts characters, so that
-/// limit must do no more than hide lines.</para>
+/// untraced run. Excess lines count towards the limit that detects endless loops, and so can affect the result. Both kinds of run must
+/// therefore count lines. Only a traced run knows the number of characters, so that limit must do no more than hide lines.</para>
 /// </remarks>
 internal sealed class LogLimits(Kernel kernel)
 {

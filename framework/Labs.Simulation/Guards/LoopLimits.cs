@@ -74,7 +74,6 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
         Finder.Clear();
     }
 
-    /// <summary>Resets the counts of effects and reads before an event runs.</summary>
     public void BeginTurn()
     {
         _effects = 0;
@@ -98,7 +97,7 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     /// <remarks>The current turn is then the last, and exceeding this limit only stops the code, without a new failure.</remarks>
     public void LimitAfterFailure() => _effectsMax = _effects + EffectsAfterFailure;
 
-    /// <summary>Counts a send, a save, a callback or a started activity, or else a delay or timer that is set.</summary>
+    /// <summary>Counts an effect, such as a send, a reply or a save, or the setting of a delay or a timer.</summary>
     public void CountEffect()
     {
         if (!IsNodeRunning)

@@ -52,7 +52,7 @@ internal sealed class UncontrolledWork : EventListener
     }
 
     /// <summary>Ends the run because the code on the current stack has left the simulation.</summary>
-    /// <remarks>This only sets the run's verdict. It doesn't throw, so that code continues.</remarks>
+    /// <remarks>This only sets the run's verdict. It doesn't throw, so the offending code continues.</remarks>
     /// <param name="what">What the code did, as a phrase that follows "it", such as "blocked its thread".</param>
     /// <param name="fix">Advice for the student, in whole sentences.</param>
     public static void Fail(Incarnation node, string what, string fix)

@@ -92,7 +92,6 @@ internal sealed class EventLoop(Kernel kernel)
         // awaiter to its context, and a TurnContext queues it as an event. A new context for each callback thus lets the seed decide when
         // each awaiter runs.
         SynchronizationContext.SetSynchronizationContext(owner is null ? null : new TurnContext(owner));
-        // Test suites read this count to tell whether, or how often, a node has run.
         if (owner is not null)
             owner.Node.Turns++;
         try
@@ -219,7 +218,6 @@ internal sealed class EventLoop(Kernel kernel)
     {
         // Finish any partial line that the submission has written to the console.
         kernel.ConsoleTee?.EndLine();
-        // Add the changes of the node's state to the trace.
         if (kernel.IsTraced && _changedNode is not null)
             kernel.Checks.RecordState(_changedNode);
     }

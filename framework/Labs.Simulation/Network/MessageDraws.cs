@@ -3,12 +3,13 @@ namespace Labs.Simulation;
 /// <summary>Makes the network's random decisions: how long each message takes, and whether it is lost, late or duplicated.</summary>
 /// <remarks>
 /// <para>There is no shared random sequence. Each random number (a <i>draw</i>) is a hash of the seed, the decision's purpose
-/// (<see cref="RandomPurpose"/>), and the message's <i>key</i>. The key depends only on the link, the content, and the number of equal
-/// messages before it. So the decisions about one message don't disturb those about another.</para>
+/// (<see cref="RandomPurpose"/>), and the message's <i>key</i>. The key comes from the link, the content, and the number of equal
+/// messages before it. A reply's key also depends on its request. So the decisions about unrelated messages don't disturb each
+/// other.</para>
 /// <para>The probabilities and ranges come from the network's current <see cref="NetworkProfile"/>. All times are in ticks.</para>
 /// <para>In an ordinary run, whatever is drawn happens. To shrink a failure, Labs repeats the run with an allowlist of faults and unusual
-/// delays (<see cref="DeviationFilter"/>). A drawn fault then happens only if its name is on the list. The name consists of the kind of
-/// fault, the word 'request' or 'reply', the link, and the key.</para>
+/// delays (<see cref="DeviationFilter"/>). A drawn fault then happens only if its name is on the list, such as <c>lost request
+/// raft/0&gt;raft/1</c> followed by the key.</para>
 /// <para>Old seeds must keep producing the same runs, and students keep allowlists in files. So don't change an existing draw or the format
 /// of a name. A new kind of fault needs a new purpose, and a probability of 0 in the existing profiles.</para>
 /// </remarks>
