@@ -52,7 +52,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
             return;
         owner.Node.Disk = saved;
         owner.Node.Saves++;
-        // The saved bytes enter the run's hash, by which Labs checks that a seed repeats exactly. The nested call chains the two pieces.
+        // The saved bytes enter the run's hash, by which Labs checks that a seed repeats exactly.
         var contentHash = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
         owner.Kernel.Trace.AddToHash(HashedAction.Save, owner.Node.Index, contentHash);
         if (owner.Kernel.IsTraced)
@@ -70,7 +70,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
         string description = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
-        // TakeEffectOrigin gives the student's line that called Save. The lambda adds details to the trace event.
+        // TakeEffectOrigin gives the student's line that called Save.
         int saveEvent = owner.Record(EventKind.Save, description, owner.Kernel.LineRecorders?.Sources.TakeEffectOrigin(), save => save with
         {
             Value = value,

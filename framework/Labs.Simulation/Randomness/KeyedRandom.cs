@@ -49,8 +49,8 @@ internal static class KeyedRandom
     public static bool Chance(ulong draw, int perMille) => Between(draw, 0, 1000) < perMille;
 
     /// <summary>Turns one draw into a second, unrelated draw.</summary>
-    /// <remarks>This is one step of SplitMix64: it adds the increment, and then applies the finalizer, which is all that
-    /// <see cref="DeterministicRandom.Mix"/> does.</remarks>
+    /// <remarks>This is one step of SplitMix64: it adds the increment, and then applies the finalizer.
+    /// <see cref="DeterministicRandom.Mix"/> is the finalizer alone.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Mix(ulong state) => DeterministicRandom.Mix(state + Golden);
 
