@@ -5,7 +5,7 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>A search treats the submission as a black box. It sees the types of the messages and the kinds of the effects, but doesn't
 /// understand their content. A run has at most one interceptor at a time, in <see cref="Kernel.Interceptor"/>.</para>
-/// <para>For each message, the order of the calls is <see cref="Sent"/>, then <see cref="AfterEffect"/> for the send, and then
+/// <para>For a message, the usual order of the calls is <see cref="Sent"/>, then <see cref="AfterEffect"/> for the send, and then
 /// <see cref="Admits"/> once the network's delay has passed. <see cref="Sent"/> and <see cref="Admits"/> get the same object.</para>
 /// </remarks>
 internal interface IInterceptor

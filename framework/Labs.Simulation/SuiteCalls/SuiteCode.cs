@@ -13,7 +13,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
 
     private Kernel Kernel => tester.Kernel;
 
-    // An incarnation is one life of a node, from a start to a crash. The tester never crashes, so it always has one.
+    // The tester never crashes, so it always has an incarnation (a current life).
     private Incarnation Tester => tester.LiveIncarnation!;
 
     /// <summary>Runs the suite's code synchronously, with the tester as the current node. An exception ends the run, and doesn't reach the
@@ -52,7 +52,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
         Kernel.Announcer?.RestorePhaseOf(error);
         switch (error)
         {
-            // To minimize a failure, Labs repeats the run with some faults left out. Even correct code may then fail a check of the
+            // To shrink a failure, Labs repeats the run with some faults left out. Even correct code may then fail a check of the
             // scenario that relies on such a fault. In that case, FailScenario ends the run as undecided instead of as failed.
             case FailureException failure when isScenario:
                 Kernel.Judge.FailScenario(failure);

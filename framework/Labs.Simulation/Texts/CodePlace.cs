@@ -45,7 +45,6 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     {
         string[] names = ConstructorDot().Replace(InterfacePrefix().Replace(method, ""), "").Split('.', '+');
         int firstGenerated = Array.FindIndex(names, name => name.StartsWith('<'));
-        // An ordinary method has no generated name.
         if (firstGenerated < 1)
             return string.Join('.', names.TakeLast(2));
         // Take the first name in angle brackets that isn't empty. The class that holds lambdas, '<>c', has none.

@@ -126,7 +126,7 @@ internal sealed class ValueText(bool mayRunCode)
             _text.Append(": ");
             Append(type.GetProperty("Value")!.GetValue(value), depth);
         }
-        // Use the value's own ToString. For OfPlainData, only plain data gets here, so IFormattable selects numbers and enums.
+        // For OfPlainData, only plain data gets here, so IFormattable selects numbers and enums.
         else if (mayRunCode ? HasCustomToString(type) : value is IFormattable)
         {
             _text.Append(value);

@@ -44,8 +44,8 @@ internal sealed class ConsoleTee(Kernel kernel, int linesMax) : TextWriter
     public override void Write(ReadOnlySpan<char> buffer)
     {
         _output.Write(buffer);
-        // Don't record text from a thread outside the simulation, or from code that runs only because the tests are inspecting a node's
-        // state (IsObserving). IsLogging is false for a crashed node, after the end of the run, and once the log is full.
+        // Don't record text from a thread outside the simulation, or from code that runs only because a node's state is being read for a
+        // report (IsObserving). IsLogging is false for a crashed node, after the end of the run, and once the log is full.
         if (!kernel.Thread.IsCallingThread || kernel.Checks.IsObserving || kernel.Current is not { IsLogging: true } node
             || _printedLineCount >= linesMax)
             return;

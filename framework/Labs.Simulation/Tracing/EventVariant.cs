@@ -3,9 +3,9 @@ namespace Labs.Simulation;
 /// <summary>Refines an event's <see cref="EventKind"/>, so that reports can tell special cases apart without parsing the event's
 /// text.</summary>
 /// <remarks>
-/// <para>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event: a node's code
-/// awaits something for a long time. A <i>note</i> is an <see cref="EventKind.Note"/> event: an annotation for the failure report. An
-/// event's <i>cause</i> is the earlier event that it links to.</para>
+/// <para>Each variant applies to only one or a few kinds. Below, a <i>wait</i> is an <see cref="EventKind.Waits"/> event, in which a node's
+/// code begins to wait. A <i>note</i> is an <see cref="EventKind.Note"/> event: an annotation for the failure report. An event's
+/// <i>cause</i> is the earlier event that it links to.</para>
 /// <para>The members are not grouped by kind. Add a new one at the end, so that the others keep their numbers.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -50,7 +50,7 @@ public enum EventVariant
     /// <summary>A wait is for an item from a channel.</summary>
     ForChannel,
 
-    /// <summary>A request or a reply arrives long after the request was sent, or after the same kind of message of a later call.</summary>
+    /// <summary>A request or a reply arrives long after the request was sent, or has been overtaken by that of a later call.</summary>
     Delayed,
 
     /// <summary>An <see cref="EventKind.Call"/> event is one that a protocol's specification declares, such as a request or a delivery, in
