@@ -6,8 +6,7 @@ namespace Labs.Simulation;
 /// <para>Such a run is stuck, and the reason lies before the repetitions, so dropping the oldest events would lose it. For example, a
 /// leader sends the same rejected entries 50,000 times. The first and the last of those calls are kept, and those in between are removed. A
 /// message is a repetition if an earlier one had the same sender (<c>Node</c>), receiver (<c>Peer</c>) and hash (<c>Content</c>).</para>
-/// <para>The caller tries <see cref="RemoveFrom"/> when the trace is full, and earlier if <see cref="EndsInFlood"/> is true. The thresholds
-/// affect only what a report can show, and never the run.</para>
+/// <para>The thresholds affect only what a report can show, and never the run.</para>
 /// </remarks>
 internal static class Repetitions
 {

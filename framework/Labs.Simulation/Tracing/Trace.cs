@@ -68,8 +68,8 @@ internal sealed class Trace
             return NoEvent;
         int number = _events.TakeNumber();
         string text = happened.Text;
-        // An Exit event says that a method's task has completed. That may be noticed only while another activity is running, so the caller
-        // supplies the method's activity.
+        // An Exit event says that a method has produced its result. If the method has returned a task, the result may be noticed only while
+        // another activity is running. So the caller supplies the method's activity.
         bool hasOwnActivity = happened.Event == EventKind.Exit;
         _events.Add(happened with
         {

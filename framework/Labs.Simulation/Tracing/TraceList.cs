@@ -19,7 +19,7 @@ internal sealed class TraceList(int limit)
     private const int LoopEventsKept = 50;
 
     // If a node floods the others with one request, the repetitions are dropped even before the list is full. The list checks for such a
-    // flood whenever it reaches a multiple of this size. To have any effect, it must be below the limit, which is 200,000 by default.
+    // flood whenever it reaches a multiple of this size. To have any effect, it must be below the limit.
     private const int EventsBetweenFloodChecks = 40_000;
 
     private readonly List<TraceEvent> _events = [];

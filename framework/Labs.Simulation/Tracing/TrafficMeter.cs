@@ -81,7 +81,7 @@ internal sealed class TrafficMeter(Kernel kernel)
             Bytes = messages.Sum(message => message.Size),
         };
 
-    // Request is the name of the request's type, even for a reply. Line is the student's line behind the message, and Caller is the line
+    // Request is the request's name in reports, even for a reply. Line is the student's line behind the message, and Caller is the line
     // that called its method.
     private sealed record Message(SimulatedNode Sender, string Request, bool IsReply, SourceLine? Line, SourceLine? Caller, long Size);
 }

@@ -23,7 +23,6 @@ internal sealed class ChannelEvents(Kernel kernel)
         // Several pending reads can be legitimate: different activities (chains of awaits) may share a channel, and one activity may start
         // a pool of workers in the same instant. Only a read by the same activity at a later time is suspicious.
         bool isSameActivityLater = lastRead.Activity == Activities.Current && lastRead.At < kernel.Now;
-        // Each channel is judged only once, when two of its reads first overlap.
         if (!lastRead.IsJudged && HasWaitingRead(reader))
         {
             lastRead.IsJudged = true;

@@ -34,7 +34,7 @@ internal sealed class LineRecorders(Kernel kernel)
     /// <remarks>The object may be sent as a reply or returned as bytes, so the line is remembered for both cases.</remarks>
     public void RecordCreation(object made, SourceLine line, string method)
     {
-        // 'method' contains the line. OriginOf uses that name to add the line that called the method.
+        // 'method' names the method that contains the line. OriginOf uses that name to add the line that called the method.
         var maker = Sources.OriginOf(line, method);
         Sources.SetReplyOrigin(made, maker with { MadeAt = kernel.Now });
         Bytes.LastMade = maker;

@@ -95,7 +95,8 @@ internal sealed class AwaitTracker(Kernel kernel)
             Open(node, task, target, line);
     }
 
-    // The inner await is the wait that was opened last, if that was in this segment. It keeps only its direct caller, which comes first.
+    // The inner await is the wait that was opened last, if that was in this segment. In a chain of async methods, the direct caller
+    // awaits first, so only the first caller is kept.
     private void SetCallerOfInnerAwait(SourceLine caller)
     {
         if (_lastOpened is { Begin.Caller: null } inner && inner.Segment == Segment)
