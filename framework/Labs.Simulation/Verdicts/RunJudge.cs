@@ -156,8 +156,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <c>Task.Yield</c>.</summary>
     public void FailInLoopOfEvents(string text)
     {
+        // The loop is not on the stack between two events, so the Finder supplies its location in place of a stack trace.
         if (_end is null)
-            // The loop is not on the stack between two events, so the Finder supplies its location in place of a stack trace.
             StopAtLoop(text, kernel.LoopLimits.Finder.DescribeAcrossEvents(), kernel.LoopLimits.FirstEventOfStandstill);
     }
 

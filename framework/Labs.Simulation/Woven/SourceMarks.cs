@@ -104,8 +104,8 @@ public static class SourceMarks
     /// <summary>Marks that all arguments have been passed to <see cref="Argument"/>, and records the call's trace event.</summary>
     public static void EndsEntry() => Kernel?.LineRecorders!.Entries.End();
 
-    /// <summary>Marks a line at which a contract's method returns a value or a task, if <see cref="BeginsEntry"/> has returned
-    /// true.</summary>
+    /// <summary>Marks a line at which a contract's method returns a value or a task. A task is always marked, but any other value only
+    /// if <see cref="BeginsEntry"/> has returned true.</summary>
     /// <remarks><paramref name="hasResult"/> says whether the method's signature declares a result, which a plain <c>Task</c> doesn't. The
     /// line is 0 if it is unknown.</remarks>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>

@@ -6,7 +6,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>When Labs loads a submission, it rewrites (<i>weaves</i>) the compiled code to call the public methods of this class: at the start
 /// of nearly every method, and in each iteration of a loop. Each call is one <i>step</i>. A timeout would depend on the machine, but a
-/// number of steps doesn't.</para>
+/// number of steps doesn't. The weaver is in <c>Labs.Testing</c>, and the classes of this folder are public so that woven code can call
+/// them.</para>
 /// <para>Each instant of virtual time gets a new budget of steps. If the code uses them up, its thread is <i>parked</i> (blocked), which
 /// usually fails the run. Throwing wouldn't do, because the code could catch the exception. After the run, the thread is released, and
 /// throws to unwind its stack, so that its memory is freed.</para>

@@ -8,8 +8,8 @@ internal sealed class CodeWaits(Kernel kernel)
     private readonly HashSet<CodeWait> _open = [];
     private readonly ReportedWaits _reported = new();
 
-    /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because the
-    /// tests are reading the node's state.</summary>
+    /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because its
+    /// state is being read for a report (<see cref="InvariantRunner.IsObserving"/>).</summary>
     public Incarnation? RecordedNode => kernel.Checks.IsObserving ? null : kernel.RunningNode;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);

@@ -28,7 +28,6 @@ internal sealed class LateCalls(Kernel kernel)
 
     /// <summary>Marks as late the call that carries out a client's operation, such as a put.</summary>
     /// <param name="begin">The number of the trace event that began the operation.</param>
-    /// <remarks><c>WaitRecorders</c> owns this object, and so is not null here.</remarks>
     public void BlameOperation(int begin) => SetHint(call => kernel.WaitRecorders!.Calls.OperationOf(call) == begin);
 
     /// <summary>Marks all unfinished calls as late, for a failure that has no single culprit, such as too few finished

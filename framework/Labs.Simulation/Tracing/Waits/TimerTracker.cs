@@ -46,7 +46,7 @@ internal sealed class TimerTracker(Kernel kernel)
         // Ends keeps each timer's last stop or firing, in case the timer is never set again. Its Set forgets that record.
         if (_creationLine is not null)
             kernel.WaitRecorders!.Ends.Set(_creationLine);
-        // RecordedNode is the running node. It is null outside a node's code, and while the tests are reading the node's state.
+        // RecordedNode is the running node. It is null outside a node's code, and while the node's state is being read for a report.
         if (_lastChangeLine is null || Waits.RecordedNode is not { } node)
             return;
         var target = new WaitTarget(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");

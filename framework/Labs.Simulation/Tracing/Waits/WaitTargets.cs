@@ -9,8 +9,8 @@ namespace Labs.Simulation;
 /// <para>The code that creates a task describes it here, and the description is looked up when the task is awaited.</para>
 /// <para>This class also keeps an <i>alarm</i> for each activity (a chain of awaits, such as the handling of one request). An alarm is a
 /// delay or timeout that may cut short a wait for something else. In <c>await reply.WaitAsync(timeout)</c>, for example, the timeout is the
-/// alarm, and a report can say when it would have ended the wait. Each delay or timeout begins as an alarm, and is dropped with
-/// <see cref="ForgetAlarm"/> if a line awaits a delay directly.</para>
+/// alarm, and a report can say when it would have ended the wait. The activity's latest such timer is its alarm, until a line awaits a
+/// delay directly (<see cref="ForgetAlarm"/>). A remote call's own timeout is not an alarm.</para>
 /// </remarks>
 internal sealed class WaitTargets(Kernel kernel)
 {
@@ -34,7 +34,7 @@ internal sealed class WaitTargets(Kernel kernel)
     /// <summary>Records that a line asks for a lock, which it holds once <paramref name="entered"/> completes.</summary>
     public void AddLockRequest(AsyncLock gate, Task entered, SourceLine line)
     {
-        // RecordedNode is the running node. It is null outside a node's code, and while the tests are reading the node's state.
+        // RecordedNode is the running node. It is null outside a node's code, and while the node's state is being read for a report.
         if (Waits.RecordedNode is not { } node)
             return;
         // The event is only reserved. As its text assumes, it enters the trace only if this request holds the lock during a reported wait.
