@@ -22,7 +22,7 @@ internal static class LegacyZipNames
         files.Any(file => file.Path.Contains('%', StringComparison.Ordinal)) ? CodePages.Select(Encodings.Of).Select(RenamingIn) : [];
 
     // Unescapes a path to its original bytes, and decodes those. Plus signs are escaped first, because URL decoding would turn them into
-    // spaces. PlainText.Line makes the result safe to print. Every submitted path goes through that call before it is hashed.
+    // spaces. A submitted path is made safe to print with PlainText.Line before it is hashed, so the same must happen here.
     private static Func<SourceFile, SourceFile> RenamingIn(Encoding encoding) => file => file with
     {
         Path = PlainText.Line(encoding.GetString(HttpUtility.UrlDecodeToBytes(file.Path.Replace("+", "%2B", StringComparison.Ordinal)))),

@@ -26,7 +26,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
     private const int TarMagicOffset = 257;
     private const int TarHeaderBytes = 512;
 
-    // The signatures of zip, 7z and RAR each have a control character within this many bytes. IsPlainTar relies on that.
+    // The signatures of zip, 7z and RAR each have a control character within this many bytes.
     private const int SignatureBytesMax = 6;
 
     private static readonly Range TarChecksumField = 148..156;

@@ -26,7 +26,7 @@ internal sealed class CompileCache(string folder, long bytesMax = 32 * 1024 * 10
     private const int SocketPathMax = 100;
 
     // A grade lists a sandbox feature only if both the compiler's process and the processes that ran the trials had it. On a cache hit no
-    // compiler runs, so the result claims every feature, and leaves that list to the other processes.
+    // compiler runs, so the result claims every feature, and only the trials' processes count.
     private const SandboxFeatures AllSandboxFeatures = ~SandboxFeatures.None;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 

@@ -33,7 +33,7 @@ internal enum CompileKind
 }
 
 /// <summary>The sources of one assembly, with the information needed to explain or repair missing code.</summary>
-/// <param name="Lab">The lab's name, such as <c>raft</c>.</param>
+/// <param name="Lab">The lab's name, such as <c>raft</c>; <c>my-tests</c> for a student's own tests.</param>
 /// <param name="Assembly">The assembly's name, such as <c>Labs.Raft</c>.</param>
 internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<SourceFile> Files)
 {

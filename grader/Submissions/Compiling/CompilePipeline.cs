@@ -34,7 +34,6 @@ internal static class CompilePipeline
         var references = job.Labs.Where(lab => lab.IsReference).Select(lab => CompileReference(job, lab));
         IReadOnlyList<SubmissionAssembly> images =
             [.. submitted.Select(lab => lab.Image), .. references.Select(lab => lab.Image with { IsReference = true })];
-        // The verifier checks both the sources and the compiled assembly.
         Findings[] findings = [.. submitted.Select(lab => Verifier.Check(lab, CancellationToken.None))];
         var files = LabSources.SubmittedFiles(job.Labs);
         return new CheckedSubmission(

@@ -7,8 +7,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The main loop of the child process that <see cref="CompilerProcess"/> starts: reads jobs from a pipe, and replies to each with
 /// a report.</summary>
-/// <remarks>The process is sandboxed, serves many submissions, and never loads their code. The type of an exception decides who is blamed:
-/// only an <see cref="InputException"/> counts against the student.</remarks>
+/// <remarks>The process is sandboxed, serves many submissions, and never loads their code. An <see cref="InputException"/> counts against
+/// the student, and any other exception that is caught here against the grader or the lab.</remarks>
 internal static class CompilerMain
 {
     /// <summary>Compiles submissions until the grader closes the pipe.</summary>

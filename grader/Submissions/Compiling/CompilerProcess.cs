@@ -10,8 +10,8 @@ namespace Labs.Grader.Submissions;
 /// <param name="limits">The time and memory limits for one job.</param>
 internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
 {
-    // How to start the process. The setting is the number of calls after which the JIT optimizes a method. With the default of 30, the JIT
-    // would optimize thousands of Roslyn's methods during the first jobs, which takes much longer than the jobs themselves.
+    // The setting is the number of calls after which the JIT optimizes a method. With the default of 30, the JIT would optimize thousands
+    // of Roslyn's methods during the first jobs, which takes much longer than the jobs themselves.
     private static readonly ChildKind Kind =
         new(CompilerClient.Verb, CompilerJson.Default) { Settings = [("DOTNET_TC_CallCountThreshold", 10_000)] };
 
@@ -54,7 +54,6 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
                     hasAnswered = true;
                     return report;
                 case WaitEnd.Death:
-                    // Reap collects the exit status and the output, which show who is at fault.
                     return ClassifyDeath(process.Reap(), out fault);
                 case WaitEnd.ProcessorLimit:
                     return DoesNotCompile($"the compiler had not finished after {limits.Processor.TotalSeconds:0.###} s of CPU time");

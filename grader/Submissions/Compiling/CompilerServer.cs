@@ -67,7 +67,7 @@ internal static class CompilerServer
             var frames = Frames(stream);
             frames.Write(job);
             var report = frames.Read<CompileReport>();
-            // Broken is set if the grader or the lab is at fault. A student's compile error is an ordinary report.
+            // Broken is set if the grader or the lab is at fault.
             if (report?.Broken is null) return report;
             // The fault may lie with this server. For example, if the grader's folder was deleted and restored, the sandbox of the server's
             // compiler can't read the new folder. Deleting the socket file makes the server exit.
