@@ -9,7 +9,8 @@ internal static class Causes
     private const int PlacesMax = 10;
 
     /// <summary>Returns the first violation of each cause, annotated with the lines of the others.</summary>
-    /// <remarks>Violations have the same cause if their message and their advice (<see cref="SourceProblem.Fix"/>) are equal.</remarks>
+    /// <remarks>Violations have the same cause if their message and their advice (<see cref="SourceProblem.Fix"/>) are equal. For most
+    /// rules, their locations must be equal too.</remarks>
     /// <param name="violations">The violations, sorted by file and line.</param>
     public static IReadOnlyList<SourceProblem> MergeByCause(IEnumerable<SourceProblem> violations) =>
         [.. violations.GroupBy(found => (found.Message, found.Fix, IsBannedUse(found) ? null : found.Location)).Select(Merge)];

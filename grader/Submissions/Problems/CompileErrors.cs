@@ -71,7 +71,8 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     }
 
     // Groups the errors, with one array per mistake. Merge conflicts, syntax errors and double definitions confuse the compiler, which then
-    // reports errors in correct code. So the kinds are tried in order, and the first kind that occurs hides all other errors.
+    // reports errors in correct code. So the kinds are tried in order, and the first kind that occurs hides all other errors. Of syntax
+    // errors and of double definitions, only one error per file is kept.
     private List<Diagnostic[]> Mistakes()
     {
         if (MergeConflicts() is [_, ..] conflicts) return conflicts;

@@ -8,7 +8,7 @@ namespace Labs.Grader.Submissions;
 /// <summary>A lab's tests (its <i>suite</i>), loaded into this process, together with the files that they came from.</summary>
 /// <remarks>
 /// <para>A lab is divided into parts (A, B, ...), and each scenario belongs to one part. An instructor may add <i>hidden</i> scenarios. The
-/// students' copy of the suite lacks those, and knows only their total points in each part.</para>
+/// students' copy of the suite normally lacks those, and knows only their total points in each part.</para>
 /// <para>A grade records the hash of the suite's sources, to detect later whether the tests have changed. So changing which files
 /// <see cref="ReadSources"/> includes can make existing grades look as if they came from another suite.</para>
 /// </remarks>
@@ -64,7 +64,8 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         };
     }
 
-    /// <summary>Loads an already built suite and its contracts, without checking that the build is current or compatible.</summary>
+    /// <summary>Loads an already built suite and the assemblies with the lab's interfaces, without checking that the build is current or
+    /// compatible.</summary>
     public static Suite Load(SuiteFiles files) => Suite.Load(LoadAssembly(files), files.Lab);
 
     /// <summary>Loads a suite's description of how to run its service as real processes; null if the lab has no such service.</summary>

@@ -8,7 +8,7 @@ namespace Labs.Grader.Submissions;
 /// <remarks>
 /// <para>A lab is divided into parts (A, B, ...). An instructor drops a part by removing it from <c>parts</c> in the lab's <c>lab.json</c>.
 /// Its scenarios stay in the compiled suite, which is how <see cref="Suite.DroppedParts"/> detects it.</para>
-/// <para>That leaves a <i>gap</i> if students still have to solve the dropped part in order to pass another part. A part lists its
+/// <para>Dropping a part leaves a <i>gap</i> if students still have to solve that part in order to pass another part. A part lists its
 /// prerequisites under <c>needs</c> in <c>lab.json</c>. By default, it needs the earlier parts of its own lab and all parts of the labs
 /// that its lab builds on, except for optional parts.</para>
 /// </remarks>
@@ -29,7 +29,6 @@ internal static partial class DroppedParts
         let lab = name == suite.Lab.Name ? suite.Lab : catalog.LabOf(name)
         let needs = lab.Parts.SelectMany(part => suite.DroppedPartsNeededBy(lab, part), (part, needed) => (part.Name, needed)).ToList()
         where needs.Count > 0
-        // NameOf formats a list of letters, as in "part C" or "parts C and D".
         let users = GradedScope.NameOf([.. needs.Select(need => need.Name).Distinct()])
         let missing = GradedScope.NameOf([.. needs.Select(need => need.needed).Distinct()])
         select $"Students need the dropped {missing} of {suite.Lab.Name} for {users} of {name}. Restore {missing}, drop {users}, "

@@ -67,8 +67,7 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
         return included.Concat(IsLab ? Lab.Load(LabFile).BuildsOn : []);
     }
 
-    // Lists the full paths that this entry's project files include. SourcesAt lists the source files below a folder, or a single file
-    // itself, and nothing for a missing path.
+    // Lists the full paths that this entry's project files include.
     private IEnumerable<string> IncludedPaths() =>
         from project in SourceRoots().SelectMany(SuiteInputs.SourcesAt)
         where project.EndsWith(".csproj", StringComparison.Ordinal)

@@ -16,7 +16,7 @@ namespace Labs.Grader.Submissions;
 /// argument of an attribute, which is matched by name alone.</param>
 internal sealed record LibrarySymbol(string Library, string Type, string Member = "", string Signature = "")
 {
-    // The callbacks with which the Decode methods turn a binary signature into text. They need no generic context.
+    // The callbacks with which the Decode methods turn a binary signature into text.
     private static MetadataNames Names => MetadataNames.Instance;
 
     /// <summary>Lists the types and members of certain libraries that an assembly refers to.</summary>

@@ -41,7 +41,6 @@ internal static class SuiteCompatibility
     public static void Check(LabCatalog catalog, string lab, SuiteFiles files, Func<Assembly> load)
     {
         var missing = SymbolsUsedBy(files).Where(symbol => !Definitions.GetOrAdd(symbol.Library, ReadLibrary).Contains(symbol)).ToList();
-        // The problem is a clause that continues "because it ..." in the message below.
         string? problem = missing.Count > 0 ? $"uses {List(missing.Select(name => $"{name}"))}" : FindSubclassProblem(load());
         if (problem is null) return;
         throw new InputException(
