@@ -14,7 +14,7 @@ namespace Labs.Grader.Commands;
 /// last run, as with <c>--resume</c>.</item>
 /// </list>
 /// <para>A typed option replaces the remembered one, and <c>--forget</c> switches one off. <see cref="RememberedOptions"/> does the storing
-/// and merging. The options that this file doesn't declare are in the other parts of the class.</para>
+/// and merging.</para>
 /// </content>
 internal sealed partial class BatchCommand
 {

@@ -15,7 +15,6 @@ internal sealed class CheckCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        // OpenLab loads the lab's test suite, and builds it first if necessary.
         var suite = OpenLab(parsed);
         // ChoiceOf says which code to compile: the submission, and any stand-ins for its earlier labs. A compile error is thrown as an
         // InputException, which the caller prints. Violations are the places where code that compiles breaks a rule.
@@ -24,7 +23,8 @@ internal sealed class CheckCommand(CommandContext context)
         if (submission.Warnings.Count > 0) Context.Print("");
         // ToTerminalPaths rewrites the submission's relative paths, so that they can be opened from the terminal.
         foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.ToTerminalPaths(line));
-        // Notes say how an ambiguous submission was read. PlainText.Line makes their untrusted text safe to print.
+        // Notes say how the submission was read, for example that a missing file came from the starter code. PlainText.Line makes their
+        // untrusted text safe to print.
         foreach (string note in submission.Notes) Context.Print($"Note: {submission.ToTerminalPaths(PlainText.Line(note))}");
         if (violations.Count > 0) return ExitStatus.WrongInput;
         string files = submission.FileCount == 1 ? "1 file compiles and breaks" : $"{submission.FileCount:N0} files compile and break";

@@ -69,7 +69,7 @@ internal static class AssemblyRules
     {
         foreach (var use in MemberUses.FindIn(module))
         {
-            // GetElementType strips type arguments. A type's Scope is the assembly or module that defines it.
+            // A type's Scope is the assembly or module that defines it.
             var type = (use.Member as TypeReference ?? use.Member.DeclaringType).GetElementType();
             bool isInBaseLibrary = type.Scope is AssemblyNameReference assembly && Library.Contains(assembly.Name);
             if (!isInBaseLibrary || allowed.Allows(use.Member) || bans.Find(use.Member) is not null || Synthesized.IsGeneratedUse(use))

@@ -11,7 +11,7 @@ namespace Labs.Grader.Submissions;
 // To ban an API, in the student's build and in the grader alike:
 // 1. Add a line to framework/Labs.Framework/BannedSymbols.txt: the API's documentation id, a semicolon, and what to use instead. A second
 //    sentence may say why. A method's line bans only one overload, so list them all; BanListTests finds any that you miss.
-//    Also remove the API from AllowedTypes.txt (see AllowList).
+//    Also update AllowedTypes.txt to match (see AllowList).
 // 2. If a scenario that a student writes needs different advice than a server, repeat the API in BannedSymbols.Scenarios.txt.
 // 3. Add code that uses the API to RefusedCodeTests. If the ban also rejects ordinary code, narrow the ban, and add that code to the tests'
 //    folder Accepted.

@@ -11,8 +11,8 @@ namespace Labs.Grader.Submissions;
 /// both lists.</para>
 /// <para>Compiler-generated types are walked too, because they hold the student's lambdas and async methods. Their field declarations are
 /// left out, and so is the generated class that stores constant data, such as the contents of array initializers.</para>
-/// <para>The assembly's own attributes and the instruction <c>calli</c> are left to <see cref="UnverifiableCode"/>. Custom modifiers, lists
-/// of explicit overrides, and attributes on type parameters are not examined.</para>
+/// <para>The assembly's own attributes and the instruction <c>calli</c> are left to <see cref="UnverifiableCode"/>. Some metadata is not
+/// examined, such as custom modifiers, lists of explicit overrides, and attributes on type parameters.</para>
 /// </remarks>
 internal static class MemberUses
 {

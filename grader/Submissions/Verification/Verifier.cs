@@ -43,7 +43,6 @@ internal static class Verifier
     // their Fix, the advice on what to use instead: two violations at the same place with the same fix are the same mistake.
     private static List<SourceProblem> Merge(List<SourceProblem> inSources, IEnumerable<AssemblyProblem> inAssembly)
     {
-        // Of several messages about one mistake in the sources, keep the shortest.
         var shortestAtEachPosition = inSources.OrderBy(violation => violation.Message.Length)
             .DistinctBy(violation => (violation.Location, violation.Fix));
         // Add what only the assembly reveals. One statement may compile to several references with the same fix, so keep one for each line.
