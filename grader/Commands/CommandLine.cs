@@ -63,7 +63,7 @@ internal static class CommandLine
         }
         catch (Exception error)
         {
-            // Any other exception is a bug, and is printed with its stack trace. Explain returns null unless the cause is a full disk.
+            // Any other exception is unexpected. It is printed with its stack trace, unless the cause is a full disk.
             return Fail(FullDisk.Explain(error) ?? $"the grader failed: {error}", ExitStatus.GraderFailed);
         }
 

@@ -55,8 +55,9 @@ internal sealed class CopiesCommand(CommandContext context)
         ComparedSubmission[] submissions =
         [
             .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_download)), results, settings, skeletonHashes),
-            // Outside work may have been copied, but is not itself under suspicion. This class's roster and platform don't apply to it.
-            // Name appears on the pages, and Folder is the subfolder for --sources. The prefix separates both from the class's names.
+            // Students may have copied from outside work, but that work is not itself under suspicion. This class's roster and platform
+            // don't apply to it. Name appears on the pages, and Folder is the subfolder for --sources. The prefix separates both from the
+            // class's names.
             .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
                let prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
                from other in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
@@ -147,7 +148,6 @@ internal sealed class CopiesCommand(CommandContext context)
             solutions.Add(new(name, Group: name, files, new Fingerprints(files, skeletonHashes)));
     }
 
-    // Exports the sources for --sources.
     private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)
     {
         foreach (var submission in submissions) OutputFile.WriteAll(folder.Combine("submissions", submission.Folder), submission.Files);

@@ -11,8 +11,7 @@ namespace Labs.Grader.Commands;
 /// and asks which line was changed.</summary>
 /// <remarks>
 /// <para><see cref="Hunt"/> looks for a one-line change that shows only after a fault, such as a crash, and later takes the guesses. A lab
-/// is divided into <i>parts</i> (A, B, ...). With <c>--part</c>, the changed code must still pass the earlier parts. The seed of this
-/// command determines which bug is chosen.</para>
+/// is divided into <i>parts</i> (A, B, ...). With <c>--part</c>, the changed code must still pass the earlier parts.</para>
 /// <para>This class shows the failing run, as text and as a <i>picture</i> (an HTML diagram). Neither may contain source lines, which could
 /// give the answer away. The exit status is 0 only if the student finds the line.</para>
 /// </remarks>
@@ -70,7 +69,7 @@ internal sealed class HuntCommand(CommandContext context)
         // time, so that it finds the same bug in the same code.
         var recentHunts = new LastHunts(Catalog, suite.Suite.Lab.Name);
         var avoidedLines = recentHunts.Avoided(parsed.GetValue(_seed));
-        // CompileAndUse compiles the student's code, and provides a sandboxed runner for the search. Plant returns null if it finds no bug.
+        // CompileAndUse compiles the student's code, and provides a sandboxed runner for the search.
         var hunt = QuizTrialRunner.CompileAndUse(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoidedLines), Context);
         // Record the changed line for later hunts. If the search found nothing while avoiding lines, record that too, which lets the next
         // hunt use those lines again.
