@@ -110,7 +110,6 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
     // Runs the load with a live progress display. The history file is complete and closed when this method returns.
     private LoadResult RecordLoad(RunRequest request, DiskFolder disks, LoadReport report, UserPath path)
     {
-        // PrintLine has three overloads: for a fault from which the service has recovered, for a membership change, and for plain text.
         using var record =
             new LoadRecord(File.Create(path), request.Deployment.Model, recovered: report.PrintLine) { Changed = report.PrintLine };
         return report.RunWithProgress(

@@ -9,9 +9,9 @@ namespace Labs.Grader.Commands;
 /// <para>A wrong guess about a time zone, the teams or a column of the roster would change many scores without anybody noticing. So the
 /// batch refuses to run instead. To spare the instructor several failed attempts, all problems are collected first. A doubt about a single
 /// student doesn't stop the batch, and becomes an <see cref="OpenQuestion"/>.</para>
-/// <para>Each <c>About...</c> method returns one problem with the options that would solve it, or null if the problem is absent.
-/// <see cref="MissingOptionsError"/> prints all problems in one message, which ends with a corrected command line to paste. "The command"
-/// in the texts below means that line.</para>
+/// <para>Each <c>About...</c> method returns one problem with the options that would solve it. Those with a nullable result also detect the
+/// problem, and return null if it is absent. <see cref="MissingOptionsError"/> prints all problems in one message, which ends with a
+/// corrected command line to paste. "The command" in the texts below means that line.</para>
 /// <para>Students are read from two kinds of <i>source</i>, each a CSV file or a workbook. The <i>roster</i> is the table of students. The
 /// <i>grade file</i> comes from a platform such as Canvas, and has a column for each assignment; Labs fills in this lab's. Labs reads only
 /// one sheet of a workbook, and only the columns whose headings it knows or <c>--roster-column FIELD=HEADING</c> explains.</para>

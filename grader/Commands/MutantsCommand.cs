@@ -18,13 +18,12 @@ namespace Labs.Grader.Commands;
 /// <item>A <i>stub</i> skips the work of one part of the lab (A, B, ...), and must lose the points for that work.</item>
 /// <item>A solution that does next to nothing must get no points.</item>
 /// </list>
-/// <para>Most are files with edits of the reference solution, below a header that says how the solution must fail. <see cref="MutantBank"/>
+/// <para>Most are files with edits of the reference solution, below a header that says which result is expected. <see cref="MutantBank"/>
 /// loads them, this class selects among them, and <see cref="MutantsRun"/> runs the selection and judges the results.</para>
 /// </remarks>
 internal sealed class MutantsCommand(CommandContext context)
     : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
 {
-    // The largest values that the options accept.
     private const int TrialsMax = 100_000;
     private const int BestMax = 1024;
 
@@ -160,8 +159,8 @@ internal sealed class MutantsCommand(CommandContext context)
     }
 
     // Loads the solutions that the options name, and filters them. isWriteOnly means that --write was given, so nothing will run.
-    // Keep the order of the filters. WithoutKnownSurvivors needs all generated mutants. The sample is taken last, so that no later filter
-    // here makes it smaller than requested.
+    // Keep the order of the filters. WithoutKnownSurvivors needs all generated mutants. The sample is taken last, so that these filters
+    // don't make it smaller than requested.
     private IReadOnlyList<Mutant> Select(ParseResult parsed, Suite suite, MutantBank bank, MutantsReport report, bool isWriteOnly)
     {
         var all = Load(parsed, bank, isWriteOnly);
@@ -195,7 +194,7 @@ internal sealed class MutantsCommand(CommandContext context)
         mutant.Stub is { } stub && suite.DroppedParts.Contains(stub.Part);
 
     // A stub's header says which scenarios it must fail (MustLose), and --part or --scenario may exclude them all. Such a stub is left out,
-    // because running it would prove nothing. Solutions that are not stubs are always kept.
+    // because running it would prove nothing.
     private static List<Mutant> WithoutUntestedStubs(IReadOnlyList<Mutant> mutants, Suite suite, MutantPlan plan, MutantsReport report)
     {
         string[] chosen = [.. plan.Scenarios.Select(scenario => scenario.Name)];

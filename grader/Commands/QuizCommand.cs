@@ -17,9 +17,9 @@ namespace Labs.Grader.Commands;
 /// <para>The questions come from runs of the lab's <i>searches</i>, the scenarios that choose their steps at random. Without <c>DIR</c>, a
 /// student practises in the terminal. With <c>DIR</c>, the <i>download</i> with a whole class's submissions, an instructor gets a printable
 /// <i>sheet</i> of questions and an answer key for each student.</para>
-/// <para>The download is imported as for <c>labs batch</c>, which matches submissions to students. If it is unclear whose a submission is,
-/// the case is <i>unresolved</i>, and no sheet is made from that submission. The instructor settles such cases in a CSV file in the output
-/// folder, and runs the command again with <c>--resume</c>.</para>
+/// <para>The download is imported as for <c>labs batch</c>, which matches submissions to students. If it is unclear which submission counts
+/// for which student, the case is <i>unresolved</i>, and no sheet is made from the submissions in question. The instructor settles such
+/// cases in a CSV file in the output folder, and runs the command again with <c>--resume</c>.</para>
 /// </remarks>
 internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     context, "quiz", "Asks questions about runs of your solution, or writes a sheet of questions and a key for each student of a class.")

@@ -63,7 +63,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         _field, _last, _verbose,
     ];
 
-    // Runs during parsing. Rejects a command line that names a trial only in part, such as a seed without a scenario.
+    // Rejects a command line that names a trial only in part, such as a seed without a scenario.
     protected override void Validate(CommandResult result) =>
         Inputs.RequireTrial(result, _lab, files: [_schedule, _plan], _scenario, _seed);
 
@@ -122,7 +122,8 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     {
         if (last is not null)
         {
-            // A shrunk trial has Keys, which list the faults and delays that are still allowed, possibly none. Null allows all of them.
+            // A trial that was shrunk or came from a file has Keys, which list the faults, delays and steps that are allowed, possibly
+            // none. Null allows all of them, as in an ordinary trial.
             bool isShrunk = last.Attempt.Schedule.Keys is not null;
             return new ChosenTrial(last.Scenario, last.Attempt.Seed, isShrunk ? last.Attempt : null) { IsLastShrunk = isShrunk };
         }

@@ -104,7 +104,8 @@ internal sealed partial class RunCommand(CommandContext context)
         var choice = ChoiceWithoutModels(parsed);
         using var disks = DiskFolder.Open(PathOf(parsed, _data), service.Lab, service.Servers);
         // Number counts the runs on these disks, including this one. Data from earlier runs would make correct answers look wrong. A load
-        // test normally avoids that data by using fresh keys, but can't do so for a service whose HasOnlyNewKeys is false.
+        // test normally avoids that data by using fresh keys, which works only if each of the service's operations has a string key
+        // (HasOnlyNewKeys).
         if (disks.Number > 1 && service.Deployment is ServiceDeployment { HasOnlyNewKeys: false })
             throw new InputException($"the answers of {service.Lab} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
 

@@ -6,7 +6,7 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Resolves the options <c>--part</c> and <c>--scenario</c> to scenarios of a lab's suite.</summary>
-/// <remarks>Users copy names from reports, which print the <c>Name</c> <c>Leader_crashes</c> as the <c>Title</c> <c>Leader crashes</c>. So
+/// <remarks>Users copy names from reports, which print <c>Leader_crashes</c> as <c>Leader crashes</c> (the scenario's <c>Title</c>). So
 /// both forms match, and case is ignored. A renamed scenario is also found by its former names, but only if no current name matches. A
 /// scenario's <c>Names</c> are its current and former names.</remarks>
 internal static class ScenarioChoice
