@@ -47,14 +47,13 @@ internal sealed class SearchCommand(CommandContext context)
         var submission = LoadedSubmission.Load(suite, ChoiceOf(parsed), Context.Cancel);
         int jobs = Inputs.JobsIn(parsed, _jobs);
         var (found, isDecided) = Search(parsed, submission, scenarios, jobs);
-        // Ctrl-C ends a search without an exception, so report it here. A failure that was found all the same is still shown.
+        // Ctrl-C ends a search without an exception, so report it here.
         if (found is null) Context.Cancel.ThrowIfCancellationRequested();
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;
 
-        // This report has only the trial's result, without a timeline of its events.
         var plainReport = FailureReport.WithoutEvents(found.Scenario, found.Result);
         // A hang or an inconclusive trial, for example, can't be shrunk. IsUnwritten means that the student has not written the needed code
-        // yet. In both cases, show the plain report without another run. An Attempt holds the inputs that repeat a run.
+        // yet. In both cases, show the plain report without another run.
         var shown = plainReport is { CanShrink: true, IsUnwritten: false }
             ? Shrink(submission, found, jobs)
             : ShownFailure.Of(found.Scenario, plainReport, replay: null, submission.InTerminal(Catalog), new RunOrigin(found.Attempt));

@@ -85,7 +85,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         report.PrintPicture(picture?.Printed);
         // Make the shrunk run the "last failure", which a debugger and later commands use by default.
         shown.SaveForDebugger(picture?.Stored);
-        // Best is the smallest failing run, and CommandFor gives the command that replays its file.
+        // Best is the smallest failing run.
         report.PrintSaved(path.Shown, session.Files.CommandFor(shrunk.Shrinker.Best, path));
 
         // A run that failed in a different way during shrinking may show a second bug, so save it too: as x.other.json beside x.json.

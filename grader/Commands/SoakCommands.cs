@@ -20,7 +20,6 @@ namespace Labs.Grader.Commands;
 /// </remarks>
 internal sealed class SoakCommands(CommandContext context)
 {
-    // The largest values that the numeric options accept.
     private const int TrialsMax = 100_000_000;
     private const int CountMax = 100_000;
     private const int GradesMax = 1000;
@@ -77,7 +76,7 @@ internal sealed class SoakCommands(CommandContext context)
                 bool hasPassed = soak.Run(scenarios, Threads(parsed));
                 if (!hasPassed) return false;
                 // A suite can declare properties that apply only in certain situations. Warn about each property whose situation no trial
-                // reaches, because it tests nothing. FindIn runs trials of its own for this.
+                // of a grade reaches, because it tests nothing. FindIn runs those trials itself.
                 var unused = UnusedProperties.FindIn(suite, () => soak.Subject, context.Cancel);
                 unused.ForEach(line => context.Print($"WARNING: {line}"));
                 return true;
@@ -157,7 +156,7 @@ internal sealed class SoakCommands(CommandContext context)
     {
         var catalog = LabCatalog.Find(context);
         var suite = catalog.LoadSuite(parsed.GetRequiredValue(_lab));
-        // Without --with-model, this gives the course's default. These commands have no --with-reference.
+        // Without --with-model, this gives the course's default.
         var models = ModelChoice.Choose(suite.Suite.Lab, Inputs.ModelsIn(parsed, _models), withReference: []);
         return (suite.Suite, () => TrustedSolution.Load(catalog, suite, context.PathOf(parsed.GetValue(_submission)), models));
     }

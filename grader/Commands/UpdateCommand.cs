@@ -76,7 +76,6 @@ internal sealed class UpdateCommand(CommandContext context)
             return;
         }
 
-        // The writer also saves the report in plan.Folder, beside the backups.
         new UpdateWriter(plan, report).Run(Context);
         Context.Print($"\nUpdated {root}. This report is in {plan.Folder}/report.txt.");
         if (Path.Exists(Path.Combine(root, ".git"))) Context.Print("Now commit the update: 'git add -A', then 'git commit'.");

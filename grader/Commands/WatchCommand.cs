@@ -20,7 +20,7 @@ internal sealed class WatchCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        // OpenLab loads the lab's built suite. The choice says which code to test: --submission, --with-reference and --with-model.
+        // The choice says which code to test: --submission, --with-reference and --with-model.
         var (suite, choice) = (OpenLab(parsed), ChoiceOf(parsed));
         var (parts, patterns, onlyOwnTests) = (parsed.GetValue(_part), parsed.GetValue(_scenario), parsed.GetValue(_mine));
         var scenarios = onlyOwnTests ? [] : ScenarioChoice.ChooseOfLab(Catalog, suite.Suite, parts, patterns);

@@ -58,7 +58,6 @@ internal sealed class AutograderSecret
 
         // Read throws if the file is missing or is not a valid secret. Its result is unused, so the name of the lab is irrelevant.
         _ = SeedSecret.Read(_secretFile, lab: "");
-        // A UserPath holds a path both as it was typed and as an absolute path (Full). Change applies a function to both.
         OutputFile.CreateFolder(_savedPathFile.Change(file => Path.GetDirectoryName(file)!));
         OutputFile.Write(_savedPathFile, Encoding.UTF8.GetBytes(_secretFile.Full));
     }

@@ -79,7 +79,6 @@ internal sealed class CourseFiles(LabCatalog catalog)
         // The hashes of the starter code, from which the tools tell whether a student has begun the lab.
         .. labs.Select(lab =>
             SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
-        // The compiled suites.
         .. labs.SelectMany(lab => suites[lab].Files()),
         // For IDEs: a filter that loads only one lab and its dependencies, and the solution for the whole course.
         .. labs.Select(lab => SlnFilter.Create(lab, new LabsEntry(catalog.LabsFolder, lab).NeededNames(), sourcePaths)),

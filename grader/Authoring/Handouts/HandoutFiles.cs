@@ -16,6 +16,9 @@ namespace Labs.Grader.Authoring;
 /// <c>HandoutSlipTests</c>). Files that this class adds afterwards are not checked.</para>
 /// <para>To hand out a new fixed file, put it into the folder <c>students</c> beside this file. If every repository that uses the Labs
 /// packages needs it, put it into <c>../Packages/course</c> instead.</para>
+/// <para>One of those files is a GitHub workflow that grades what has changed since the last graded commit. It asks GitHub for that commit
+/// (<c>students/.github/last-graded</c>), because the commit before a push may never have been graded. A cache would remember the commit
+/// for only a week, and a tag would need write access.</para>
 /// <para>The neighbouring folders hold the other tools for lab authors: <c>Scaffolding</c> creates a lab, <c>Packages</c> writes the NuGet
 /// packages, and <c>Mutants</c>, <c>Soaks</c> and <c>Rules</c> test a lab's suite.</para>
 /// </remarks>
@@ -36,7 +39,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         CheckExamples(labs);
         var extras = BundledFiles.Files.ReadFolder(BundledFiles.StudentsFolder)
             .Select(file => file.Path == AgentsPath ? ChooseAgentsFile(file) : file);
-        // The READMEs begin with an example command. WriteInto rewrites that example if it names a lab that students don't get.
+        // The READMEs may show an example command. WriteInto rewrites that example if it names a lab that students don't get.
         var firstCommand = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
         var withPages = files.UnionBy(LinkedPages.Select(StandardPage), file => file.Path, StringComparer.OrdinalIgnoreCase);
         // OfType drops the null that stands for "no AGENTS.md".

@@ -19,7 +19,6 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     public IEnumerable<string> ForStudents(string lab)
     {
         var suite = catalog.LoadSuite(lab).Suite;
-        // A lab has parts A, B and so on. This gives a sentence that names those that the course has dropped, if any.
         foreach (string line in DroppedParts.Name(suite)) yield return line;
         // A model is a fake in the suite that replaces the student's solution to an earlier lab.
         foreach (string earlierLab in suite.Lab.WithModel) yield return $"{lab} runs on the model of {earlierLab}.";

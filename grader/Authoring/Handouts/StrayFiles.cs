@@ -13,7 +13,6 @@ internal static partial class StrayFiles
     public static IEnumerable<string> Warnings(IReadOnlyList<SourceFile> files)
     {
         var usual = files.Where(file => StandardPath().IsMatch(file.Path)).ToList();
-        // TargetsOf lists the paths to which a Markdown page links.
         return files.Except(usual).Select(file => file.Path).Except(usual.SelectMany(PageLinks.TargetsOf))
             .Select(path => $"Students also get {path}, which is not one of a lab's usual files.");
     }

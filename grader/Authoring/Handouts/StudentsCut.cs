@@ -23,7 +23,6 @@ internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites,
         var pageEditors = suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value.Built, hasHints));
         // Cut removes the hints and the dropped parts from the Markdown pages, and then the links that would lead nowhere.
         var cut = HandoutPages.Cut([.. sources.Where(IsGiven).Select(StudentsVersionOf)], pageEditors);
-        // Drop the pictures that only the removed text linked to.
         var files = StrayFiles.WithoutCutPictures(cut, uncut: sources);
 
         // This throws for a complete copy of a withheld test, and warns about a partial copy.
