@@ -103,7 +103,6 @@ internal sealed class MutantBank
     /// <exception cref="InputException">The file is malformed or does not match the reference.</exception>
     public Mutant LoadAttackOrVariant(UserPath path)
     {
-        // The strings passed to Read are the keys that the header must contain.
         if (IsAttack(path)) return LoadEdited(path, EditFile.Read(path, "title", "must"), AttackKeys);
         return LoadEdited(path, EditFile.Read(path, "title"), IsStub(path) ? StubKeys : VariantKeys);
     }

@@ -39,7 +39,7 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         var results = new MutantResult[mutants.Count];
         // All mutants get the same seeds, so several may fail the same trial. The cache saves repeating that trial on the reference.
         var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
-        // This blocks until all shards are done. It passes each call the index of its thread, which selects that thread's worker.
+        // ForEach passes each call the index of its thread, which selects that thread's worker.
         Threads.ForEach(Enumerable.Range(0, mutants.Count * shards), jobs, RunShard, cancel);
         return results;
 

@@ -18,7 +18,6 @@ namespace Labs.Grader.Authoring;
 /// </remarks>
 internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int shards)
 {
-    // Each element accumulates the results of one scenario.
     private readonly ScenarioTrials[] _scenarios =
         [.. plan.Scenarios.Select(scenario => new ScenarioTrials(scenario, plan.TrialsOf(scenario), mutant))];
 
@@ -48,8 +47,8 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         return Interlocked.Increment(ref _shardsDone) == shards ? Combine() : null;
     }
 
-    // A stub must show that it isn't simply broken. So it tries OthersOfPart, the scenarios of its part that it isn't required to fail,
-    // until it passes one. These all go to shard 0, so that the number of shards doesn't affect which of them run.
+    // A stub must show that it isn't simply broken. Unless it has other evidence of that, it tries OthersOfPart, further scenarios of its
+    // own part, until it passes one. These all go to shard 0, so that the number of shards doesn't affect which of them run.
     private int ShardOf(ScenarioTrials trials, int index) => IsOtherOfPart(trials) ? 0 : index % shards;
 
     private bool IsOtherOfPart(ScenarioTrials trials) => mutant.Demands?.OthersOfPart.Contains(trials.Scenario.Name) == true;

@@ -11,10 +11,10 @@ namespace Labs.Grader.Authoring;
 /// <remarks>
 /// <para>Usually these solutions are <i>mutants</i>, each with a deliberate bug. A scenario that a mutant fails <i>kills</i> it, and a
 /// mutant that fails no scenario <i>survives</i>. A result's <see cref="MutantResult.Killers"/> are sorted by failure rate, highest first,
-/// so the first is the mutant's <i>best</i> scenario. Such a run ends with <see cref="PrintSummary"/>.</para>
+/// so the first is the mutant's <i>best</i> scenario.</para>
 /// <para>In the other mode, the solutions are <i>variants</i> (correct, and must pass everything), <i>vacuous</i> solutions (do next to
 /// nothing, and must pass nothing) and <i>stubs</i> (omit a feature, and must lose the points for that feature). These are stored as a
-/// <see cref="Mutant"/>, too. Such a run ends with <see cref="PrintVariants"/>.</para>
+/// <see cref="Mutant"/>, too.</para>
 /// <para>This class only prints, and doesn't decide the command's exit status. Only <see cref="AdvanceProgress"/> and
 /// <see cref="ReportFinished"/> may be called from several threads at once.</para>
 /// </remarks>
@@ -212,7 +212,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             var (scenario, first) = result.SuiteExceptions[0];
             string trials = Count(result.SuiteExceptions.Count, "trial");
             console.Print($"  {result.Mutant.Name}, in {trials}, such as {scenario}, seed {Seeds.Format(first.Seed)}:");
-            // Such a trial is inconclusive, so Run.Inconclusive has the reason. PlainText.Line makes it a single, safe line.
+            // Such a trial is inconclusive, so Run.Inconclusive has the reason.
             console.Print($"    {PlainText.Line(first.Run.Inconclusive!)}");
         }
     }

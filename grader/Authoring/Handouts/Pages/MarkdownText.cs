@@ -19,8 +19,7 @@ internal sealed partial class MarkdownText
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
     private const int Timeout = 60_000;
 
-    // A line is a heading if its Level is above 0. Only the constructor detects code blocks, so a line that an edit inserts never counts as
-    // fenced code.
+    // Only the constructor detects code blocks, so a line that an edit inserts never counts as fenced code.
     private readonly List<Line> _lines = [];
 
     public MarkdownText(string text)
@@ -94,8 +93,8 @@ internal sealed partial class MarkdownText
     }
 
     /// <summary>Removes every <c>&lt;details&gt;</c> block.</summary>
-    /// <remarks>Text that shares a line with the outer tags stays. If nothing stays of a block, a lead-in such as "Here are some hints:" is
-    /// removed as well.</remarks>
+    /// <remarks>Text before the opening tag or after the closing tag stays, even on the same line. If nothing stays of a block, a lead-in
+    /// such as "Here are some hints:" is removed as well.</remarks>
     /// <param name="isKept">Whether a heading inside a block must stay on the page, for example because links point to it.</param>
     public void RemoveFolds(Func<string, bool> isKept)
     {
