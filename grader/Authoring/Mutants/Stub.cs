@@ -10,7 +10,8 @@ namespace Labs.Grader.Authoring;
 /// points too, so a stub must also show that the rest of it works.</para>
 /// <para>The header always names the part, and may add further lines:</para>
 /// <list type="bullet">
-/// <item><c>part: C</c>: the stub must fail every scenario of part C, and pass the first trial of each scenario of parts A and B.</item>
+/// <item><c>part: C</c>: the stub must fail the scenarios of part C (normally only those that students get), and pass the first trial of
+/// each scenario of parts A and B.</item>
 /// <item><c>passes: x</c>: the stub need not fail scenario x of part C.</item>
 /// <item><c>fails: y</c>: the stub omits only a feature, and need fail only scenario y of part C.</item>
 /// <item><c>breaks: r</c>: one of the failures must be a violation of rule r, a requirement in the lab's README.</item>

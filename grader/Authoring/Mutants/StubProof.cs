@@ -14,7 +14,8 @@ namespace Labs.Grader.Authoring;
 /// of these lists that is not empty decides:</para>
 /// <list type="number">
 /// <item><c>OthersOfPart</c>: the stub must pass a trial of one of these other scenarios of its own part.</item>
-/// <item><c>MustPass</c>: the stub must pass these scenarios of the earlier parts. <c>Breaks</c>, if given, applies as well.</item>
+/// <item><c>MustPass</c>: the stub must pass the first trials of these scenarios of the earlier parts. <c>Breaks</c>, if given, applies as
+/// well.</item>
 /// <item><c>Breaks</c>: the stub must violate one of these rules, which are requirements in the lab's README.</item>
 /// </list>
 /// <para>The author may run only some scenarios. Evidence that is missing for that reason must give a <see cref="Gap"/>, not a

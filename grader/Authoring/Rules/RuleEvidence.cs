@@ -16,22 +16,22 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
 {
     private const int ScenariosNamedMax = 4;
 
-    // "Advice" stands for the mutants that break only an advisory rule, which gives a warning and costs no points.
+    // This includes the mutants that break only an advisory rule, which gives a warning and costs no points.
     private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).ReadMutantsAndAdvice();
 
     /// <summary>The warnings about the headers of the mutants' files.</summary>
     public IEnumerable<string> Warnings => _mutants.SelectMany(mutant => mutant.Warnings);
 
-    // A lab is divided into parts A, B and so on, and a course can drop some. KeptRules omits the rules of the dropped parts. Those rules
-    // need no evidence, but a mutant may still name them.
+    // KeptRules omits the rules of those parts of the lab that the course has dropped. Those rules need no evidence, but a mutant may still
+    // name them.
     private IReadOnlyList<Rule> Rules => suite.Suite.KeptRules;
 
     /// <summary>Returns a message for each rule that no mutant claims to break, and for each unknown rule that a mutant names.</summary>
     public IEnumerable<string> Problems()
     {
         string[] ids = [.. suite.Suite.Rules.Select(rule => rule.Id)];
-        // GeneralHints is null exactly for the rules that the author wrote. The framework generates and checks the other rules, so the lab
-        // needs no mutants for them.
+        // Only the rules that the framework generates from a lab's declaration have GeneralHints. The framework checks those rules, so the
+        // lab needs no mutants for them.
         var authorsRules = Rules.Where(rule => rule.GeneralHints is null);
         foreach (string id in authorsRules.Select(rule => rule.Id).Except(_mutants.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";

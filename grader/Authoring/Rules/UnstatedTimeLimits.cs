@@ -72,7 +72,6 @@ internal sealed class UnstatedTimeLimits
     {
         if (!IsTime(parameter.Type)) return null;
         var method = parameter.ContainingSymbol;
-        // For any method but TimeRule.Plus, what matters is how the method uses its parameter.
         if (!IsMember<TimeRule>(method, nameof(TimeRule.Plus)))
             return IsUsedAsLimit(parameter.OriginalDefinition) ? new Limit(time, method.Name, UseRule) : null;
 

@@ -79,7 +79,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
         // The project for a student's own tests belongs only in the .sln file of the students' repository.
         var projects = written.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
             .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains(MyTests.Folder)).ToList();
-        // Dotnet.Run returns null on success. CourseLayout.Solution is the name of the .sln file.
+        // Dotnet.Run returns null on success.
         if (Dotnet.Run(catalog.Root, ["sln", CourseLayout.Solution, "add", "--solution-folder", folder, .. projects]) is { } error)
             throw new InputException($"{error}; add {string.Join(", ", projects)} to {CourseLayout.Solution} with dotnet sln");
     }

@@ -82,7 +82,8 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         if (tally.UnreadableSeed is { } unreadable) seeds.Add(unreadable);
         string? problem = check.Run(seeds);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
-        // Run also tries an example of each kind of step that none of these plans contains. Unchecked lists the kinds that lack an example.
+        // The check also tries an example of each kind of step that none of these plans contains. Unchecked lists the kinds that lack an
+        // example.
         foreach (string step in check.Unchecked.Where(_ => problem is null))
             output.WriteLine($"  this step was not checked, because no trial drew it and one of its arguments has no Examples: {step}");
         return problem is null;
