@@ -43,7 +43,6 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
             .ToList();
         if (recorded.Count == 0) throw new InputException($"{file} has no trials; write it with labs record");
         string[] current = Run([.. recorded.Select(line => Parse($"{file}:{line.Index + 1}", line.Item))]);
-        // In each pair, First is the recorded line, and Second is the line of the new run.
         var differing = recorded.Select(line => line.Item).Zip(current).Where(pair => pair.First != pair.Second).ToList();
         foreach (var scenario in differing.GroupBy(pair => pair.First.Split(' ')[0]))
             threads.Output.WriteLine($"{scenario.Key}: {scenario.Count()} trials differ, first {scenario.First().First} (now {scenario.First().Second})");

@@ -43,8 +43,8 @@ internal sealed class HistoryFile
     public static HistoryFile Read(HistoryText text, ServiceDeployment service, CancellationToken cancel)
     {
         var wrongFormat = new FormatException($"a history of {service.Model.Name} must be in the format that 'labs run' writes");
-        // The checker compares results as text, but release 1.4.0 formatted some results differently from later releases. A file that
-        // doesn't name the current format may be that old, so InModelWithEarlierTexts accepts either text.
+        // The checker compares results as text, but releases 1.4.0 and 1.5.0 wrote some results differently. A file that doesn't name the
+        // current format may be that old, so InModelWithEarlierTexts accepts either text.
         Func<Operation, Operation> completeOperation = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
         // fromCall is used only for a file from the testing tool Jepsen, which can't be checked against a lab's own model.
         return new(text, service.Model,

@@ -10,7 +10,7 @@ namespace Labs.Grader.Running;
 /// and prints the verdict.</remarks>
 internal abstract class HistoryModel(string name)
 {
-    /// <summary>The built-in models: those that are checked for linearizability, then transactions, then session guarantees.</summary>
+    /// <summary>The built-in models.</summary>
     public static IReadOnlyList<HistoryModel> All { get; } =
         [.. SequentialModel.All.Select(model => new LinearizableHistory(model)), new ListAppendHistory(), new SessionHistory()];
 

@@ -43,8 +43,8 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     /// <summary>Wraps a file's bytes, which must be UTF-8 unless they begin with a byte order mark of UTF-16 or UTF-32.</summary>
     public static HistoryText Of(string path, byte[] bytes)
     {
-        // A history can be very large, and the parsers work on UTF-8 directly. So only the other encodings are converted.
-        // RequireIntact throws an InputException if any of their bytes are invalid.
+        // A history can be very large, and the parsers work on UTF-8 directly. So only the other encodings are converted. RequireIntact
+        // throws an InputException if the file is not valid in its encoding.
         if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..])
             bytes = Encoding.UTF8.GetBytes(TextDecoder.Decode(bytes).RequireIntact(path));
         return new HistoryText(path, bytes.AsMemory(bytes.AsSpan().StartsWith("\uFEFF"u8) ? 3 : 0));
@@ -65,7 +65,6 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
         Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
         where T : class
     {
-        // JepsenHistory.Of looks at the start of the file, and returns null if it is not from Jepsen.
         if (JepsenHistory.Of(this) is not { } jepsen)
         {
             RefuseLaterFormat();

@@ -26,7 +26,6 @@ internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string
             var inputs = namesByValidity[true].ToDictionary(name => name, name => InputFile.ReadText(given.Combine(name)));
             if (inputs.Count == 0) throw new InputException($"{given} has no files; name a folder with text files");
             string path = Folders.CreateTemporary("labs-job-").FullName;
-            // SharedFiles is the class through which the workers access the folder, too.
             var files = new SharedFiles(path);
             foreach (var (name, text) in inputs) files.Write(name, text);
             return new JobFolder(path, inputs, [.. namesByValidity[false]]);

@@ -124,7 +124,7 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     private void End(InjectedFault fault)
     {
         _faultedServers.ExceptWith(fault.Servers);
-        // Heal reconnects all servers. Restore restarts killed servers, and resumes paused ones.
+        // Restore restarts killed servers, and resumes paused ones.
         if (fault.Kind == FaultKind.Cut) service.Heal();
         else service.Restore(fault.Servers);
     }

@@ -46,7 +46,6 @@ internal abstract class EventReader(ReadOnlyMemory<byte> text)
                 ? null
                 : throw new FormatException($"the file ends before the list's '{_closingBracket}'; it may be cut off");
         if (Rest[0] != _closingBracket) return ReadEvent();
-        // The list has ended, so the file must end too.
         Position++;
         _closingBracket = null;
         SkipSpaceAndCountLines();
