@@ -9,8 +9,6 @@ namespace Labs.Grader.Running;
 /// <summary>Prints the console output of a load test: its progress, a line for each fault and membership change, and a final
 /// summary.</summary>
 /// <remarks>
-/// <para>The load runs inside <see cref="RunWithProgress"/>, and calls <see cref="Update"/> and the <c>PrintLine</c> overloads from there.
-/// Afterwards, <see cref="Print"/> prints the summary.</para>
 /// <para>The line for a fault or change includes its <i>outage</i>, the time for which clients got no service. So the line is printed only
 /// once the service answers again, but it shows the time at which the fault or change began.</para>
 /// <para>Those lines come from another thread than the progress, so printing takes a lock. That thread already holds the lock of the
@@ -55,7 +53,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         lock (_lock)
         {
             string time = at > TimeSpan.Zero ? $"{Seconds(at),8}  " : "";
-            // PrintAboveBar keeps the line from being mixed with the progress bar. Wrap breaks it between words on a terminal.
             console.PrintAboveBar([console.Wrap(time + text)]);
         }
     }
@@ -85,7 +82,6 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
             CommandCall.Remove => $"removed server {change.Server}{(change.HitLeader ? ", the leader" : "")}",
             _ => $"made server {change.Server} the leader",
         };
-        // IsDone means that the service has confirmed the change.
         string text = change.IsDone ? doneText : $"'{change.Name} {change.Server}' was not confirmed";
         PrintLine($"{text}{OverlapNote(change)}: no answers for {Seconds(change.Outage)}", change.At);
     }

@@ -4,8 +4,9 @@ namespace Labs.Grader.Running;
 
 /// <summary>Writes the results of a load test (throughput, latencies and outages) as JSON, for <c>labs run --json</c>.</summary>
 /// <remarks>Users' scripts read this file, so the member names below, in camel case, are a public format. Many are inferred from a
-/// property, as with <c>fault.HitLeader</c>, so renaming that property changes the format too. It is documented under "Figures of a load
-/// test" in <c>grader/reference/files.md</c>. In these names, "away" means an outage: a time in which clients got no service.</remarks>
+/// property, as with <c>fault.HitLeader</c>, so renaming that property changes the format too. The format is documented under "Figures of a
+/// load test" in <c>grader/reference/files.md</c>. In these names, "away" means an outage: a time in which clients got no
+/// service.</remarks>
 internal static class LoadResultFile
 {
     private const string Schema = "labs-run/1";

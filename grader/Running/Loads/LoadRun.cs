@@ -31,7 +31,7 @@ internal sealed class LoadRun(
     /// <param name="cancel">Aborts the load with an <see cref="OperationCanceledException"/>.</param>
     public LoadResult Run(CancellationToken cancel)
     {
-        // The constructor starts all processes, and waits until they are ready. Disposal kills them.
+        // The constructor starts the servers and clients, and waits until they are ready. Disposal kills them.
         using var service = new RunningService(request, disks, print, printLeader: _ => { }, OnOperations, cancel);
         if (plan.Faults.Contains(FaultKind.Members)) CheckMemberChangesSupported(service);
         bool isAnswered = AwaitFirstAnswer(service, cancel);

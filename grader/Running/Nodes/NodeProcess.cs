@@ -20,8 +20,8 @@ internal sealed class NodeProcess : IDisposable
     // The limit of the process's heap, in bytes. It is large because a student's server keeps all its data in memory.
     private const long Memory = 1024L * 1024 * 1024;
 
-    // The child is the grader's own program, run with the subcommand NodeMain.Verb. The setting stops its idle threads from spinning before
-    // they sleep. With several processes per core, spinning only takes time from the others.
+    // The child is the grader's own program, run with the subcommand NodeMain.Verb. The environment variable in Settings stops its idle
+    // threads from spinning before they sleep. With several processes per core, spinning only takes time from the others.
     private static readonly ChildKind NodeKind =
         new(NodeMain.Verb, NodeJson.Default) { Settings = [("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", 0)] };
 

@@ -11,9 +11,8 @@ namespace Labs.Grader.Running;
 /// <item><c>session N</c> and <c>at N</c>, which choose the client that sends those commands, and the server that receives them;</item>
 /// <item>membership changes and leadership transfers.</item>
 /// </list>
-/// <para>A <see cref="PromptCommand"/> consists of a usage line, a help text, and a handler that gets the words after the command's name. A
-/// handler rejects bad input with an <see cref="InputException"/>, whose message the prompt prints before it goes on. Handlers only parse
-/// the words and print the reply; a client in another process carries the command out.</para>
+/// <para>The handler of a <see cref="PromptCommand"/> gets the words after the command's name, and rejects bad input with an
+/// <see cref="InputException"/>. It only parses the words and prints the reply; a client in another process carries the command out.</para>
 /// </content>
 internal sealed partial class Prompt
 {
@@ -44,7 +43,6 @@ internal sealed partial class Prompt
         new("at N [COMMAND]", "sends one command to server N, or all later ones; 'at any' lets the client choose again", At),
         new("session N", $"continues as another client; sessions are 0 to {_request.Clients - 1}", words =>
         {
-            // One returns the only argument, and throws unless there is exactly one.
             string text = One(words, "session N");
             _session = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int session) && session < _request.Clients
                 ? session

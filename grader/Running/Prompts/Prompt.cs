@@ -32,10 +32,10 @@ internal sealed partial class Prompt : IDisposable
         _console = new PromptLine(context);
         (_request, _cancel) = (request, cancel);
         _console.Print($"Starting {request.Suite.Suite.Lab.Name} with the code in '{request.Submission.Name}' ...");
-        // This starts all processes, and waits until they are ready. The callback "ended" matters only in a load test.
+        // This starts the servers and clients, and waits until they are ready. The callback "ended" matters only in a load test.
         _service = new RunningService(request, disks, _console.Print, printLeader: _console.Print, ended: (_, _) => { }, cancel);
-        // Offer the lab's own commands if it has any. Otherwise offer the operations of its model, such as get and put, unless clients
-        // can't call those (HasOperations). OperationCommand has no syntax for a compare-and-swap (Cas).
+        // Offer the lab's own commands if it has any. Otherwise offer the operations of its model, such as get and put, unless the lab has
+        // no clients (HasOperations is false). OperationCommand has no syntax for a compare-and-swap (Cas).
         var clientCommands = request.Deployment.Commands.Count > 0 || !request.Deployment.HasOperations
             ? request.Deployment.Commands.Select(LabCommand)
             : request.Deployment.Model.Kinds.Where(kind => kind != OperationKind.Cas).Select(OperationCommand);
@@ -155,8 +155,8 @@ internal sealed partial class Prompt : IDisposable
 
     // ---- Commands of an operator ---------------------------------------------------------------------------------------------
 
-    // The service's lists hold server numbers: Servers has all servers, Down those without a process, and Working those that are ready and
-    // not paused.
+    // The service's lists hold server numbers: Servers has those that have ever been started, Down those that now have no process, and
+    // Working those that are ready and not paused. None of the lists includes a coordinator.
     private IEnumerable<PromptCommand> OperatorCommands() =>
     [
         new("kill N", "kills a server's process, as kill -9 does; 'kill all' kills every server", words =>

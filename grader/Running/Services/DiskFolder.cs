@@ -127,6 +127,7 @@ internal sealed class DiskFolder : IDisposable
         }
     }
 
-    // The content of run.json. The property names are its JSON keys, so renaming one makes existing folders unusable.
+    // The content of run.json. The property names are its JSON keys, so after a rename, the files of existing folders would be refused or
+    // misread.
     private sealed record RunFile(string Lab, int Servers, int Runs);
 }
