@@ -40,7 +40,7 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
         var passed = PassedScenarios(runner, scenarios, random);
         var filter = new BugFilter(runner, scenarios, random);
         List<Bug> candidates = [];
-        // Try is lazy. For each change, it compiles a copy and runs trials until one breaks a rule. It yields that bug, or else null.
+        // Try is lazy. For each change, it compiles a copy and runs trials. It yields the bug, or null if no usable failure was found.
         var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Fingerprint)).Take(ChangesMax);
         foreach (var (triedCount, found) in tries.Index())
         {
@@ -80,7 +80,6 @@ internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original
                 var guess = LineGuess.Read(answer, Files, knowsFile ? Change.Path : null);
                 if (guess.Path == Change.Path && guess.Line == Change.Line) return Reveal(dialogue, isFound: true);
                 dialogue.Say(guess.ErrorMessage ?? "That line is unchanged.");
-                // An answer that wasn't understood earns no hint.
                 if (guess.ErrorMessage is not null) continue;
             }
 

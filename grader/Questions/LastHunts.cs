@@ -6,9 +6,9 @@ namespace Labs.Grader.Questions;
 /// <summary>Remembers a student's recent bug hunts in a lab, so that a new <see cref="Hunt"/> doesn't change the same source line
 /// again.</summary>
 /// <remarks>
-/// <para>The file <c>.labs/LAB/hunts.txt</c> has one record per hunt, oldest first: <c>SEED CHANGED AVOIDED...</c>. All fields after the
-/// seed are fingerprints (hashes) of source lines, so the file gives no answer away. The avoided lines are stored because they affect which
-/// bug a seed leads to: repeating a hunt needs both its seed and the same list.</para>
+/// <para>The file <c>.labs/LAB/hunts.txt</c> has one record per hunt, oldest first: <c>SEED CHANGED AVOIDED...</c>. Source lines are stored
+/// only as fingerprints (hashes), so the file gives no answer away. The avoided lines are stored because they affect which bug a seed leads
+/// to: repeating a hunt needs both its seed and the same list.</para>
 /// <para>The history is only a convenience. An unreadable file counts as empty, and a failure to write it is ignored.</para>
 /// </remarks>
 internal sealed class LastHunts(LabCatalog catalog, string lab)

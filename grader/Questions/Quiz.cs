@@ -105,7 +105,7 @@ internal sealed class Quiz
             .Select(run => faultMaker.Make(Shrunk(new Bug(Change: null, _runner.Code.Job, run)), LongHeightMax))
             .FirstOrDefault(question => question is not null);
         Question? changeQuestion = null;
-        // For each change, Try compiles a copy and runs trials until one breaks a rule. It yields that bug, or else null. Try is lazy, so
+        // For each change, Try compiles a copy and runs trials. It yields the bug, or null if no usable failure was found. Try is lazy, so
         // IsUnrelated sees the questions that have been made so far.
         foreach (var found in search.Try(IsUnrelated).Take(ChangesToTry()).OfType<Bug>())
         {

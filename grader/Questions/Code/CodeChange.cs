@@ -138,7 +138,7 @@ internal sealed class CodeChange
         {
             InvocationExpressionSyntax call => IsCallOf(call, "Handle") || (isInConstructor && IsCallOf(call, "Start")),
             AssignmentExpressionSyntax { Left: DeclarationExpressionSyntax } => true, // var (term, vote) = saved;
-            // A constructor's assignments are needed, except one from a member access, such as "_term = saved.Term".
+            // A constructor's assignments count as needed, except those from a member access, such as "_term = saved.Term".
             AssignmentExpressionSyntax { Right: not MemberAccessExpressionSyntax } => isInConstructor, // _node = node;
             AwaitExpressionSyntax wait => IsCallOf(wait.Expression, "Delay"),
             _ => false,

@@ -32,7 +32,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, QuizRun
     // Lists the possible tables, best first: the whole history, and then fewer and fewer of its last events.
     private IEnumerable<Table> Tables()
     {
-        // A history is incomplete if the node knows something that no row shows, such as a snapshot's content.
+        // A history is incomplete if the node may know something that no row shows, such as a snapshot's content.
         if (History.IsComplete) yield return new Table(History.Events, IsWholeHistory: true);
         // A partial table is fair only if the difference shows in the changed member. Otherwise the change may have done its harm before
         // the first row, where the student can't see it.

@@ -46,7 +46,7 @@ internal sealed class ChangeQuestions(QuizTrialRunner runner, BugSearch search, 
     {
         return !StoryBefore(original, divergence.Expected).SequenceEqual(StoryBefore(failing, divergence.Seen));
 
-        // The repair is the event at which the test ends all faults. It is left out of the comparison.
+        // The repair is the event at which the test ends all faults.
         IEnumerable<string> StoryBefore(QuizRun run, TraceEvent? end) => run.Trace
             .TakeWhile(happened => happened.At <= divergence.At && happened.Id != end?.Id)
             .Where(happened => happened.Event == EventKind.Story && !PlanEvents.IsRepair(happened)).Select(happened => happened.Text);

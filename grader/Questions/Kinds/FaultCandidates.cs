@@ -6,9 +6,9 @@ namespace Labs.Grader.Questions;
 /// <summary>Suggests distractors (wrong options) for the quiz question "which fault must be removed for this run to pass?". It borrows
 /// faults from other runs of the same scenario, and tends to put the plausible ones first.</summary>
 /// <remarks>A test is a list of steps, and a fault has one of two <i>forms</i>. It is either a step of its own, or is injected at a
-/// <i>point</i> within another step. In "after the 1st save of server/2: crash server/2 for a moment", the part before the colon is the
-/// point, the rest is the <c>Action</c>, and the whole is the <c>Text</c>. Faults with the same form as the answer come first, so that the
-/// form doesn't give the answer away.</remarks>
+/// <i>point</i> within another step. In the <c>Text</c> "after the 1st save of server/2: crash server/2 for a moment", the save is the
+/// point, and the part after the colon is the <c>Action</c>. Faults with the same form as the answer come first, so that the form doesn't
+/// give the answer away.</remarks>
 internal static class FaultCandidates
 {
     private const int CandidatesPerFormMax = 30;

@@ -14,8 +14,9 @@ namespace Labs.Grader.Running;
 /// group later and are started on demand. Last come the <i>coordinators</i>, such as a view service, which are never killed.</para>
 /// <para>A server's process is null while the server is down. A new process has <i>started</i> once it runs in its sandbox, and is
 /// <i>ready</i> once the student's constructors have returned. A process that ends by itself sets <see cref="Failure"/>.</para>
-/// <para>Each process sends reports, such as its status, which arrive on a thread of their own. So read or change the state of processes
-/// only under the lock <c>_monitor.Gate</c>. The lock is reentrant, and is released while waiting for the start or for a cut.</para>
+/// <para>Each process sends reports, such as its status, which arrive on a thread of their own. So all members are thread-safe, and must
+/// read or change the state of processes only under the lock <c>_monitor.Gate</c>. The lock is reentrant, and is released while waiting for
+/// the start or for a cut.</para>
 /// <para>The neighbouring folders hold the rest of <c>labs run</c>. <c>Nodes</c> has the code inside the processes. <c>Loads</c> generates
 /// operations and faults, <c>Prompts</c> lets a user type them, <c>Jobs</c> runs batch jobs, and <c>Histories</c> checks operations.</para>
 /// </remarks>
@@ -275,7 +276,7 @@ internal sealed class RunningService : IRealServers, IDisposable
             WaitUntilReady(cancel);
             ThrowIfMachineFault();
             if (Failure is { } failure) throw new InputException(failure);
-            // From now on, the monitor prints each failure, because nothing throws it any more.
+            // From now on, the monitor prints each failure.
             _monitor.HasStarted = true;
         }
     }
