@@ -30,11 +30,12 @@ internal sealed record FaultOutline(QuizTrialRunner Runner, Bug Bug, FaultStep A
         var (request, added) = InsertAtRandom(candidate, random);
         // Two faults that do much the same to one node could be told apart only by details of timing.
         if (Run.Faults.Any(added.IsLike)) return null;
-        // The question shows only steps, so a student can't tell which messages a cut or a loss hits. Keep both away from important nodes.
+        // The question shows only steps, so a student can't tell which messages a cut or a loss hits. Keep such faults away from important
+        // nodes.
         if (added.LosesMessages && NamesNodeThatMatters(added)) return null;
 
         // The new fault must really alter the run, but leave all other steps and the failure as they were. A replay's keys list only what
-        // has happened in it. Its Result.Run is the simulator's record, whose TraceHash is set even if no trace is kept.
+        // has happened in it. TraceHash is set even if no trace is kept.
         var replay = Runner.Replay(Bug.Job, request);
         bool tookAllSteps = replay.DeviationKeys.ToHashSet().SetEquals(request.DeviationKeys);
         bool changedRun = replay.Result.Run.TraceHash != Run.Result.Run.TraceHash;

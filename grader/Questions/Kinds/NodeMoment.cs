@@ -9,9 +9,9 @@ namespace Labs.Grader.Questions;
 /// <remarks>
 /// <para>The question shows a table of the node's events from its latest start up to this point (its <see cref="NodeHistory"/>). Each
 /// subclass recognizes one kind of moment and words its question.</para>
-/// <para>A remote call has four kinds of events: the caller's <c>Send</c>, the receiver's <c>Receive</c> and <c>Reply</c>, and the caller's
-/// <c>Answer</c> when the reply arrives. They share a <c>Call</c> number. Many events can have the same virtual time (<c>At</c>), so only
-/// their <c>Id</c> gives their order.</para>
+/// <para>A remote call that succeeds has four events: the caller's <c>Send</c>, the receiver's <c>Receive</c> and <c>Reply</c>, and the
+/// caller's <c>Answer</c> when the reply arrives. They share a <c>Call</c> number. Many events can have the same virtual time (<c>At</c>),
+/// so only their <c>Id</c> gives their order.</para>
 /// </remarks>
 /// <param name="Last">The last event that the table shows.</param>
 /// <param name="Answer">The reply or the save whose content the student must predict. It is unrelated to <c>EventKind.Answer</c>.</param>
@@ -136,8 +136,7 @@ internal sealed record CrashMoment(QuizRun Run, TraceEvent Save, TraceEvent Cras
             $"Only the last save survives. It is at {RunDescriber.FormatTime(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {AnswerText}.");
     }
 
-    // Source is the line that saves, and Caller, if known, is the line that called Source's method. The excerpts are the methods around
-    // these two lines, and the Load calls that read the state back.
+    // Source is the line that saves, and Caller, if known, is the line that called Source's method.
     public override IEnumerable<CodeLines> LinesIn(SourceIndex code) =>
         [.. code.MemberAt(Save.Caller), .. code.MemberAt(Save.Source), .. code.LoadsOf(TypeOf(Save))];
 }

@@ -16,14 +16,14 @@ namespace Labs.Grader.Questions;
 /// <param name="runs">Traced runs of the student's code.</param>
 internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRun> runs, Random random)
 {
-    // The number of moments that are tried for one question. The second limit keeps a common shape of answer from using them all up.
+    // The most moments that are tried for one question. The second limit keeps a common shape of answer from using them all up.
     private const int CandidatesMax = 200;
     private const int CandidatesOfShapeMax = 20;
 
     // The range of the random ranks by which the shapes are shuffled. Adding it to a rank puts that shape after all others.
     private const int RankSpread = 100;
 
-    // The number of records from each run that may supply values for wrong options.
+    // The most records from each run that may supply values for wrong options.
     private const int SimilarRecordsMax = 12;
 
     // Checking a test step that the table doesn't show costs a replay, so only the last few such steps are checked.

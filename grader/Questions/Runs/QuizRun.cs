@@ -23,7 +23,7 @@ internal sealed record QuizRun(Scenario Scenario, Attempt Attempt, TrialResult R
     /// <summary>Whether the trace begins with the run's first event. The trace of a long run may have lost its beginning.</summary>
     public bool HasWholeTrace => Trace is [{ Id: 1 }, ..];
 
-    /// <summary>Look-ups in the trace, such as finding an event by its id. The index is built only once for each run.</summary>
+    /// <summary>Look-ups in the trace, such as finding an event by its id.</summary>
     public RunIndex Index => RunIndex.Of(Result.Run);
 
     /// <summary>The keys of the deviations, in order. <see cref="QuizTrialRunner"/> always fills them in.</summary>

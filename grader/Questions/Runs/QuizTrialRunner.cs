@@ -27,8 +27,8 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
     private const int FloodEventsMin = 20_000;
     private const int FloodFactor = 3;
 
-    // Normally the counts above end the work. These time limits stop code that is slow within a single event. Time limits one trial, and
-    // TotalTime limits all trials until the next ResetLimits. DefaultTime is the grader's usual limit for one trial.
+    // Normally the counts above end the work. These time limits stop code that is slow within a single event. "Time" applies to one
+    // trial, and "TotalTime" to all trials until the next ResetLimits. DefaultTime is the grader's usual limit for one trial.
     private static readonly WorkerLimits Limits = WorkerLimits.Default with
     {
         Time = WorkerLimits.DefaultTime / 3,
@@ -109,8 +109,9 @@ internal sealed class QuizTrialRunner(StudentCode code, CancellationToken cancel
     {
         var request = TrialRequest.For(scenario, attempt, keepTrace) with
         {
-            // A probe is an optional method through which a server shows its state. A null EventLimit means the limit used in grading.
+            // A probe is an optional method through which a server shows its state.
             Probing = Probing.Never,
+            // Null means the limit that is used in grading.
             EventLimit = job == code.Job ? null : Math.Max(FloodEventsMin, _longestPassingRunEvents * FloodFactor),
         };
         // On cancellation, RunInOrder returns no result instead of throwing.

@@ -32,8 +32,7 @@ internal sealed class ClassQuiz
     /// <summary>The parts of the sandbox that are required to run a submission.</summary>
     public SandboxFeatures RequiredSandbox { get; init; }
 
-    /// <summary>Maps the printed name of each student for whom the grader itself failed to the error. These students get no
-    /// sheet.</summary>
+    /// <summary>The errors of the grader itself, by the student's printed name. These students get no sheet.</summary>
     /// <remarks>A submission that is at fault, for example by not compiling, is not listed here. It gets a sheet that states the
     /// problem.</remarks>
     public ConcurrentDictionary<string, string> Failed { get; } = new();

@@ -114,7 +114,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         OutputFile.WriteAll(sources, files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
         var plan = folder.Combine($"{number}{PlanFile.Extension}");
         Write(plan, new PlanFile(lab.Name, question.Run.Scenario.Name, question.Run.Attempt).Write($"The run of question {number}."));
-        // As in the quiz's run, the command replaces some earlier labs by reference solutions (WithReference) or test doubles (Models).
+        // As in the quiz's run, the command may replace earlier labs by reference solutions (WithReference) or test doubles (Models).
         // Shown is a path as the user typed it.
         return new SuggestedCommands(lab.Name, sources.Shown, code.WithReference).WithModels(lab, code.Job.Models).ReplayPlan(plan.Shown);
     }
