@@ -101,7 +101,6 @@ internal static class Workbook
             if (!reader.Read()) return rows;
             // Skip a blank row for now. A formula that has failed is null too, but its cell is not blank.
             if (Enumerable.Range(0, width).All(column => reader.IsDBNull(column) && reader.GetCellError(column) is null)) continue;
-            // Throws if the table up to this row exceeds a limit.
             Table.CheckSize(name, rows: line, cells: (long)line * width);
             // This row has a value, so the blank rows that were skipped before it belong to the table after all.
             while (rows.Count < line - 1) rows.Add(new TableRow(rows.Count + 1, []));

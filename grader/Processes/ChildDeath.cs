@@ -54,7 +54,8 @@ internal static class ChildExit
     /// <summary>The child ended itself because its heap reached the limit that the grader had set.</summary>
     public const int Memory = 86;
 
-    /// <summary>The child ended itself because the grader's own code failed, for example to start a thread or load an assembly.</summary>
+    /// <summary>The child ended itself because the grader's own code failed, for example because it couldn't start a thread or load an
+    /// assembly.</summary>
     public const int Failed = 87;
 
     /// <summary>The system killed the process (SIGKILL), usually because the machine ran out of memory.</summary>

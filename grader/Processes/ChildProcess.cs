@@ -14,8 +14,9 @@ namespace Labs.Grader.Processes;
 /// <para>The child is the grader's own executable, started with a hidden subcommand (<see cref="ChildKind"/>). The grader sends it
 /// <i>orders</i> through one pipe, and a background thread queues the <i>reports</i> that come back through another.
 /// <see cref="ChildSide"/> holds the child's ends of the pipes.</para>
-/// <para>At startup, the child enters its sandbox, reads a random key from the grader, and confirms with a single byte. After that, both
-/// pipes carry only JSON messages, which <see cref="FrameStream"/> prefixes with the key and checks on arrival.</para>
+/// <para>At startup, the child enters as much of the sandbox as the system offers, reads a random key from the grader, and confirms with a
+/// single byte. After that, both pipes carry only JSON messages, which <see cref="FrameStream"/> prefixes with the key and checks on
+/// arrival.</para>
 /// <para>Nothing that a submission prints, or simply writes to a pipe, may ever be mistaken for a report. That is why console output is
 /// collected separately, every message must carry the key, and no further report is read after an invalid one.</para>
 /// </remarks>

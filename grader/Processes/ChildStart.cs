@@ -10,7 +10,7 @@ namespace Labs.Grader.Processes;
 /// <summary>Launches the grader's own executable as a child process for untrusted code, with two pipes and a limited heap.</summary>
 /// <remarks>One pipe carries the grader's <i>orders</i> to the child, and the other carries the child's <i>reports</i> back. The child
 /// inherits both, and finds their handles in its arguments. It gets only an allowlist of the user's environment variables, so that a
-/// submission can't read secrets from them. The child restricts its own access to files and the network once it runs
+/// submission can't read secrets from them. On Linux, the child restricts its own access to files and the network once it runs
 /// (<see cref="ProcessSandbox"/>).</remarks>
 internal static class ChildStart
 {

@@ -35,8 +35,8 @@ internal static class DetachedProcess
         _ = Libc.SetSid();
         foreach (string name in Directory.GetFileSystemEntries("/dev/fd"))
         {
-            // The runtime's own files must stay open. They all have the close-on-exec flag, which an inherited descriptor can't have. So
-            // close only the descriptors whose flags are 0.
+            // The runtime's own files must stay open. It opens them with the close-on-exec flag, which an inherited descriptor can't have.
+            // So close only the descriptors whose flags are 0.
             int descriptor = int.Parse(Path.GetFileName(name), CultureInfo.InvariantCulture);
             if (descriptor >= StandardStreamCount && Fcntl(descriptor, GetDescriptorFlags) == 0) _ = Libc.Close(descriptor);
         }
