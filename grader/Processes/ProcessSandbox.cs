@@ -10,9 +10,10 @@ namespace Labs.Grader.Processes;
 /// It exists only on Linux. Its parts are applied in this order, and each provides the <see cref="SandboxFeatures"/> flags shown:</para>
 /// <list type="number">
 /// <item>A new session detaches the process from the user's terminal (<c>Session</c>).</item>
-/// <item>An empty network namespace cuts off all networking (<c>Network</c>). Only this part needs privileges.</item>
-/// <item><see cref="Landlock"/> forbids changing files (<c>Files</c>), reading unneeded files (<c>Reads</c>), using TCP ports that were not
-/// granted (<c>Tcp</c>), and signalling outside processes (<c>Signals</c>).</item>
+/// <item>An empty network namespace cuts off all networking, unless ports were granted (<c>Network</c>). Only this part needs
+/// privileges.</item>
+/// <item><see cref="Landlock"/> forbids changing files (<c>Files</c>), reading files (<c>Reads</c>) and using TCP ports (<c>Tcp</c>),
+/// except those that were granted. It also forbids signalling outside processes (<c>Signals</c>).</item>
 /// <item>A seccomp <see cref="SystemCallFilter"/> forbids starting programs (<c>Programs</c>), opening non-TCP sockets (<c>Sockets</c>),
 /// and changing file metadata. If no port was granted, it forbids TCP sockets too (<c>Tcp</c>).</item>
 /// </list>

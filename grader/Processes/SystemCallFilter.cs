@@ -9,7 +9,7 @@ namespace Labs.Grader.Processes;
 /// number or an argument into its accumulator, compares the value, and skips forward until it returns a verdict. This filter is a denylist:
 /// a refused call fails with EPERM, and other calls are allowed.</para>
 /// <para>Most system calls have different numbers on x64 and Arm64 (see <c>asm/unistd.h</c>), so a new entry usually belongs in both
-/// tables. Arm64's table is shorter because it lacks old calls such as <c>chmod</c>. The filter also applies to the .NET runtime, so it
+/// tables. Arm64 lacks old calls such as <c>chmod</c>, so its table is shorter. The filter also applies to the .NET runtime, so it
 /// must not refuse a call that the runtime needs.</para>
 /// </remarks>
 internal static class SystemCallFilter

@@ -28,7 +28,6 @@ internal static partial class InlineCommands
 
     public static string Unglue(string text) => text.Replace(GluedSpace, ' ');
 
-    // The timeout is measured in wall-clock time. It is long so that a machine that stalls doesn't make a match fail.
     [GeneratedRegex($"{QuotedCommand}|(?:{Script}|{Tool}) {Arguments}", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Command();
 }

@@ -15,8 +15,7 @@ internal static class JobLog
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
         if (!IsOn(context)) return;
-        // Word wrapping would break an annotation, so InnerWriterOf bypasses it. If the last argument, the sources' folder in the
-        // repository, is null, the annotations name no file.
+        // Word wrapping would break an annotation, so InnerWriterOf bypasses the wrapping. Without a folder, annotations name no file.
         Annotations.Write(WindowWriter.InnerWriterOf(context.Output), report, root is null ? null : RelativeToRepository(context, root));
     }
 
