@@ -76,7 +76,8 @@ internal sealed class CourseEdits(LabCatalog catalog)
                 where Path.GetExtension(file.Path) is not (".md" or ".png" or ".svg" or ".slnf")
                 // Null if there is no regular file at the path.
                 let hash = tree.Find(file.Path)?.Hash
-                // Report a missing file, unless an interrupted update may have removed it. Report an existing file if its hash is unknown.
+                // Report a missing file, unless an interrupted update may have removed it. Report an existing file if it matches none of
+                // the known versions.
                 where hash is null ? state.Pending.Count == 0 : knownVersions[file.Path].All(version => version.Hash != hash)
                 select (file.Path, hash is null ? "removed" : "edited");
             // A file that no manifest lists matters in two cases: it is compiled into a lab's test suite (FilesOf lists those sources), or

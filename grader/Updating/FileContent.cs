@@ -6,7 +6,7 @@ namespace Labs.Grader.Updating;
 
 /// <summary>Normalizes and hashes file contents, so that the changes that editors and Git make on their own don't count as edits.</summary>
 /// <remarks>CRLF line endings, a byte order mark and the choice of Unicode encoding are ignored. The hashes are stored in the manifests of
-/// students' repositories, so changing the normalization would make untouched files look edited. Two scripts repeat the
+/// students' repositories, so changing the normalization would make untouched files look edited. Two scripts repeat most of the
 /// normalization: the handout's <c>.github/begun</c>, and the Classroom 50 recipe's <c>autograder.py</c>.</remarks>
 internal static class FileContent
 {

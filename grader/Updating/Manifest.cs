@@ -57,7 +57,6 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     {
         if (HandoutPath.FindError(files.Select(file => file.Path).Append(AnnouncementPath)) is { } fault)
             throw new InputException($"the handout can't be written: {fault}; rename the file");
-        // RequireIntact throws if the file has bytes that can't be decoded.
         var notes = files.FirstOrDefault(file => file.Path == ReleaseNotes.FilePath) is { } found
             ? ReleaseNotes.Parse(TextDecoder.Decode(found.Content).RequireIntact(found.Path))
             : ReleaseNotes.None;

@@ -63,7 +63,6 @@ internal sealed record NewHandout(Manifest Manifest, byte[] ManifestContent, IRe
         if (file.IsLink) throw new InputException($"{name} is a link, which could lead outside the repository; get a handout without links");
         try
         {
-            // Read returns null if the file has more than bytesMax bytes.
             return file.Read(bytesMax) ?? throw new InputException(
                 $"{name} is too large: the limits are {ManifestFile.BytesMax / ArchiveLimits.Megabyte} MB for the manifest, and {BytesMax / ArchiveLimits.Megabyte} MB for all files");
         }

@@ -7,8 +7,9 @@ namespace Labs.Grader.Updating;
 /// <remarks>
 /// <para>The plan leads from the student's repository (<c>plan.From</c>) to a new <i>handout</i>, a release of the course (<c>plan.To</c>).
 /// Each is described by a <i>manifest</i>, and <c>From.Current</c> is the manifest of the installed release.</para>
-/// <para>A likely mistake is naming the wrong handout, such as an old download. <c>--force</c> accepts such a handout. It doesn't excuse an
-/// <see cref="Outcome.Blocked"/> file: a file of the course that can't be written, because something of the student's is in its way.</para>
+/// <para>A likely mistake is naming the wrong handout, such as an old download. <c>--force</c> accepts such a handout. But even then, a
+/// plan is refused if it has an <see cref="Outcome.Blocked"/> file: a file of the course that can't be written, because something of the
+/// student's is in its way.</para>
 /// </remarks>
 internal static class UpdateChecks
 {
@@ -16,8 +17,8 @@ internal static class UpdateChecks
     private const int ObstaclesShownMax = 20;
 
     /// <summary>Throws if the plan must not be carried out.</summary>
-    /// <param name="force">Whether to accept a handout of another course, an older release, or one that lacks a lab that the student has
-    /// begun, by editing or adding a file.</param>
+    /// <param name="force">Whether to accept a handout of another course, an older release, or one that lacks a lab in which the student
+    /// has edited or added a file.</param>
     /// <exception cref="InputException">The update must not begin.</exception>
     public static void Check(UpdatePlan plan, bool force)
     {
@@ -38,7 +39,7 @@ internal static class UpdateChecks
         var (ours, theirs) = (plan.From.Current.Notes.Course, plan.To.Manifest.Notes.Course);
         if (ours is not null && ours != theirs)
             return $"this handout is of {(theirs is null ? "a course without a name" : $"the course '{PlainText.Line(theirs)}'")}, but yours is '{PlainText.Line(ours)}'";
-        // A course's name is optional, and may first appear in any release. If the repository has no name yet, compare the labs instead.
+        // A course's name is optional, and may first appear in any release. If the installed release has none, compare the labs instead.
         return ours is null && plan.From.Current.Labs.Any() && !plan.From.Current.Labs.Intersect(plan.To.Manifest.Labs).Any()
             ? "this handout has none of your labs, so it seems to belong to another course"
             : null;

@@ -19,7 +19,7 @@ internal sealed class UpdatePlanner
     private readonly Manifest _to;
     private readonly bool _force;
 
-    // The files on disk. Find ignores case, as all path lookups here do. It returns a file or an obstacle, or null if the path is free.
+    // The files on disk. Find ignores case, and returns a file or an obstacle, or null if the path is free.
     private readonly WorkTree _tree;
 
     // The entries of the current manifest and of the new one, by path.

@@ -10,7 +10,7 @@ namespace Labs.Grader.Updating;
 /// <remarks>
 /// <para>The plan leads from the installed release of the course (<c>From.Current</c>) to a new release (<c>To</c>). Each of its changes
 /// describes one file in up to three versions: <c>Old</c> in the installed release, <c>New</c> in the new one, and <c>Local</c> on disk. A
-/// version is null if the file is absent there.</para>
+/// version is null if there is nothing at that path. <c>Local</c> may also be an obstacle, such as a link.</para>
 /// <para>Each file belongs to the course or to the student. An update never merges changes into a student's file, so if the starter code of
 /// that file (its <i>skeleton</i>) has changed, the report shows a diff for the student to apply.</para>
 /// <para>The sections that need attention come last, where they stay visible in a terminal. Paths and notes come from outside, so all text
@@ -78,7 +78,6 @@ internal sealed class UpdateReport
         return lines.Length <= LinesPerVerbMax || depth == 1 ? lines : Summarize(paths, depth - 1);
     }
 
-    // Returns null for the outcomes that leave the file as it is.
     private static string? Verb(FileChange change) => change.Outcome switch
     {
         Outcome.Added => change.Old is null ? "add" : "restore",

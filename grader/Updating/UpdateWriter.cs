@@ -14,7 +14,7 @@ namespace Labs.Grader.Updating;
 /// <list type="number">
 /// <item>Save the new release's manifest (its list of files and hashes) as <i>pending</i>, so that the next update doesn't mistake the
 /// files already written for the student's edits.</item>
-/// <item>Save the report and the backups.</item>
+/// <item>Save the report, the backups, and any new starter code that the student must merge by hand.</item>
 /// <item>Change the files, in the order of <see cref="Phase"/>. Files are added before others refer to them, and removed only afterwards,
 /// so that the <c>./lab</c> launcher keeps working.</item>
 /// <item>Replace the repository's own manifest, and then delete the pending ones.</item>
