@@ -135,8 +135,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
     ];
 
-    // A submission may have several versions (uploads or commits), of which one counts. If an earlier run already saw that version, then
-    // other sources in the gradebook are not a resubmission. Both PastRecord and Rules.Seen come from the records of earlier runs.
+    // A submission may have several versions (uploads or commits), of which one counts. If an earlier run already saw that version, then a
+    // change of sources in the gradebook is not a resubmission. Both PastRecord and Rules.Seen come from the records of earlier runs.
     private bool WasSeenInEarlierRun(GradedSubmission row) =>
         row.CountedVersion.PastRecord is not null || request.Rules.Seen.WasSeen(row.Submission.Name, row.CountedVersion);
 

@@ -10,8 +10,7 @@ namespace Labs.Grader.Classes;
 /// <summary>Prints the console output of <c>labs batch</c>, which grades a whole class: the work ahead, the progress, and a
 /// summary.</summary>
 /// <remarks>
-/// <para>A run calls <see cref="PrintWorkAhead"/>, optionally <see cref="WatchPreview"/>, then <see cref="Watch"/>, and last
-/// <see cref="PrintSummary"/>. Progress is shown as a bar on a terminal, and otherwise as one line per submission.</para>
+/// <para>Progress is shown as a bar on a terminal, and otherwise as one line per submission.</para>
 /// <para><c>request.Submissions</c> is the whole class. <c>request.AssignedSubmissions</c> is this run's share of it, which is smaller with
 /// <c>--only</c> or <c>--shard</c>. A <i>question</i> is a case that the instructor must decide, such as an unknown author, and a score
 /// doesn't count while its question is open.</para>

@@ -28,8 +28,8 @@ internal sealed record BatchRequest : BatchOptions
         if (graded is not { Result: { } result, CountedVersion.StandInResult: null }) return null;
         var commands =
             new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.CountedVersion).Shown, Course.WithReference);
-        // Repeat the conditions of the grading: the same models (fakes of earlier labs), and the same release of Labs (Framework). Plans
-        // are the tests with a saved list of steps, which a command names by file instead of by seed.
+        // Use the same models (fakes of earlier labs) as the grading. Name its release of Labs (Framework), so that a replay in another
+        // release can warn. Plans are the tests with a saved list of steps, which a command names by file instead of by seed.
         return commands.WithModels(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
     }
 

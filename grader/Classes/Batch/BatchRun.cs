@@ -8,9 +8,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Grades the submissions of a class of students for <c>labs batch</c>, several at a time.</summary>
 /// <remarks>
-/// <para>A run calls <see cref="Preview"/> (optional), <see cref="Run"/>, and then <see cref="ReadGradedRows"/>. It grades
-/// <c>request.AssignedSubmissions</c>, which is the whole class unless <c>--shard</c> or <c>--only</c> selects a share. The submissions
-/// that <c>--only</c> names (<c>NamedSubmissions</c>) are graded afresh. Without that option, valid stored results are reused.</para>
+/// <para>A run grades <c>request.AssignedSubmissions</c>, which is the whole class unless <c>--shard</c> or <c>--only</c> selects a share.
+/// The submissions that <c>--only</c> names (<c>NamedSubmissions</c>) are graded afresh. Without that option, valid stored results are
+/// reused.</para>
 /// <para>One thread grades a submission from start to end (<see cref="SubmissionGrading"/>). If the grader itself fails on a submission,
 /// that submission gets no result, and the others are not affected.</para>
 /// <para>A change must preserve this: a batch keeps all its state in files, so it can be killed and resumed. A submission's
@@ -86,7 +86,6 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         var changed = request.AssignedSubmissions.Where(submission =>
         {
             cancel.ThrowIfCancellationRequested();
-            // CheckIfChanged reads the student's folder or archive again.
             return !Failed.ContainsKey(submission.Name) && submission.DefaultVersion.CheckIfChanged();
         });
         return NameList.SentenceIfAny("These submissions were changed or removed while the batch ran",

@@ -34,7 +34,7 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
             return;
 
         var stored = results.NamesWithResult().Select(name => new SubmissionFolder(results, name).ReadResult()).OfType<LabResult>();
-        // A result's HiddenPoints are the MissingPoints of the run that graded it, so 0 means complete.
+        // A result's HiddenPoints are the MissingPoints of the run that graded it, so 0 is taken to mean complete.
         var complete = stored.Where(result => result.Lab == _settings.Lab && result.HiddenPoints == 0);
         if (!complete.Any(HasScenariosThatSuiteLacks))
             return;

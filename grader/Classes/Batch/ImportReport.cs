@@ -39,8 +39,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         List<string> warnings = [.. import.Warnings()];
         if (rules.AttemptsOption == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(GradescopeWarning);
 
-        // Git is null unless the version that counts is from a Git clone. A clone may come with a note, for example that its time is
-        // unknown. Clones with the same note share one warning.
+        // A Git clone may come with a note, for example that its time is unknown. Clones with the same note share one warning.
         var byNoteOfClone = rows.Where(row => row.CountedVersion.Git?.Value.Note is not null)
             .GroupBy(row => row.CountedVersion.Git!.Value.Note, row => row.Submission.Name);
         warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.JoinShortened(names)}: {names.Key}"));

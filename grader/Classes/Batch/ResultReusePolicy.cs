@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>A submission may have several <i>versions</i> (uploads or commits), each with its own result. A result is <i>current</i> if this
 /// release of Labs has graded it with this suite's code, even if the scenarios were then worth other points. A current result is reused if
-/// it has all scenarios and trials. Any other result is reused unless the instructor passes <c>--regrade</c>, so that an upgrade changes no
-/// score.</para>
+/// it has all scenarios and trials. A result that is not current is reused unless the instructor passes <c>--regrade</c>, so that an
+/// upgrade changes no score.</para>
 /// <para><see cref="ResultsFolder.SettingsHistory"/> has an entry for each release and each state of the suite that has graded into the
 /// folder. A result names the entry that graded it by <c>Framework</c> (the release) and <c>SuiteHash</c>.</para>
 /// </remarks>

@@ -60,7 +60,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
 
     // Returns the time from the learning platform's download (version.At) or, if there is none, the date of the commit. Later runs rely on
     // the stored time, so it must never change. A time without a zone is therefore not stored, since its meaning depends on the deadline's
-    // zone. Nor is a time that the instructor has entered in decisions.csv.
+    // zone. A time that the instructor has entered in decisions.csv is not stored either.
     private static DateTimeOffset? TimeToStore(SubmittedVersion version) => version.At switch
     {
         { Zone: { } zone } at => at.ToInstant(zone),
