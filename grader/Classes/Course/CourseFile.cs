@@ -33,7 +33,6 @@ internal sealed class CourseFile
     /// <exception cref="InputException">The file or one of the gradebooks can't be read.</exception>
     public static IReadOnlyList<CourseLab> Read(UserPath path, CourseProblems problems)
     {
-        // The header is the first row with the heading 'results'. A title above the header is skipped.
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("results") is not null)
             ?? throw new InputException($"{path} has no column 'results'; write results,weight in its first line, and one line for each lab");
         return new CourseFile(path, columns, problems).ReadLabs();

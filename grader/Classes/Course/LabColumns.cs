@@ -24,7 +24,6 @@ internal static class LabColumns
         // A Moodle worksheet covers only one assignment, here the course total, so it has no columns for the labs.
         var columns = sheet is MoodleSheet ? [] : sheet.Assignments;
         CourseLab[] assigned = [.. labs.Select(lab => lab with { Column = ColumnOf(lab, columns) })];
-        // Check throws if a column shows something other than points.
         foreach (var column in assigned.Select(lab => lab.Column).OfType<GradeColumn>()) sheet.Check(gradeFile.Shown, column);
 
         string unmatchedLabs =

@@ -145,8 +145,8 @@ internal sealed class LabGradebook
         if (score.IsExcused)
             return score;
 
-        // A row with a result is incomplete if it has missing points. A row without a result has a maximum only if the instructor has set
-        // its score by hand. That maximum is taken from the lab's results, so the row is incomplete if all results are.
+        // A row with a result is incomplete if it has missing points. A row without a result has a maximum only if an adjustment by the
+        // instructor gives it a score. That maximum is taken from the lab's results, so the row is incomplete if all results are.
         bool isIncomplete = MissingPointsIn(row) is { } missing ? missing > 0 : score.MaxScore > 0 && AreAllResultsIncomplete;
         // Without scores, the student gets no total.
         return isIncomplete ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;

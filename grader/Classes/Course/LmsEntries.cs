@@ -54,8 +54,8 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
                 return score with { Note = "work despite N/A" };
             }
 
-            // There is nothing to compare if the lab has no final score yet. Nor is there if the lab's column is the one that is about to
-            // be overwritten with the totals (file.Heading).
+            // There is nothing to compare if the lab has no final score yet, or if its column is about to be overwritten with the totals
+            // (file.Heading).
             bool isTotalsColumn = PlainText.Line(column.Heading) == file.Heading;
             bool isSettled = score.Scores.Count > 0 || score.IsExcused;
             if (isTotalsColumn || !isSettled) return score;

@@ -17,7 +17,6 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
     /// <summary>The remark for the column <c>note</c> of the totals.</summary>
     public string Note => $"{Later.Name}: {What} again, after {Earlier.Name}";
 
-    // NameOf gives 'part A' or 'parts A and B'.
     private string What => Parts.Count == 0 ? "may count a part" : $"counts {PlainText.Line(GradedScope.NameOf(Parts))}";
 
     /// <summary>Finds the repetitions that the instructor has not confirmed. Lines with the weight 0 are ignored.</summary>

@@ -69,10 +69,10 @@ internal sealed class CloneHistory
         .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
     /// <summary>Lists the last snapshot of each period, and the snapshot at the tip of each unmerged branch.</summary>
-    /// <remarks>These are the snapshots that are worth grading. A period is a span with the same late penalty, such as one late day, or all
-    /// time before the deadline. A commit is the last of its period if one of its children is in another period. So of two commits before
-    /// the deadline and one after it, the second is listed. A child on an unmerged branch doesn't end the period of a parent in the
-    /// checked-out history.</remarks>
+    /// <remarks>The search for the best commit starts from these snapshots. A period is a span with the same late penalty, such as one late
+    /// day, or all time before the deadline. A commit is the last of its period if one of its children is in another period. So of two
+    /// commits before the deadline and one after it, the second is listed. A child on an unmerged branch doesn't end the period of a parent
+    /// in the checked-out history.</remarks>
     /// <param name="periodOf">Returns the period that a time falls into.</param>
     /// <param name="timeOf">Returns the submission time that counts for a snapshot, which the instructor may have overridden.</param>
     public IEnumerable<Snapshot> LastOfEachPeriod<TPeriod>(Func<DateTimeOffset, TPeriod> periodOf, Func<Snapshot, DateTimeOffset> timeOf)
