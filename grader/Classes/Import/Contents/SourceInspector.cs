@@ -11,8 +11,8 @@ namespace Labs.Grader.Classes;
 /// <list type="number">
 /// <item><see cref="SubmissionLocator"/> finds the <i>default</i> sources, which a grader command reads if it is given the whole upload.
 /// Here, that is <c>raft/src</c>.</item>
-/// <item><see cref="SourceFolders"/> lists all folders that may hold work. Each folder that differs from the skeleton and from the versions
-/// found so far becomes another version.</item>
+/// <item><see cref="SourceFolders"/> lists all folders that may hold work. Up to a limit, each folder that differs from the skeleton and
+/// from the versions found so far becomes another version.</item>
 /// </list>
 /// <para>A broken upload must not stop the grading of the class. So whatever can't be read is returned as a version, too, with the reason
 /// in its <see cref="InspectedSources.Refusal"/>.</para>

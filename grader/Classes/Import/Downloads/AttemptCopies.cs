@@ -67,7 +67,7 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
         // No version has the hash. Either the copy was edited, or the instructor has changed the options after a dry run, so that the
         // inspector picks other files from it. The copy is unedited if all its files together still have the requested hash.
         bool isIntact = Directory.Exists(copy) && HashOfAllFilesIn(copy) == hash;
-        // A Refusal says why a version can't be read. A version without any sources has one too, but is a valid result.
+        // A Refusal says why a version can't be read. An empty version has a Refusal too, but is a valid result.
         return isIntact ? Inspect(copy).FirstOrDefault(version => version.Refusal is null || version.IsEmpty) : null;
 
         IEnumerable<SourceVersion> Inspect(UserPath place) =>

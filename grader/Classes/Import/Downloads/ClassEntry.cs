@@ -45,7 +45,7 @@ internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IRe
         if (Files is not null) return [.. Files.Where(file => !file.IsLink)];
         if (!IsFolder) return [File];
         using var folder = OpenOnDisk();
-        // All stops silently at a limit on the number of files, so take the C# files and archives from their own, complete lists.
+        // folder.All stops silently at a limit on the number of files, so take the C# files and archives from their own lists.
         var others = folder.All.Where(file => !file.IsLink && !IsCode(file.Path));
         return [.. folder.Sources.Concat(folder.Archives).Concat(others).Select(file => file with { Path = $"{Path.Full}/{file.Path}" })];
     }

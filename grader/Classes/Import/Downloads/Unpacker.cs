@@ -156,7 +156,6 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
             foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
         });
 
-    // RunFileChange turns an I/O error into a GraderException that starts with the given words.
     private static void CopyFile(SourceEntry file, string target) => ResultsLayout.RunFileChange($"{target} can't be written", () =>
     {
         try

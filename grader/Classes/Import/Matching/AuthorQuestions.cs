@@ -2,7 +2,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Words the questions that the instructor must answer when it is unclear which students get a submission's points.</summary>
 /// <remarks>
-/// <para>Each question states the problem and how to fix it. It also names the submissions that get a row in <c>decisions.csv</c>, where
+/// <para>Each question states the problem and how to fix it. It may also name the submissions that get a row in <c>decisions.csv</c>, where
 /// the instructor answers, and the students whose scores wait for the answer.</para>
 /// <para>The evidence comes as <see cref="Claim"/>s, each a reason why a submission may count for a student. A student's
 /// <see cref="ClaimContest"/> narrows them down to <i>finalists</i>, and is <i>open</i> if several remain, or if the only finalist is

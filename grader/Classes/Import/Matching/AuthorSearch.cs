@@ -12,7 +12,7 @@ namespace Labs.Grader.Classes;
 /// <item>parts of the name, as in '4006831_Ana Rivera_final';</item>
 /// <item>a similar name, such as 'Ana María Rivera' for 'Ana Rivera', which gives only a guess.</item>
 /// </list>
-/// <para>A name that fits both a group and a student is an exception to this order; see <c>ClaimsOfAuthor</c>.</para>
+/// <para>There are two exceptions to this order if the name is a group's; see <c>ClaimsOfAuthor</c>.</para>
 /// </remarks>
 /// <param name="submissions">All submissions of the class. Together they reveal naming habits, such as putting the family name
 /// first.</param>

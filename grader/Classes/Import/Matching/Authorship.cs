@@ -7,7 +7,6 @@ namespace Labs.Grader.Classes;
 /// <para>A <see cref="Claim"/> is a reason why a submission may count for a student, such as a matching login or a shared team. First,
 /// <see cref="ClassClaims"/> weighs each student's claims. A claim <i>wins</i>, and gives the student points, if it is certain and no other
 /// claim competes with it. Then <see cref="UnclearAuthors"/> raises questions about the remaining students and submissions.</para>
-/// <para>The constructor runs both steps. The rest of this class only answers queries about the result, and words some warnings.</para>
 /// </remarks>
 internal sealed class Authorship
 {
