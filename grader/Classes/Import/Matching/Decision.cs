@@ -21,7 +21,8 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     public int Round { get; init; }
 
     /// <summary>Whether a question was answered with just a time: some row has a time and a question, but no student cell.</summary>
-    /// <remarks>The grader asked for such a time, so it doesn't question whether the time fits the submission.</remarks>
+    /// <remarks>The grader asked for such a time, so <see cref="OverrideTargetFinder"/> accepts it as plausible for an attempt, even if it
+    /// doesn't make that attempt less late.</remarks>
     public bool AnswersWithTime { get; init; }
 
     /// <summary>Whether the student cell says 'ignore', so that the named work is not graded.</summary>

@@ -32,7 +32,6 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     /// <summary>Returns the students to whom the parts of an author's name point; the match is empty if the roster knows no part.</summary>
     public PersonMatch<RosterStudent> Find(Person author)
     {
-        // The label is the author's name, or an id if there is no name.
         var parts = FindKnownParts(author.Label);
         RosterStudent[] mentioned = [.. parts.SelectMany(part => part.Students).Distinct()];
         var fittingAll = Array.FindAll(mentioned, student => parts.TrueForAll(part => part.Fits(student)));
@@ -48,7 +47,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     private List<Part> FindKnownParts(string name)
     {
         var parts = (
-            // WordRanges lists every run of consecutive words: 'raft', 'raft-ana' and 'ana' in 'raft-ana'.
+            // WordRanges lists runs of consecutive words: 'raft', 'raft-ana' and 'ana' in 'raft-ana'.
             from place in NameText.WordRanges(name)
             let text = name[place]
             where !NameText.IsShortNumber(text) && roster.Knows(text)

@@ -69,8 +69,9 @@ internal sealed class UnclearAuthors
 
     private void DropOrAskAbout(ClassSubmission unused, bool hasRoster)
     {
-        // A submission without work has no sources, or only the starter code. Otherwise ask, except that without a roster it is normal to
-        // match no student. The submission then counts under its own name, unless it has a Doubt, such as an ambiguous file name.
+        // Drop a known author's submission if it has no sources, or only the starter code. Ask about any other submission. Without a
+        // roster, however, it is normal to match no student. The submission then counts under its own name, unless it has a Doubt, such as
+        // an ambiguous file name.
         if (!unused.MayHaveWork && HasCertainAuthor(unused))
             _needless[unused.Name] = "it contains no work, and the student or the team has another submission";
         else if (hasRoster || unused.Doubt is not null)

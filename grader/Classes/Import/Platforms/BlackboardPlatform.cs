@@ -29,8 +29,8 @@ internal sealed partial record BlackboardPlatform()
             .Where(name => name.Groups[0].Success).ToList();
         if (matches.Count == 0) yield break;
 
-        // A receipt has no student's file name after the time, and is neither a container (a folder or an archive) nor a symbolic link. A
-        // user has one receipt for each attempt, and any of them shows the author. Both tables are keyed by the head.
+        // A receipt is a plain file, with no student's file name after the time. A user has one receipt for each attempt, and any of them
+        // shows the author. Both tables are keyed by the head.
         var receipts = matches.Where(name => !name.Groups["file"].Success && name.Entry is { IsContainer: false, IsLink: false })
             .ToLookup(name => name.Groups["head"].Value, name => (Time: name.Groups["time"].Value, Lines: FirstLinesOf(name.Entry)));
         var authors = receipts.ToDictionary(ofHead => ofHead.Key, ofHead => AuthorIn(ofHead.First().Lines[0], ofHead.Key));

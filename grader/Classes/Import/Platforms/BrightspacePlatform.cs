@@ -55,7 +55,7 @@ internal sealed partial record BrightspacePlatform()
     private static partial Regex TimeAtEnd();
 
     // Matches 'ID-ASSIGNMENT - WHO - TIME', optionally followed by ' - FILE'. WHO and FILE may themselves contain ' - ', so TIME is
-    // recognized by its content. The group "time" demands, in this order:
+    // recognized by its content. The group "time" must contain:
     // - at least eight digits (the lookahead), four for the year and four for the day and the time of day;
     // - a year 20xx that is not part of a longer number.
     // Each '(?! - )' keeps the group from reaching past a separator.

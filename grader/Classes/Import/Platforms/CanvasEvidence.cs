@@ -33,7 +33,7 @@ internal static partial class CanvasEvidence
     }
 
     // These features occur in Canvas's downloads, but not in a folder of students' archives:
-    // - a C# file outside any archive (IsCode, for an entry that is no container);
+    // - a C# file outside any archive;
     // - a submitted text or link, whose Number is 0;
     // - the mark 'LATE' in the name;
     // - an anonymous name, whose Author is empty.

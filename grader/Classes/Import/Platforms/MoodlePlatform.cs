@@ -23,7 +23,7 @@ internal sealed partial record MoodlePlatform()
         var names = entries.Select(entry => (Entry: entry, EntryName().Match(entry.Name).Groups))
             .Where(name => name.Groups[0].Success).ToList();
         string[] authors = [.. names.DistinctBy(name => name.Groups["key"].Value).Select(name => name.Groups["who"].Value)];
-        // If several authors all have the same name, that name identifies nobody.
+        // If there are more than two authors and all have the same name, that name identifies nobody.
         bool haveOneNameForAll = authors.Length > 2 && authors.Distinct().Count() == 1;
         // A hyphen may just be part of a student's name. Assume Moodle 3's group prefixes only if every name has a hyphen, and at least two
         // names begin with the same prefix.
@@ -33,7 +33,7 @@ internal sealed partial record MoodlePlatform()
         {
             string who = parts["who"].Value, file = parts["file"].Value;
             bool isLooseFile = file.Length > 0 && !entry.IsFolder;
-            // With anonymous grading, Moodle writes 'Participant', in the course's language, instead of the name. An empty name leaves only
+            // With anonymous grading, Moodle writes 'Participant', or a translation of it, instead of the name. An empty name leaves only
             // the number to identify the student.
             string name = haveOneNameForAll || MoodleParticipant.IsWord(who.Split('-')[^1])
                 ? ""

@@ -41,8 +41,7 @@ internal sealed record ChosenVersions(List<FoundVersion> Versions, Decision Answ
     }
 
     // A row can name a version in three ways: by a file or folder of its attempt (Entries, such as 'lab.zip'), by its label
-    // ('lab.zip/old'), or by its label with the hash of its sources ('lab.zip~3f2a91c'). ChoiceOf finds a 'counts' or a login beside
-    // exactly that name.
+    // ('lab.zip/old'), or by its label with the hash of its sources ('lab.zip~3f2a91c').
     private static IEnumerable<Row> RowsThatChoose(FoundVersion version, string submission, Decisions decisions) =>
         from name in version.Entries.Append(version.Label).Append(SubmittedVersion.NameWithHash(version.Label, version.Sources.Hash))
         let answer = decisions.ChoiceOf(name)

@@ -48,8 +48,8 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
 
     private static IReadOnlyList<SourceVersion> Inspect(string submission, Upload[] attempt, SourceInspector? inspector)
     {
-        // An upload with a NonWorkDescription is no work, but a receipt, or a text that was typed into the learning platform. Each refusal
-        // below is a placeholder version for the whole attempt, which the empty Place stands for.
+        // A NonWorkDescription marks an upload such as a receipt, or a text that was typed into the learning platform. Each refusal below
+        // is a placeholder version. Its empty Place stands for the whole attempt.
         if (attempt.All(upload => upload.NonWorkDescription is not null))
             return [new(Place: "")
             {
