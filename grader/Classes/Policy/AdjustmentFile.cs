@@ -48,7 +48,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         var file = new AdjustmentFile(path, Rows: []);
         if (table.Rows.All(row => row.IsBlank)) return file;
 
-        // The header is the first row with 'student' or 'scenario', and with 'add' or 'set'. A title may come before it.
+        // A title may come before the header.
         var columns = NamedColumns.Find(
             table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set") is not null)
             ?? throw new InputException($"{path} has no header; write {Header} in its first line");

@@ -34,8 +34,8 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
     private IReadOnlyList<GradeRecipient> StudentsOf(Adjustment row)
     {
         string place = $"{file.Path}, line {row.Line}";
-        // ResolveUnambiguous ignores interpretations without students, and throws if the remaining ones disagree. The lambda names a
-        // student in that error. Member is the student's entry in the roster, or null if there is no roster.
+        // ResolveUnambiguous ignores interpretations without students, and throws if the remaining ones disagree. Member is the student's
+        // entry in the roster, or null if there is no roster.
         var students =
             NameResolver.ResolveUnambiguous(place, row.Student, student => student.Member?.Label ?? student.Name, MeaningsOf(row.Student));
         return students.Count > 0 ? students : throw UnknownNameError(row);

@@ -67,8 +67,8 @@ internal sealed record GradeRecipient(Person Person, RosterStudent? Member, Clas
         return new AdjustmentMatcher(all, authorship, adjustments).AddAdjustments();
     }
 
-    // Each claim links the submission to one student on the roster (Member) for whom it counts. Its Author is the same student as the
-    // download names them, or null if the student was matched in another way, such as through a teammate.
+    // Each claim links the submission to one student on the roster (Member) for whom it counts. Its Author holds the name and ids that the
+    // download gives for that student. Author is null if the student was matched in another way, such as through a teammate.
     private static IEnumerable<GradeRecipient> AuthorsOf(ClassSubmission submission, Claim[] claims)
     {
         // Without a roster, only the download names the authors.

@@ -68,7 +68,7 @@ internal sealed class MissingVersionBuilder(PastAttempt past, Decisions decision
             OfSources = decisions.TimeOf(past.Label),
             OfSubmission = target?.At,
             ScopeOfSubmission = target?.Scope ?? OverrideScope.None,
-            // A new time in the submission's row would go to another attempt.
+            // A new time in the submission's row could go to another attempt.
             NeedsOwnRow = true,
         };
     }

@@ -36,7 +36,7 @@ internal sealed record PastAttempt(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether the work may be worth points, as far as can be told without its sources.</summary>
     public bool MayHavePoints => NeedsGrade || Result?.Tests.Any(test => test.Verdict == TestVerdict.Passed) == true;
 
-    // Whether the work would have to be graded before it can count. There are two exceptions:
+    // Work without a current result would have to be graded before it can count, with two exceptions:
     // - Unlogged work was graded only while searching for a better version, so nothing is lost if it isn't graded again.
     // - A result with a Refusal shows that the work couldn't be run, for example because it didn't compile.
     private bool NeedsGrade => IsLogged && LacksCurrentResult && Result?.Refusal is null;

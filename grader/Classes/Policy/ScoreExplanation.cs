@@ -42,7 +42,6 @@ internal sealed class ScoreExplanation(CourseRules rules, GradedSubmission grade
             yield return "This is the team's score. A team's report never shows changes for a single member, so look up your own score in the course's gradebook.";
         if (result.Commit is { } id) yield return $"The commit that was graded is {id[..Math.Min(12, id.Length)]}.";
         if (rules.Deadline is not null) yield return rules.Deadline.ToString();
-        // One sentence for each scenario whose points the instructor has changed.
         foreach (string sentence in rules.Rubric.Explain(result)) yield return sentence;
         if (result.Framework != Release.Current)
             yield return $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";
