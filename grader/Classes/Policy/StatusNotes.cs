@@ -10,9 +10,9 @@ namespace Labs.Grader.Classes;
 internal static class StatusNotes
 {
     /// <summary>Describes everything unusual about a submission, including lateness; empty if nothing is unusual.</summary>
-    /// <remarks>The state comes from <see cref="StateOf"/>. It is left out if the submission can't be opened
-    /// (<see cref="QuestionKind.Content"/>), because the open question to the instructor already says so. <c>Facts</c> are the clauses that
-    /// explain the score, such as "2 days late". Only those that the instructor should check are included.</remarks>
+    /// <remarks>The state (<see cref="StateOf"/>) is left out if the submission can't be opened (<see cref="QuestionKind.Content"/>),
+    /// because the open question to the instructor already says so. <c>Facts</c> are the clauses that explain the score, such as "2 days
+    /// late". Only those that the instructor should check are included.</remarks>
     public static string Describe(GradedSubmission graded) => Describe(
         graded,
         graded.Question?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words,

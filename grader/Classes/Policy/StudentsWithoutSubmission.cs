@@ -5,7 +5,6 @@ namespace Labs.Grader.Classes;
 /// instructor has an open question about the student, or while any submission's author is unknown. An excuse, or a score that the
 /// instructor has set (both make <see cref="GradeRecipient.IsSetOrExcused"/> true), takes precedence over either state. These students can
 /// get points only through the instructor's adjustments.</remarks>
-/// <param name="students">The students for whom no submission counts.</param>
 /// <param name="authorship">Matches the submissions that were downloaded from the learning platform to the students on the roster.</param>
 /// <param name="versions">Used to find work that earlier runs recorded, but that the current download lacks.</param>
 internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> students, Authorship authorship, VersionCollector versions)

@@ -25,7 +25,7 @@ internal sealed record TimeOverride
     /// <summary>The time that applies; null if the version has no override.</summary>
     public required Moment? Time { get; init; }
 
-    /// <summary>The row name under which <c>times.csv</c> remembers <see cref="Time"/> for later runs; null if there is no time.</summary>
+    /// <summary>The row name that identifies this override, as in <c>times.csv</c>; null if there is no time.</summary>
     public required string? Row { get; init; }
 
     /// <summary>What the override's row stands for, and thus whether the instructor may have meant another version.</summary>
@@ -135,9 +135,9 @@ internal sealed record TimeOverride
             ?? nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.IsChoice));
     }
 
-    // Names the row for an upload's override. One attempt goes by the submission's name (ana), even if its time is written beside the
-    // file's name. It is the attempt that the submission's row applies to. The other attempts (NeedsOwnRow) go by their labels (lab.zip).
-    // LabelWithHash (lab.zip~3f2a91c) names the exact sources.
+    // Names the row for an upload's override. The attempt that the submission's row applies to goes by the submission's name (ana), even if
+    // its time is written beside the file's name. The other attempts (NeedsOwnRow) go by their labels (lab.zip). LabelWithHash
+    // (lab.zip~3f2a91c) names the exact sources.
     private static string RowOfUpload(string submission, SubmittedVersion version, OverrideScope scope)
     {
         if (scope == OverrideScope.Sources) return version.LabelWithHash;

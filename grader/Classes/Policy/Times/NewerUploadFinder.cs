@@ -15,7 +15,7 @@ namespace Labs.Grader.Classes;
 /// <param name="authors">The authors' rows in the roster. <see cref="RosterStudent.Rows"/> adds their rows in the grade file.</param>
 /// <param name="zone">The time zone to assume for times that were written without one.</param>
 /// <param name="bindings">The records of earlier runs, which <i>bind</i> each roster time to the hash of the sources that it was first seen
-/// with. <c>DeclaredTime.InRoster</c> makes the key for looking up a time.</param>
+/// with.</param>
 internal sealed class NewerUploadFinder(
     SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
 {
@@ -31,7 +31,6 @@ internal sealed class NewerUploadFinder(
             return null;
 
         var downloadedTime = EarlierTimeInRoster(latestRow, uploadedAt) ?? EarlierTimeInLastRun(latestRow, uploadedAt);
-        // Place is the row's file and line, which the message cites.
         return downloadedTime is null ? null : new NewerUpload(new SourcedTime(uploadedAt, latestRow.Place), downloadedTime);
     }
 

@@ -86,7 +86,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
 
     private bool ConfirmsOrReducesLateness(Moment time, LoggedAttempt attempt)
     {
-        // At is the submission time in the log. It is null if the time was unknown or in doubt.
+        // At is the submission time in the log. It is null if no run could settle the time.
         if (attempt.At is null)
             return false;
 

@@ -45,8 +45,8 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
         from version in row.HandedIn
         where version.PastRecord is null
         let times = version.Lateness.Times
-        // Declared has the override if there is one, and DeclaredInRoster has the roster's times even then. The roster's times of the
-        // version that counts (row.Lateness) are added, because they may come from a teammate who handed in the same sources.
+        // An override can displace the roster's times from Declared, but DeclaredInRoster still has them. The roster's times of the version
+        // that counts (row.Lateness) are added, because they may come from a teammate who handed in the same sources.
         from time in times.Declared.Union(times.DeclaredInRoster).Union(row.Lateness.Times.DeclaredInRoster)
         // A time that is already bound keeps its sources. Only a new time is bound to this version's hash, which is empty if its sources
         // were not read.

@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// The checks run in order, and only the first problem is reported, together with a fix. The usual fix is an <i>override</i>: a time
 /// entered in <c>decisions.csv</c>, which replaces all other evidence.</para>
 /// <para>The learning platform Canvas exports no times, only a late mark. <c>version.IsLate</c> is that mark, and is null on other
-/// platforms. If you add a question, keep <see cref="ScoreUpperBound"/> in step.</para>
+/// platforms.</para>
 /// </remarks>
 /// <param name="name">The submission's name.</param>
 /// <param name="classDeadline">The class's deadline, including any penalty-free late days that the student spends on this lab.</param>
@@ -66,7 +66,6 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (times.BoundToOtherSources is { } old)
         {
             string fix = $"{EnterTimeFix}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
-            // The Origin is either the roster or an override (FromDecision).
             if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
             // The override was entered for a whole Git clone, so it doesn't say which commit it is for.
@@ -150,8 +149,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         // really was that late.
         bool isLongBefore = classDeadline.End - at > DistanceMax;
         bool isLongAfter = at - classDeadline.End > DistanceMax && times.Override.Time is null;
-        // Only a time from the roster or an override can be a typo. Declared lists these, except for an override that names the exact
-        // sources (IsTiedToSources).
+        // Look for typos only in times that the instructor may have typed: a time from the roster or an override for the upload (Declared),
+        // or an override that names the exact sources (IsTiedToSources).
         if ((times.Declared.Any() || times.Override.IsTiedToSources) && (isLongBefore || isLongAfter))
             return $"{name}'s submission time is {first}, which is more than {DistanceMax.Days} days from the deadline";
 

@@ -13,8 +13,8 @@ internal static class BestVersion
     /// <summary>Grades the versions that could be the best, and returns the best one with its rivals.</summary>
     public static VersionSelection GradeAndChoose(VersionSearch search)
     {
-        // The search begins with the least late versions, and skips those whose penalty keeps them from winning. "tried" has the rest. The
-        // instructor has not chosen a version that would have to be beaten.
+        // The search begins with the least late versions, and skips those whose penalty keeps them from winning. "tried" has the versions
+        // that it did not skip.
         var (best, tried) = search.GradeContenders(chosen: null);
         // RecallPoints grades nothing, and returns null without a result, as in a dry run. There is then nothing to compare yet. LateDays
         // are the penalty-free days that the student spends on this lab.
@@ -48,7 +48,8 @@ internal static class BestVersion
     // uploads and the unmerged branches, and then the last few commits. Any of them that could get points becomes a rival.
     private static VersionSelection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
     {
-        // GradeBranches and GradeEarlier each grade a few commits, and return them whatever they get. HandedIn has the uploads and folders.
+        // GradeBranches and GradeEarlier each grade a few commits, and return them all, even those without points. HandedIn has the uploads
+        // and folders.
         var onBranches = search.GradeBranches(points: 0);
         var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
         if (rivals.Count > 0)

@@ -6,8 +6,8 @@ namespace Labs.Grader.Classes;
 /// <para>Such a time is an <i>override</i>. It names no attempt, so the grader applies it to one attempt, its <i>target</i>. The other
 /// attempts that it could be meant for are the <i>candidates</i>. If that guess affects the score, the instructor is asked.</para>
 /// <para>Usually an override makes its target less late, and the candidates are earlier attempts that were late, too. For example, Ana
-/// uploads an hour late, and again two days later. The instructor enters the deadline as her time, to forgive the hour. The override goes
-/// to her latest upload, and her first upload is a candidate.</para>
+/// uploads an hour late, and again two days later. After a run has seen both uploads, the instructor enters the deadline as her time, to
+/// forgive the hour. The override goes to her latest upload, and her first upload is a candidate.</para>
 /// <para>A <i>postponement</i> is an override that makes its target later. That is unusual, and the time may really be that of a later
 /// attempt, so the later attempts are the candidates.</para>
 /// </remarks>
