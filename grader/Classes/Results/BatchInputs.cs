@@ -79,7 +79,7 @@ internal static class BatchInputs
 
     private static List<Input> Read(UserPath path)
     {
-        // The header is the first row with a cell 'hash'. UnescapedCell undoes the EscapeFormula in Input.Cells.
+        // UnescapedCell undoes the EscapeFormula in Input.Cells.
         if (NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) is not { } columns) return [];
         return [.. columns.Rows.Select(InputIn)];
 
@@ -126,7 +126,7 @@ internal static class BatchInputs
         var read => HashOf(cells.LinesOfColumn(read)),
     };
 
-    // Returns the hash of a whole file, or null if a missing or empty file can't be compared. What is hashed depends on the file:
+    // Returns the hash of a whole file, or null if it can't be compared because it is missing or empty. What is hashed depends on the file:
     // - decisions.csv and the adjustments: only what the instructor has filled in;
     // - lab.json: only the points and the parts;
     // - any other file: every byte.

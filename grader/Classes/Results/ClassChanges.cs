@@ -60,7 +60,6 @@ internal static class ClassChanges
         NamedColumns? columns = null;
         try
         {
-            // The header is the first row that has the scores' heading. Without such a row, the result is null.
             columns = NamedColumns.Find(Table.Parse(name: "", Encoding.UTF8.GetBytes(gradebook)), head => head.IndexOf(scores) is not null);
         }
         catch (InputException)
@@ -93,7 +92,6 @@ internal static class ClassChanges
     /// counts.</param>
     private sealed record StudentRow(string Name, string Sources, string Score, string Arithmetic, string Submission, decimal Better)
     {
-        // The score in words, for comparisons and messages.
         public string Points =>
             PointsText.TryParse(Score) is { } score ? $"{PointsText.Format(score)} point{(score == 1 ? "" : "s")}" : "no final score";
     }

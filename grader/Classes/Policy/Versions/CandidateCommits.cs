@@ -6,8 +6,9 @@ namespace Labs.Grader.Classes;
 /// That guess can be wrong in two ways:</para>
 /// <para>1. Ana pushes an hour late, and the instructor enters the deadline to forgive her. She goes on committing for two days, and that
 /// later work now counts as on time.</para>
-/// <para>2. Under <c>--attempts best</c>, the last commit of each <i>period</i> (a span with a constant late penalty, usually a day)
-/// normally competes for the score. The override turns that competition off, so it could hide a better commit.</para>
+/// <para>2. Under <c>--attempts best</c>, which is the default for such a clone, the last commit of each <i>period</i> (a span with a
+/// constant late penalty, usually a day) normally competes for the score. The override turns that competition off, so it could hide a
+/// better commit.</para>
 /// <para>The commits that are affected in either way are the <i>candidates</i>, about which the instructor is asked. Grading a commit may
 /// take minutes, so only a few are tried. <c>Recall</c> grades nothing, and returns the result that is known so far.</para>
 /// </remarks>

@@ -13,6 +13,8 @@ namespace Labs.Grader.Classes;
 /// instructor answers it.</para>
 /// <para>3. If there is no question, both steps are repeated for each number of <i>shared late days</i>. These are penalty-free days that a
 /// student can spend on any lab. Each day may let a later version win, and it is not yet known how many days this lab will get.</para>
+/// <para>Within one penalty period, usually a day, a commit that compiles supersedes its ancestors. Otherwise <c>--attempts best</c> would
+/// have to grade each student's whole history. Uploads don't supersede each other in this way.</para>
 /// <para>Grading a version may take minutes, so a version must be graded only if it can change the score. In this folder, a public method
 /// may start grading only if its name begins with <c>Grade</c>; <c>Recall</c> methods use the results fetched so far. The dry run, the real
 /// grading and the gradebook all use this code, and differ only in how they supply the results.</para>

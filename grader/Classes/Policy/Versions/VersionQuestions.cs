@@ -90,7 +90,6 @@ internal sealed class VersionQuestions(
             var grade = version.Grade();
             if (grade.Stage == VersionStage.Unreadable || grade.Score == 0) continue;
 
-            // There is a question only if the time or an extension is unclear in a way that affects the score.
             var question = version.Lateness.FindQuestion(grade.Score, othersHaveTimes, lateDays);
             if (question is not null) return question;
         }

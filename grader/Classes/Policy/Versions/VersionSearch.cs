@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// (<see cref="WorkVersion.PointsUpperBound"/>) is full points minus its late penalty. Versions are graded from the highest bound down, and
 /// a version is skipped if its bound can't beat the best points so far. For example, if the punctual commit gets 28 of 30 points, a commit
 /// that loses 10 % for lateness need not be graded.</para>
-/// <para><see cref="GradeContenders"/> is the main search. Of a clone's history, it starts from the <i>competing commits</i>: the last
+/// <para><see cref="GradeContenders"/> is the main search. In a clone's history, it starts from the <i>competing commits</i>: the last
 /// commit of each span with a constant penalty, such as a late day. <see cref="GradeBranches"/> and <see cref="GradeEarlier"/> try a few
 /// more commits, to find work that the instructor should be asked about.</para>
 /// <para>The order decides ties, and also which commits get a result at all, because <see cref="VersionResults"/> grades only a few

@@ -18,7 +18,7 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal static class VersionText
 {
-    // The most commits that the note about earlier work names.
+    // The note about earlier work names at most this many commits.
     private const int NamedCommitsMax = 4;
 
     private const string Choose = $"in {Decisions.FileName}, write 'counts' beside one of them";
@@ -97,7 +97,8 @@ internal static class VersionText
         bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.LoadSources().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(unchoosable).Select(RowOf)])
         {
-            // IsRepeated adds a new row even for a name whose old row is filled in. IsSettledByBest makes the grader suggest that option.
+            // IsRepeated adds a new row even for a name whose old row is filled in.
+            // IsSettledByBest makes the grader suggest --attempts best.
             IsRepeated = all.Exists(version => version.PastRecord is not null),
             IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayBelongTogether,
         };
@@ -145,8 +146,9 @@ internal static class VersionText
         return AboutEarlierWork(versions, counted, policy);
     }
 
-    // Names the commits that have a smaller penalty than the version that counts; null if there are none. Only the last commit of each
-    // penalty period, such as the last before the deadline, is among the CompetingCommits.
+    // Names the commits that have a smaller penalty than the version that counts; null if there are none. It considers only the
+    // CompetingCommits: the last commit of each penalty period, such as the last before the deadline, and a few commits of unmerged
+    // branches.
     private static ScoreFact? AboutEarlierWork(VersionList versions, WorkVersion counted, AttemptPolicy policy)
     {
         var earlier = versions.CompetingCommits.Where(commit => IsLessLate(commit, counted) && commit.LoadSources().MayHaveWork)
