@@ -99,7 +99,7 @@ internal sealed partial class GradeFile
 
     /// <summary>Makes the copy with the scores entered, scaled to the assignment's maximum on the platform.</summary>
     /// <remarks>A score is entered only if it matches one student with certainty, no other score matches that student, and the student's
-    /// cell may be overwritten. The result's notes and problems name everybody else.</remarks>
+    /// cell may be overwritten. The result's notes and problems report the other cases.</remarks>
     /// <param name="teams">The members of each team, for a warning about Canvas's group assignments; null for no teams.</param>
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
@@ -215,7 +215,7 @@ internal sealed partial class GradeFile
         // Use LF if the export is a text file without any CRLF. Otherwise use CRLF, also for an Excel workbook, whose Source is null.
         string lineEnd = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
 
-        // The header comes first. A platform recognizes some headings only in the spelling of ExactNames, however the export spelled them.
+        // A platform recognizes some headings only in the spelling of ExactNames, however the export spelled them.
         var lines = new List<string[]>();
         AddLine(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
             ?? Sheet.Columns.HeaderRow[column].Trim());

@@ -11,12 +11,14 @@ namespace Labs.Grader.Classes;
 /// <para>The folder holds the settings of the batch, a <see cref="SubmissionFolder"/> for each submission, and the files for the
 /// instructor, such as the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/> and web pages.
 /// <see cref="ResultsLayout"/> defines the names.</para>
-/// <para>Three rules apply to any change:
-/// - A batch may be killed at any moment, and then resumes from this folder. So write every file atomically, to a temporary file that is
-///   then renamed.
-/// - Several machines may each grade a <i>shard</i> (a part of the class) into the same folder at the same time. A file that more than one
-///   of them may write needs <see cref="WriteShared"/>.
-/// - Later releases must still be able to read the folder.</para>
+/// <para>Three rules apply to any change:</para>
+/// <list type="bullet">
+/// <item>A batch may be killed at any moment, and then resumes from this folder. So write every file atomically, to a temporary file that
+/// is then renamed.</item>
+/// <item>Several machines may each grade a <i>shard</i> (a part of the class) into the same folder at the same time. A file that more than
+/// one of them may write needs <see cref="WriteShared"/>.</item>
+/// <item>Later releases must still be able to read the folder.</item>
+/// </list>
 /// </remarks>
 internal sealed class ResultsFolder(UserPath path)
 {
@@ -26,7 +28,7 @@ internal sealed class ResultsFolder(UserPath path)
 
     public ResultsLayout Layout { get; } = new(path);
 
-    /// <summary>Keeps other commands out of the folder while a batch runs; null outside a batch.</summary>
+    /// <summary>Keeps conflicting commands out of the folder, at the latest from the first write on; null outside a batch.</summary>
     public ResultsLock? Lock { get; init; }
 
     /// <summary>Whether the folder already has the results of a batch.</summary>
@@ -134,7 +136,7 @@ internal sealed class ResultsFolder(UserPath path)
     // A null suffix gives the temporary file a random name.
     private void Write(UserPath file, Action<Stream> write, string? temporarySuffix)
     {
-        // Takes the lock if it isn't held yet. This throws if another command is using the folder.
+        // Takes the lock if it isn't held yet, which throws if a conflicting command is using the folder.
         Lock?.BeginWriting();
         // RunFileChange turns an I/O error into a message that says how to resume. Replace writes the temporary file and renames it.
         ResultsLayout.RunFileChange(

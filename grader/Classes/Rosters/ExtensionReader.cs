@@ -18,7 +18,8 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     public RowExtensions Read(RosterRow row, string login)
     {
         var inColumns = ReadExtensionColumns(row, login);
-        // UnreadRemarks are the parts of Moodle's status that may grant an extension, but have no usable date. TryParse adds a best guess.
+        // UnreadRemarks are the parts of Moodle's status that may grant an extension, but were not read as one. The value from TryParse is
+        // usually null.
         var unreadInStatus = row.Status.UnreadRemarks().Select(remark => new UnreadCell<Extension>(
             Extension.TryParse(remark), $"{row.Place} has '{remark}', which can't be read", MoodleStatus.LanguageAdvice));
         return new([.. row.Status.Extensions(), .. inColumns.Granted], [.. inColumns.Unread, .. unreadInStatus]);
@@ -65,7 +66,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     private string TextWithUnit(RosterRow row, int column)
     {
         string text = row.TextOrQuestionMarkIn(column);
-        // Only a bare number goes on. Read gives null for a text that is not a duration, such as a date.
+        // Only a bare number needs a unit. Read gives null for a text that is not a duration, such as a date.
         if (WrittenDuration.Read(text) is not { Unit: null }) return text;
         string? unit = columns.UnitColumnsOf(column)
             .Select(unitColumn => UnitIn(row, unitColumn, followsNumber: unitColumn == column + 1))

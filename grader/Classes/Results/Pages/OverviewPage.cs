@@ -59,7 +59,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Submissions = rows.Count,
             Run = _resultsThatRan.Length,
             NotRun = _graded.Length - _resultsThatRan.Length,
-            // Submissions without a result because the grader itself failed.
             Failed = rows.Count(row => row.NoResultReason == GradeState.Failed),
             Deadline = rules.Deadline?.ToString() ?? "",
             Parts = Parts(scenarios).ToArray(),
