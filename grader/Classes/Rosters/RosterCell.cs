@@ -41,7 +41,6 @@ internal static partial class RosterCell
     // Turns both '1,234,567' and '1.234567E+06' into 1234567. But '1.23E+06' is returned unchanged, because it has lost digits.
     private static string WithoutNumberFormat(string id)
     {
-        // Only a text of at least four characters that begins with 1 to 9 can be such a number.
         bool mayBeLargeNumber = id is [>= '1' and <= '9', _, _, _, ..];
         if (!mayBeLargeNumber || FormattedNumber().Match(id) is not { Success: true, Groups: var parts }) return id;
 

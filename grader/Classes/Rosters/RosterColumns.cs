@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <para>Rosters have no fixed layout. Some are instructors' own spreadsheets. Others are <i>grade files</i>: tables that a learning
 /// platform such as Canvas or Moodle exports, with a column of scores for each of the platform's <i>assignments</i>. A field gets the
 /// columns that the instructor has named with <c>--roster-column FIELD=HEADING</c>, or else those with a known heading. In a grade file,
-/// the platform's fixed positions are the last resort. A column is a zero-based index, and a field may have several columns.</para>
+/// the platform's fixed positions are the last resort. A field may have several columns.</para>
 /// <para>One roster may serve all labs, but only one lab is graded at a time, or only some of its parts (A, B, ...). A column for other
 /// work, such as 'Extension (paxos)' while 'raft' is graded, is used only if the instructor names it. A column that nothing accounts for
 /// might still affect a score, so it is listed as <see cref="Unknown"/>, and the instructor can be asked about it.</para>

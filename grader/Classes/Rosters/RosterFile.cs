@@ -37,7 +37,6 @@ internal static class RosterFile
         var students = linesByStudent.ConvertAll(lines => Combine(path, lines));
         CheckNumbersAreUnique(path, students);
 
-        // The other sheets of a workbook are recorded, unless the instructor has chosen a sheet or has said to ignore them.
         string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !IsIgnored(name, options))];
         // Canvas's 'Test Student' stays on the roster, but is not counted.
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
@@ -81,7 +80,7 @@ internal static class RosterFile
             + $"such as '{first.DamagedId}'; export the file again, and don't save it in a spreadsheet unless the column is formatted as text");
     }
 
-    // Parses the rows, and groups them by login. reader.Read throws if a cell is invalid.
+    // Parses the rows, and groups them by login.
     private static List<StudentLine[]> ReadLinesByStudent(RosterColumns columns, RosterRow[] rows)
     {
         var reader = new StudentReader(columns, rows);

@@ -5,7 +5,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>If both are given, the roster says who is enrolled, and the grade file's ids and rows are merged into it. A grade file alone
 /// serves as the roster. The instructor passes only one set of options, so this class also decides which options apply to which file.
 /// <c>options.Columns</c> has the headings that the instructor has named with <c>--roster-column FIELD=HEADING</c>. <c>TakesScores</c>
-/// marks the file into a copy of which the lab's scores will be entered.</remarks>
+/// marks the grade file, a copy of which gets the lab's scores.</remarks>
 internal static class RosterFiles
 {
     // With two files, a --roster-column option for one of these fields may name a column of either file. For any other field, it applies

@@ -32,7 +32,7 @@ internal sealed class RosterMerger
     {
         var added = UnpairedRowsAsStudents();
         var duplicatesByLogin = added.ToLookup(row => row.PossibleDuplicate?.Login);
-        // LeftOut tells the instructor why a row added no student. IsRoutine suppresses the warning, and Place is the row's file and line.
+        // LeftOut tells the instructor why a row added no student. IsRoutine means that no warning is needed.
         var paired = _pairedRowsByLogin.Select(pair => new LeftOut(pair.Value.Place, $"it adds ids to {pair.Key}") { IsRoutine = true });
         // Canvas's 'Test Student' (IsTest) is expected to be missing from the roster.
         var note =

@@ -47,7 +47,7 @@ internal static class PersonNames
         if (Ascii.IsValid(name)) return [name];
         string lower = name.ToLowerInvariant().Replace("ß", "ss", StringComparison.Ordinal).Replace("æ", "ae", StringComparison.Ordinal);
         string spelledOut = string.Concat(lower.Select(SpellOutUmlaut));
-        // Drop the accented Latin letters, but keep the letters of other scripts.
+        // Drop the accented letters of the main Latin blocks, but keep later characters, such as the letters of other scripts.
         string dropped = string.Concat(name.ToLowerInvariant().Where(letter => char.IsAscii(letter) || letter >= AfterLatin));
         string[] spellings = IsName(dropped) ? [lower, spelledOut, dropped] : [lower, spelledOut];
         return [.. spellings.Select(WithoutAccents).Distinct()];
