@@ -95,7 +95,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     // either end of the heading. The 'h' is certain in 'extension (h)', but is part of an amount in '48 h extension'.
     private static Mention? MentionOf(string before, string word, string after)
     {
-        // TimeUnit.Of knows the names and abbreviations of minutes, hours, days and weeks, and matches only a whole word.
+        // TimeUnit.Of matches only a whole word, such as 'hours' or 'h'.
         if (TimeUnit.Of(word) is not { } unit) return MentionWithin(word);
         if (before.Any(char.IsAsciiDigit)) return new(unit, IsCertain: false) { IsAmount = true };
 

@@ -55,7 +55,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
 
         string[] words =
             [.. _remaining.Split([' ', ',', '(', ')', '\n']).Select(word => word.Trim('.')).Where(word => word.Length > 0)];
-        // Whatever is neither a filler (IsLink) nor a weekday must be the zone. PlainText.Line makes it safe to quote in an error message.
+        // Whatever is neither a filler (IsLink) nor a weekday must be the zone.
         string zoneName = string.Join(' ', words.Where(word => !DateWords.IsLink(word) && DateWords.WeekdaysOf(word) is []));
         var zone = zoneName.Length == 0 ? null : ZoneOf(PlainText.Line(zoneName), clock, hasTime: time is not null);
         CheckWeekdays(words, date);

@@ -13,8 +13,8 @@ internal static partial class Zones
     private const string Advice =
         "write a name such as America/New_York, America/Los_Angeles, Europe/Berlin or Asia/Kolkata, or an offset such as +02:00";
 
-    // Each zone with the abbreviations that stand for it. An abbreviation for daylight saving time must also be listed in Summer. AoE
-    // (Anywhere on Earth) is UTC-12, which the database calls Etc/GMT+12, with the sign reversed.
+    // Each zone with the abbreviations that stand for it. The ambiguous ones below are left out. An abbreviation for daylight saving time
+    // must also be listed in Summer. AoE (Anywhere on Earth) is UTC-12, which the database calls Etc/GMT+12, with the sign reversed.
     private static readonly (string Zone, string[] Names)[] Abbreviations =
     [
         ("America/New_York", ["ET", "EST", "EDT"]), ("America/Chicago", ["CT", "CDT"]), ("America/Denver", ["MT", "MST", "MDT"]),

@@ -55,7 +55,7 @@ internal sealed partial class BrightspaceSheet : GradeSheet
         _ids.Where(id => id.Kind == IdKind.Any).Select(id => (RosterField.Id, (int?)id.Column));
 
     // The columns that Brightspace generates, apart from the assignments. The grader may ask the instructor whether an unknown column has
-    // deadline extensions, but never asks about these. A name such as 'Slip days' is excluded from the list, because the instructor may
+    // deadline extensions, but never asks about these. A column with a name such as 'Slip days' is left out, because the instructor may
     // keep extensions in a grade item that holds text.
     public override IEnumerable<int> OwnColumns =>
         OtherColumns((heading, column) => column == _endOfLineColumn

@@ -174,13 +174,13 @@ internal sealed partial class MoodleSheet : GradeSheet
         return Enumerable.Range(0, count).Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
     }
 
-    // Null means that the score may be entered. The base class protects a cell that says that the student is excused.
+    // Null means that the score may be entered. The base class protects the cell of an excused student.
     public override string? ReasonNotToOverwrite(TableRow row, GradeColumn assignment) =>
         CanBeChangedIndex is { } column && WordsForNo.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
             ? "The grade is locked in Moodle"
             : base.ReasonNotToOverwrite(row, assignment);
 
-    // Runs before any score is entered. An assignment that is not graded in points has no maximum.
+    // An assignment that is not graded in points has no maximum.
     public override void Check(string path, GradeColumn assignment)
     {
         if (Maximum.Length == 0)
