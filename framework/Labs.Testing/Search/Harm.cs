@@ -6,7 +6,7 @@ namespace Labs.Testing;
 //    Students save steps as text, so after a release, neither the step's text nor its effect may change (SavedPlanTests).
 // 3. In RandomFaults, add the member to Kinds, and call the step where that class injects similar faults.
 // 4. Add a case to PlanSearchTests.
-// 5. To offer the fault to the labs whose scenarios are generated, follow the steps at the top of Declarations/Ladder.cs.
+// 5. To offer the fault to the labs whose scenarios are generated, follow the steps at the top of ScenarioLadder.cs.
 /// <summary>The kinds of fault that a search (a scenario with random steps) can inject.</summary>
 /// <remarks>A lab lists the kinds that each node may suffer with <c>SearchFaults.Allow</c>. A fault of a message counts as a fault of the
 /// node that made the call, even if it hits the reply.</remarks>
