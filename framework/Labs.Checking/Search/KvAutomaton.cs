@@ -1,16 +1,29 @@
 namespace Labs.Checking.Search;
 
-/// <summary>Models a key with get, put and append for the linearizability search.</summary>
+/// <summary>Turns one key's gets, puts and appends into a state machine over integers, so that the linearizability search can try many
+/// orders of them without building any strings.</summary>
 /// <remarks>
 /// <para>Concurrent appends can build exponentially many texts, but a text matters only if it is a prefix of a value that some get
-/// returned. Each such prefix is a state. All other texts share one state, because no get can match them, whatever is appended to
-/// them.</para>
-/// <para>Texts are never concatenated. The values that gets returned are sorted, so those with a common prefix are adjacent, and a prefix
-/// is stored as a range of values and a length. For example, if gets returned "ab", "ac" and "b", then "a" is the first two values with the
-/// length 1. An append narrows the range by binary search.</para>
-/// <para>The search handles equal operations as one <i>class</i>, whose <see cref="StepClass"/> gives their effect. A get is legal in only
-/// one state, a put always leads to the same state, and only appends need <see cref="Compute"/>.</para>
-/// <para>This class must allow the same steps as <see cref="KvModel.Apply"/>, which replays operations to explain a violation.</para>
+/// returned. Each such prefix is a state. All other texts share one state, because no get can match them, whatever is appended. The
+/// returned values are sorted, so a prefix is stored as a range of values and a length, and an append narrows the range by binary
+/// search.</para>
+/// <para>Equal operations, such as all gets that returned "ab", share a number, their <i>class</i>. A get also has a <i>demand</i>: the key
+/// must still be able to reach the value that the get returned. If gets returned "ab", "acd" and "b", the numbers are:</para>
+/// <code>
+/// text     state   range, length   value index, and class of its gets   demand (shortest first)
+/// other    0       empty
+/// "ab"     1       0..1, 2         0                                    1
+/// "acd"    2       1..2, 3         1                                    2
+/// "b"      3       2..3, 1         2                                    0
+/// ""       4       0..3, 0
+/// "a"      5       0..2, 1         (added when a put or an append first leads to it)
+/// </code>
+/// <para>Demands let the search backtrack early. Suppose that the get of "ab" is not in the order yet. The search goes on if a remaining
+/// put can start that value (<see cref="Produces"/>: a put of "", "a" or "ab"), or if appends can extend the current text to it
+/// (<see cref="CanLeadTo"/>). So both methods may err only towards "possible", which costs time. A wrong "impossible" silently rejects a
+/// correct history.</para>
+/// <para>This class must allow the same steps as <see cref="KvModel.Apply"/>, which replays operations to explain a violation. After a
+/// change, run <c>RandomHistoryTests</c> with its Thorough tests, which compare the verdicts with those of a brute-force checker.</para>
 /// </remarks>
 internal sealed class KvAutomaton : Automaton
 {
@@ -18,7 +31,7 @@ internal sealed class KvAutomaton : Automaton
     // states: the prefixes that are not whole values, which are numbered as they are reached.
     private const int OtherText = 0;
 
-    // The look-ahead (see the constructor) is turned off if the puts together produce more demands than this. It only saves time.
+    // If the puts together produce more demands than this, the search runs without demands. A heuristic, which affects only speed.
     private const int ProducedDemandsMax = 1_000_000;
 
     // FindUnobservedAppends, which also only saves time, gives up if it would have to scan more characters than this.
@@ -30,28 +43,30 @@ internal sealed class KvAutomaton : Automaton
     private readonly List<Prefix> _states;
     private readonly Dictionary<Prefix, int> _partialStates = [];
 
-    // The distinct appended texts. The Detail of an append's StepClass is an index into this list and into _isUnobservedAppend.
+    // The distinct appended texts. An append's number is its index in this list and in _isUnobservedAppend. The base class stores that
+    // number as the class's Detail, and passes it back to Compute.
     private readonly List<string> _appends = [];
     private readonly Dictionary<string, int> _appendNumbers = [];
     private readonly bool[] _isUnobservedAppend;
 
-    // Demands let LookAhead prune dead ends. A get "demands" the value that it returned, and a put "produces" the demands that can be met
-    // after it without another put. There is one demand for each value. Values are sorted by content but demands by length, so these arrays
-    // map between the two.
+    // Each value has one demand. Values are sorted by content but demands by length, so these arrays map between the two.
     private readonly int[] _valueOfDemand;
     private readonly int[] _demandOfValue;
 
     public KvAutomaton(IReadOnlyList<Operation> operations)
     {
+        // Keep these three stages in order, because each reads the fields that the earlier stages have filled.
+        // 1. The states. After needs both _values and _states.
         ClassOf = new int[operations.Count];
         _values = NumberValuesOfGets(operations, ClassOf);
         // The default Prefix represents OtherText: its range is empty, so it leads to no value.
         _states = [default, .. PrefixesOfWholeValues(_values)];
+        // A key starts as the empty text. Appending nothing looks up its state, which is a whole value if a get returned "".
         Initial = After(EmptyPrefix, "");
         UnobservedState = OtherText;
 
-        // RegisterClass numbers distinct classes from 0. Register those of the gets first, so that a get's class id equals the index of its
-        // value. NumberValuesOfGets has already stored that index in ClassOf, and Demand relies on it too.
+        // 2. The classes. RegisterClass numbers them from 0, so registering the gets first makes a get's class equal to the index of its
+        //    value. NumberValuesOfGets and Demand rely on that. StepClass.Read makes a get legal in only the given state.
         for (int value = 0; value < _values.Length; value++) RegisterClass(StepClass.Read(StateOfValue(value)));
         for (int i = 0; i < operations.Count; i++)
         {
@@ -59,14 +74,15 @@ internal sealed class KvAutomaton : Automaton
         }
 
         _isUnobservedAppend = FindUnobservedAppends();
-        // The look-ahead checks the lowest demands first. Those should be the shortest values, because appends reach them before longer
-        // ones.
+
+        // 3. The demands. Sort the value indexes with the lengths as keys: the search checks only the lowest-numbered open demands, and
+        //    appends reach short values first.
         _valueOfDemand = [.. Enumerable.Range(0, _values.Length)];
-        Array.Sort(Array.ConvertAll(_values, value => value.Length), _valueOfDemand);
+        Array.Sort(Array.ConvertAll(_values, text => text.Length), _valueOfDemand);
         _demandOfValue = new int[_values.Length];
         for (int demand = 0; demand < _valueOfDemand.Length; demand++) _demandOfValue[_valueOfDemand[demand]] = demand;
-        // Every put (StepRule.Always) that the search tries updates a counter for each demand that it produces. If there are too many such
-        // counters, declare no demands, which turns the look-ahead off.
+        // Every put (StepRule.Always) that the search tries updates a counter for each demand that it produces. If that would be too slow,
+        // declare no demands. DemandsAfter needs the complete _appends and _demandOfValue.
         long produced = Classes.Where(step => step.Rule == StepRule.Always).Sum(step => (long)DemandsAfter(step.Next).Count);
         DemandCount = produced <= ProducedDemandsMax ? _valueOfDemand.Length : 0;
     }
@@ -75,7 +91,9 @@ internal sealed class KvAutomaton : Automaton
 
     private Prefix EmptyPrefix => new(0, _values.Length, 0);
 
-    /// <summary>Whether a write is known to always lead to <see cref="OtherText"/>, so that the search need not try every order.</summary>
+    /// <summary>Whether a write is known to lead from every state to <see cref="OtherText"/>, so that no get shows its effect.</summary>
+    /// <remarks>Such writes end in the same state in any order, so the search tries only one order. Returning false is always
+    /// safe.</remarks>
     public override bool IsUnobservedWrite(int classId) =>
         Classes[classId].Rule == StepRule.Computed ? _isUnobservedAppend[Classes[classId].Detail] : base.IsUnobservedWrite(classId);
 
@@ -118,7 +136,7 @@ internal sealed class KvAutomaton : Automaton
     // so that each is a prefix of the next, and sorting by length is enough. Sort by content only if that result is out of order.
     private static void Sort(string[] values, int[] gets)
     {
-        int[] lengths = Array.ConvertAll(values, value => value.Length);
+        int[] lengths = Array.ConvertAll(values, text => text.Length);
         // Array.Sort is not stable, but it is deterministic: given equal key arrays, both calls apply the same permutation.
         Array.Sort((int[])lengths.Clone(), gets);
         Array.Sort(lengths, values);
@@ -139,6 +157,7 @@ internal sealed class KvAutomaton : Automaton
         var open = new Stack<int>();
         for (int i = 0; i <= sorted.Length; i++)
         {
+            // The range of sorted[first] ends at the first value that doesn't start with it. Pop returns that same index, first.
             while (open.TryPeek(out int first) && (i == sorted.Length || !sorted[i].StartsWith(sorted[first], StringComparison.Ordinal)))
                 prefixes[first] = new Prefix(open.Pop(), i, sorted[first].Length);
             open.Push(i);
@@ -149,6 +168,7 @@ internal sealed class KvAutomaton : Automaton
 
     private StepClass ClassOfWrite(Operation operation)
     {
+        // A put leads to a fixed state (StepRule.Always). An append's next state depends on the current state (StepRule.Computed).
         if (operation.Kind == OperationKind.Put) return StepClass.Set(After(EmptyPrefix, operation.Value!));
         if (!_appendNumbers.TryGetValue(operation.Value!, out int number))
         {
@@ -177,6 +197,7 @@ internal sealed class KvAutomaton : Automaton
     private ArraySegment<int> DemandsAfter(int state)
     {
         var (first, end, length) = _states[state];
+        // _demandOfValue is indexed by value, so the slice for a range of values holds exactly their demands.
         if (HasAppends) return new ArraySegment<int>(_demandOfValue, first, end - first);
         return new ArraySegment<int>(_demandOfValue, first, first < end && _values[first].Length == length ? 1 : 0);
     }
@@ -185,18 +206,17 @@ internal sealed class KvAutomaton : Automaton
     private int After(Prefix prefix, string text)
     {
         int length = prefix.Length + text.Length;
-        int first = FindBound(prefix, text, skipsMatches: false);
+        int first = FindBound(prefix, text, isUpperBound: false);
         if (first == prefix.End || string.CompareOrdinal(_values[first], prefix.Length, text, 0, text.Length) != 0) return OtherText;
         // A value that equals the new text sorts before all longer values that start with it, so only the first match needs a look.
         if (_values[first].Length == length) return StateOfValue(first);
-        return InternPartialState(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
+        return InternPartialState(new Prefix(first, FindBound(prefix with { First = first }, text, isUpperBound: true), length));
     }
 
-    /// <summary>Finds, in the prefix's range, the lower bound of the values that continue with the text, or the upper bound if
-    /// <paramref name="skipsMatches"/> is true.</summary>
-    /// <returns>An index into the values. If no value continues with the text, it is the index at which such a value would be
-    /// inserted.</returns>
-    private int FindBound(Prefix prefix, string text, bool skipsMatches)
+    /// <summary>Returns the index of the first value in the prefix's range that continues with the text or, for the upper bound, the index
+    /// after the last such value.</summary>
+    /// <remarks>If no value continues with the text, both bounds are the index at which such a value would be inserted.</remarks>
+    private int FindBound(Prefix prefix, string text, bool isUpperBound)
     {
         int low = prefix.First;
         int high = prefix.End;
@@ -204,7 +224,7 @@ internal sealed class KvAutomaton : Automaton
         {
             int middle = (low + high) / 2;
             int order = string.CompareOrdinal(_values[middle], prefix.Length, text, 0, text.Length);
-            if (order > 0 || (order == 0 && !skipsMatches)) high = middle;
+            if (order > 0 || (order == 0 && !isUpperBound)) high = middle;
             else low = middle + 1;
         }
 

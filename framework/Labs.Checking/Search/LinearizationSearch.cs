@@ -3,22 +3,22 @@ namespace Labs.Checking.Search;
 /// <summary>Decides whether one key's history is linearizable, by searching for a sequential order of its operations that the model allows,
 /// and in which each operation comes after those that returned before it was called.</summary>
 /// <remarks>
-/// <para>This is the depth-first search of J. Wing and C. Gong, 'Testing and verifying concurrent objects', 1993. It builds the order one
-/// operation at a time; an operation in the order is <i>done</i>. Of the remaining operations, the first to return is <i>due</i>, and only
-/// operations that were called by the time it returned can be done next. For example, put(1) runs from time 0 to 9, and a get that returns
-/// 1 runs from 2 to 4. The get is due. It doesn't fit the initial state, but the put was called in time, so the search does the put, and
-/// then the get.</para>
-/// <para>As in G. Lowe, 'Testing for linearizability', 2017, no <i>configuration</i> is entered twice. A configuration is the model's state
-/// and the set of done operations. That set is stored as the <i>frontier</i>, which counts the operations that returned before the due one,
-/// and a bit for each other operation that is done.</para>
-/// <para>Pruning rules keep the search small, and must never change the verdict. Trying the steps in a different sequence can change the
-/// evidence that is reported for a violation, and the number of configurations that count against the limit.</para>
-/// <para>Three kinds of operations get special treatment:</para>
-/// <list type="bullet">
-/// <item>An <i>optional</i> operation has an unknown outcome. The search may do it, or <i>drop</i> it as if it had no effect.</item>
-/// <item>A <i>blind</i> write, such as a put, leads to the same state from every state.</item>
-/// <item>An <i>unobserved</i> write has an effect that no read in the whole history shows.</item>
+/// <para>The search builds the order depth-first, one operation at a time. An operation in the order is <i>done</i>. Of the remaining
+/// operations, the first to return is <i>due</i>, and only operations that were called by the time it returned can be next. A
+/// <i>configuration</i> is the set of done operations and the model's state after them. No configuration is entered twice.</para>
+/// <para>For example, put(1) runs from time 0 to 9, put(2) from 1 to 8, a get of 1 from 3 to 4, and a get of 2 from 10 to 11:</para>
+/// <list type="number">
+/// <item>The get of 1 is due, but doesn't fit the initial state. Both puts were called in time, so the search may try either.</item>
+/// <item>After put(1), that get fits, and is done at once. Reads never cause a branch (<see cref="DoAllThatKeepState"/>).</item>
+/// <item>Now put(2) is due. After it, the get of 2 completes the order. Had no step been legal, the search would have backtracked.</item>
 /// </list>
+/// <para>An operation with an unknown outcome is <i>optional</i>: the search may do it, or drop it as if it had no effect.</para>
+/// <para><see cref="Descend"/> is the loop, and <see cref="TryNextStep"/> lists the branches. Most other code prunes. It may skip a legal
+/// order only if the search still tries another legal order. <c>RandomHistoryTests</c>, with its Thorough tests, checks that against a
+/// brute-force checker. Reordering the branches keeps the verdict, but can change the reported evidence, and whether a limit is
+/// reached.</para>
+/// <para>Sources: J. Wing and C. Gong, 'Testing and verifying concurrent objects', 1993; G. Lowe, 'Testing for linearizability',
+/// 2017.</para>
 /// </remarks>
 internal sealed class LinearizationSearch : IDisposable
 {
@@ -28,31 +28,35 @@ internal sealed class LinearizationSearch : IDisposable
     // what each class does to the state, and _input.Class maps an operation to its index here.
     private readonly StepClass[] _classes;
 
-    // The one state to which all unobserved writes lead; -1 if the model has none.
+    // A write is "unobserved" if no read in the whole history shows its effect, like a put of a value that no get returned. All such writes
+    // lead to this one state; -1 if the model has none. The model guarantees that whatever is legal in this state is legal in all states.
+    // So the order among these writes doesn't matter, and the search does them in bulk.
     private readonly int _unobservedState;
 
     private readonly ConfigurationSet _seen;
 
-    // Mutable structs, so these fields must be neither readonly nor copied. _current.At holds the model's state and the frontier.
+    // Mutable structs, so these fields must be neither readonly nor copied. _current.At holds the scalars of the configuration, such as the
+    // model's state and the number of done operations (Done).
     private Configuration _current;
     private SearchPath _path;
 
-    /// <summary>Prepares a search that can enter at most <paramref name="statesMax"/> configurations.</summary>
-    public LinearizationSearch(SearchInput input, SearchLimit limit, long statesMax)
+    /// <summary>Prepares a search that enters at most <paramref name="configurationsMax"/> configurations.</summary>
+    /// <remarks><paramref name="limit"/> adds the memory budget and the cancellation, which the searches of all keys share.</remarks>
+    public LinearizationSearch(SearchInput input, SearchLimit limit, long configurationsMax)
     {
         _input = input;
         _classes = [.. input.Automaton.Classes];
         _unobservedState = input.Automaton.UnobservedState;
         _current = new Configuration(input, _classes);
+        // A key of this set has a bit mask of done operations, and one more word for the scalars (see Configuration.Key).
         _seen = new ConfigurationSet(input.MaskWordCount + 1, limit);
-        _path = new SearchPath(_seen, input.MaskWordCount, limit, statesMax);
+        _path = new SearchPath(_seen, input.MaskWordCount, limit, configurationsMax);
     }
 
     /// <summary>The number of visited configurations.</summary>
     public int VisitedCount => _seen.Count;
 
-    /// <summary>After the search, the furthest frontier that it reached: the number of operations, in the order of their returns, that a
-    /// legal order covers without a gap.</summary>
+    /// <summary>After the search, the greatest n for which a legal order covers the first n operations to return.</summary>
     public int FurthestFrontier => _current.Longest.Frontier;
 
     /// <summary>After the search, the legal order that got furthest. If the search succeeded, this order has every operation that must have
@@ -65,8 +69,9 @@ internal sealed class LinearizationSearch : IDisposable
     {
         _current.At.State = _input.Automaton.Initial;
         DoAllThatKeepState();
-        // The order is complete once every operation that returned is done or dropped. MayMeetDemands is false only in a dead end: a state
-        // from which some remaining operation can never fit, such as a get of "a" after the last put of "a" was overwritten.
+        // The order is complete once every operation that returned is done or dropped. An operation that never returned is never due.
+        // MayMeetDemands is false only in a dead end: a state from which some remaining operation can never fit, such as a get of "a" after
+        // the last put of "a" was overwritten.
         bool isFound = _current.IsComplete || (_current.LookAhead.MayMeetDemands(_current.At.State) && Descend());
         // Backtracking records the longest order so far, but the final order has not been recorded yet.
         _current.Longest.KeepIfLonger(_current.At.Frontier, _current.At.Done);
@@ -103,7 +108,9 @@ internal sealed class LinearizationSearch : IDisposable
     private bool TryNextStep()
     {
         ref var frame = ref _path.Last;
-        // TryEnter starts a frame in this phase, with its cursor at the first remaining write. Reads need no phase: see DoAllThatKeepState.
+        // Each remaining operation is in exactly one list, the first that applies: optional operations, reads, unobserved writes, other
+        // writes. An operation that both reads and changes the state, such as a successful compare-and-set, counts as a write.
+        // A new frame starts in this phase, with its cursor at the first of those other writes.
         if (frame.Phase == SearchPhase.Writes)
         {
             if (TryRestOfList(ref frame.Cursor, _current.WritesHead)) return true;
@@ -128,9 +135,8 @@ internal sealed class LinearizationSearch : IDisposable
         return TryDropDue();
     }
 
-    // _current keeps the remaining operations in circular lists, one for each kind, sorted by call time. A list begins and ends at a
-    // sentinel, its head. This tries a list's operations from the cursor on, until one can be done, or the rest were called too late to be
-    // next.
+    // Tries a list's operations from the cursor on, until one can be done, or the rest were called too late to be next. The list is sorted
+    // by call time, and is circular: it ends at its head, a sentinel.
     private bool TryRestOfList(ref int cursor, int head)
     {
         long dueReturn = _input.ReturnTime[_current.Due];
@@ -148,35 +154,38 @@ internal sealed class LinearizationSearch : IDisposable
     {
         if (WaitsForEquivalent(operation)) return false;
         int classId = _input.Class[operation];
+        // A blind write, such as a put, is legal in every state, and erases the effect of whatever came before it.
         bool isBlind = _classes[classId].Rule == StepRule.Always;
 
-        // Don't overwrite an optional write before a read has seen it. If that order is legal, so is the order without the optional write.
+        // The flag says that the last change of state came from an optional operation of any kind, and that no read has followed. Erasing
+        // that change is the same as dropping the operation, which another branch tries. The flag is part of the key in _seen.
         if (isBlind && _current.At.HasUnreadOptionalWrite) return false;
         int next = StateAfter(operation);
         if (next == Automaton.Illegal) return false;
         bool isOptional = _input.IsOptional[operation];
-        if (isOptional && HelpsNoRead(classId, next)) return false;
-        // A cheap early test, which can save undoing the step. TryMoveTo tests again, when this operation no longer counts as remaining.
+        if (isOptional && IsAsGoodAsDropped(classId, next)) return false;
+        // An early form of the test of MayMeetDemands in TryMoveTo, which saves undoing the step. It misses some dead ends, because the
+        // look-ahead still counts this operation as available until MarkDone.
         if (_current.LookAhead.IsDeadEnd(next, classId)) return false;
 
-        // Unobserved writes are harmless just before a blind write overwrites them, so do them here. If the blind write never returned, the
-        // order doesn't need it, and so may be complete after the unobserved writes alone.
+        // Unobserved writes are harmless just before a blind write overwrites them, so do them here. They may complete the order, if the
+        // blind write never returned and they were the last operations that did.
         if (isBlind) DoUnobservedWrites();
         if (_current.IsComplete) return true;
         _current.MarkDone(operation);
         return TryMoveTo(next, hasUnreadOptionalWrite: isOptional);
     }
 
-    // EarlierEquivalent is an equal operation that was called no later and returned no later, or -1. If a legal order has that operation
-    // second, the two can be swapped. So it is enough to try the orders that have it first.
+    // Of two equal operations A and B, where A was called no later and returned no later, try only A before B. A legal order with B before
+    // A stays legal if the two are swapped. EarlierEquivalent[B] is A, or -1 if there is no such operation.
     private bool WaitsForEquivalent(int operation) =>
         _input.EarlierEquivalent[operation] is >= 0 and int earlier && !_current.IsDone(earlier);
 
     // An optional operation that leaves the state unchanged, or that is an unobserved write, may as well be left out.
-    private bool HelpsNoRead(int classId, int next) => next == _current.At.State || _input.Automaton.IsUnobservedWrite(classId);
+    private bool IsAsGoodAsDropped(int classId, int next) => next == _current.At.State || _input.Automaton.IsUnobservedWrite(classId);
 
-    // Does all unobserved writes that can be next, as a single step. This covers the orders in which no blind write follows them, and which
-    // TryDo therefore doesn't build.
+    // Does all unobserved writes that can be next, as a single step. TryDo does them only just before a blind write, so this branch is
+    // needed for the orders in which something else follows them, or nothing.
     private bool TryUnobservedWrites()
     {
         int first = _current.Next(_current.UnobservedHead);
@@ -255,6 +264,8 @@ internal sealed class LinearizationSearch : IDisposable
         ref readonly var step = ref _classes[classId];
         return step.Rule switch
         {
+            // Always is a blind write. If is legal only in the state Needs, like a get. Unless is legal in all other states, like a refused
+            // compare-and-set. The remaining rule asks the model, as an append must.
             StepRule.Always => step.Next,
             StepRule.If => _current.At.State == step.Needs ? step.Next : Automaton.Illegal,
             StepRule.Unless => _current.At.State != step.Needs ? _current.At.State : Automaton.Illegal,

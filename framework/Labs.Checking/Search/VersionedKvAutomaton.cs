@@ -1,14 +1,26 @@
 namespace Labs.Checking.Search;
 
-/// <summary>Models a versioned key, with get and conditional put, for the linearizability search.</summary>
+/// <summary>Turns one key's gets and conditional puts into a state machine over integers, so that the linearizability search can try many
+/// orders of them quickly.</summary>
 /// <remarks>
 /// <para>A put succeeds only if it names the key's current version, and then increments the version. A state is a version together with a
 /// value that a get returned for that version. No operation can tell the other values of a version apart, so they share one state.</para>
-/// <para>To let the search see dead ends early (<see cref="LookAhead"/>), operations declare <i>demands</i>. A get that returned "a" with
-/// version 3 demands exactly that state. A put that names version 3 and was not refused demands any state with that version. Versions only
-/// grow, so a state with version 4 can meet neither demand.</para>
-/// <para>This class must allow the same steps as <see cref="VersionedKvModel.Apply"/>, which replays operations to explain a
-/// violation.</para>
+/// <para>The constructor describes each operation to the search in two ways. Its <see cref="StepClass"/> says in which states it is legal,
+/// and where it leads; operations with equal descriptions share a <i>class</i> number. Its <i>demand</i> is a state or version that the key
+/// must still be able to reach. For example:</para>
+/// <code>
+/// operation                  StepClass           legal in        leads to     demand
+/// get: "a", version 3        Read (rule If)      (3, "a")        same state   the state (3, "a")
+/// get: no such key           Read (rule If)      Missing         same state   none
+/// put("b", 3): ok, unknown   Compute             version 3       (4, "b")     any state of version 3
+/// put("b", 3): refused       Compute, IsRead     other versions  same state   none
+/// </code>
+/// <para>Versions only grow. So if the search reaches version 4 while either demand is still open, it backtracks at once. Leaving out a
+/// demand only costs time, but a demand that is too strict rejects a correct history. A put with an unknown outcome may never have
+/// happened, so its demand must not count. <see cref="LookAhead"/> sees to that: it ignores the demands of such operations.</para>
+/// <para>This class must allow the same steps as <see cref="VersionedKvModel.Apply"/>, which replays operations to explain a violation.
+/// After a change, run <c>RandomHistoryTests</c> with its Thorough tests, which compare the verdicts with those of a brute-force
+/// checker.</para>
 /// </remarks>
 internal sealed class VersionedKvAutomaton : Automaton
 {
@@ -38,16 +50,21 @@ internal sealed class VersionedKvAutomaton : Automaton
         }
 
         Initial = Missing;
-        // The search handles operations with equal StepClasses as one class.
+        // RegisterClass returns a StepClass's index in Classes, and adds the StepClass if it is new.
         ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
         var demands = Classes.Select(FindDemand).ToArray();
-        // The look-ahead checks only the lowest-numbered open demands. Sort by version, because the key outgrows the lowest version first.
+        // Number the demands by version. To save time, the search checks only the two lowest-numbered open demands, and a growing version
+        // passes the lowest demanded version first.
+        // The pattern drops the nulls. Its test of the version is only defensive, since VersionedKvModel calls a negative version
+        // malformed. IndexOfDemand must use the same pattern, so that its binary search always finds the demand.
         _demands = [.. demands.Where(demand => demand is { Version: >= 0 }).Select(demand => demand!.Value).Distinct().Order()];
         _demandOf = [.. demands.Select(IndexOfDemand)];
         DemandCount = _demands.Count;
     }
 
-    /// <summary>Whether a demand may still be met from a state. A wrong false would prune a legal order.</summary>
+    /// <summary>Whether a demand may still be met from a state: the demanded version lies ahead, or the state itself meets the
+    /// demand.</summary>
+    /// <remarks>This assumes that puts can reach any later state, so there is no need to list the puts that do (<c>Produces</c>).</remarks>
     public override bool CanLeadTo(int state, int demand)
     {
         var (version, wanted) = _demands[demand];
@@ -74,10 +91,11 @@ internal sealed class VersionedKvAutomaton : Automaton
     private static bool IsGetOfValue(Operation operation) =>
         operation is { Kind: OperationKind.Get, Result: not OperationResult.NoKey };
 
-    // Returns null for a refused put and for a get of a missing key, which declare no demand.
+    // Returns the last column of the table at the top, or null for "none". A refused put needs no particular version, so it has nothing to
+    // demand. A get of a missing key could demand Missing; without that demand, the search merely notices the dead end later.
     private (long Version, int State)? FindDemand(StepClass step)
     {
-        // StepClass.Read, which ToStepClass uses for a get, has the rule If: the step is legal only in the state Needs.
+        // Only gets have the rule If, and Needs is the one state in which the get is legal.
         bool isGet = step.Rule == StepRule.If;
         if (isGet) return step.Needs == Missing ? null : (_versionOfState[step.Needs], step.Needs);
         bool isRefusedPut = step.IsRead;

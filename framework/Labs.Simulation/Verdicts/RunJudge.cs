@@ -1,20 +1,31 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides how a run ends. Everything that can stop a run reports to this class, and the kernel runs events until
-/// <see cref="End"/> is set.</summary>
+/// <summary>Decides how a simulated run ends, when several things may go wrong in it, one after the other.</summary>
 /// <remarks>
-/// <para>The first end normally wins, because later ones are usually its consequences. But grading tolerates some ends, such as a few
-/// timeouts, and a proven bug must not hide behind one of them. So a tolerated end is replaced if the code then loops endlessly, or if a
-/// <i>final check</i> fails. Final checks run after the last event, and check the clients' history, for example.</para>
-/// <para>Two kinds of failed check are <i>exempt</i>, that is, they don't count against the submission (<see cref="EndRules"/>). One is a
-/// lab's rule that is only <i>advice</i>. The other is a budget, such as that of messages, once the scenario has made the trial
-/// <i>large</i> (a stress test). <see cref="FailUnlessExempt"/> and <see cref="ThrowUnlessExempt"/> let the run continue after an exempt
-/// check, whereas <c>Fail</c> always ends it.</para>
-/// <para>A change must never let a run that has stopped early look like one that has completed.</para>
+/// <para>Everything that can stop a run reports here, and the kernel runs events until <see cref="End"/> is set. The first end normally
+/// wins, because later ones are usually its consequences. But correct code can be unlucky, so grading tolerates a few timeouts and exceeded
+/// budgets. Any other failure that counts <i>proves a bug</i>, and must not hide behind a milder end. For example:</para>
+/// <list type="number">
+/// <item>A client gets a stale value, which nothing notices yet.</item>
+/// <item>The scenario times out. <see cref="FailScenario"/> sets the end, and the kernel stops running events.</item>
+/// <item><see cref="RunFinalChecks"/> checks the clients' history, and finds the stale value. That failure replaces the timeout.</item>
+/// </list>
+/// <code>
+/// end         set when                              proves a bug   can be replaced by
+/// Completed   the scenario returns                  no             a loop in one event; a final check that finds a problem
+/// Failed      a timeout, a budget or mere advice    no             a loop in one event; a final check that proves a bug or throws
+/// OutOfWork   the run's total of work is used up    no             the same
+/// Undecided   cancelled, or a check can't decide    no             the same
+/// Aborted     the suite or Labs throws              no             a final check that proves a bug (not after a SetupException)
+/// Failed      any other failure                     yes            nothing
+/// Looped      the submission loops endlessly        yes            nothing
+/// </code>
+/// <para>Only <see cref="StopAtLoopInTurn"/> and <see cref="RunFinalChecks"/> replace an end. A change must never let a run that has
+/// stopped early look like one that has completed. Check it with <c>RunJudgeTests</c> and <c>EndlessLoopTests</c>.</para>
 /// </remarks>
 internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 {
-    // How many more steps (method calls and loop iterations) the submission may take once a bug is proven, before its thread is stopped.
+    // How many more method calls and loop iterations the submission may make once a bug is proven, before its thread is stopped.
     private const int StepsAfterFailure = 100_000;
 
     private readonly List<Action> _finalChecks = [];
@@ -28,7 +39,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 
     public EndRules Rules { get; private set; } = new(options.AdviceRules, IsLarge: false);
 
-    /// <summary>The run's first violation of a rule that is only advice; null if there is none.</summary>
+    /// <summary>The run's first violation of <i>advice</i>, a lab's rule that costs no points; null if there is none.</summary>
     public Violation? Advice { get; private set; }
 
     /// <summary>The scenario's calls that wait for a busy client, which the trace mentions if the run fails.</summary>
@@ -46,15 +57,17 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         {
             // Invariants read this after every event, so search the list only in the two cases in which a fault can be suppressed:
             // - During shrinking. Only then is there a DeviationFilter, which decides what to leave out.
-            // - After a timeout that was only advice. The suite then adds a dummy suppressed fault, because the scenario's later checks
-            //   may rely on the progress that never came.
+            // - After a timeout that was only advice. The scenario goes on without the progress that it waited for, so its later checks may
+            //   be unfair. To make their failures undecided, the suite registers the missing progress as a suppressed fault.
             bool canSuppress = kernel.DeviationFilter is not null || Advice is not null;
             return canSuppress ? _faults.Find(fault => fault.IsSuppressed) : null;
         }
     }
 
+    /// <summary>Declares the trial a stress test, in which budgets, such as that of messages, no longer count.</summary>
     public void MakeLarge() => Rules = Rules with { IsLarge = true };
 
+    /// <summary>Adds a check that runs after the last event, even if the run has ended early.</summary>
     public void AddFinalCheck(Action check) => _finalChecks.Add(check);
 
     /// <summary>Registers a fault that a scenario may inject and rely on, so that <see cref="SuppressedFault"/> considers it.</summary>
@@ -65,7 +78,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         return fault;
     }
 
-    /// <summary>Whether a failed check counts against the submission.</summary>
+    /// <summary>Whether a failed check counts against the submission. Advice is exempt, and so is a budget in a stress test.</summary>
     public bool CountsAsFailure(FailureException failure) => Rules.CountsAsFailure(failure.Kind, failure.Violation);
 
     /// <summary>Reports a failed check after which the scenario could go on. The run ends only if the check counts.</summary>
@@ -102,7 +115,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             return;
         _end = end;
         // Setting the end doesn't interrupt the running code, which may be in an endless loop. If a bug is already proven, that loop can't
-        // change the verdict. So lower the limits on steps and on effects (such as sends) to stop the loop sooner.
+        // change the verdict. So allow only a few more iterations, sends and saves, to stop the loop sooner.
         if (!Rules.ProvesBug(end))
             return;
         StepBudget.Limit(StepsAfterFailure);
@@ -137,26 +150,29 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             Stop(new RunEnd.Undecided($"the failure may depend on a fault or step that was left out ({leftOut}): {failure.Message}"));
     }
 
-    /// <summary>Ends a run that has reached the limit on its total of events, or on the submission's total of steps.</summary>
+    /// <summary>Ends a run that has done too much work in total, in events or in the submission's calls and loop iterations.</summary>
+    /// <remarks>Call it only while the run has no end. Unlike <c>Fail</c>, it would otherwise still add its failure to the trace.</remarks>
     public void FailAtWorkLimit(string text)
     {
         var failure = RecordFailure(FailureKind.BusyLoop, new Violation(text), details: "");
         Stop(new RunEnd.OutOfWork(failure));
     }
 
-    /// <summary>Ends a run whose thread is stuck in an endless loop or recursion of the submission.</summary>
+    /// <summary>Ends a run in which the submission is stuck within one event, as in <c>while (true) { }</c> or an endless
+    /// recursion.</summary>
     /// <param name="frames">The formatted stack trace of the stuck code.</param>
     public void FailInEndlessLoop(string text, string frames) => StopAtLoopInTurn(text, frames, kernel.LoopLimits.FirstEventOfTurn);
 
-    /// <summary>Ends a run whose thread was stopped because code has done too much, such as sending, in one <i>turn</i>: the execution of a
-    /// single event, from one await to the next.</summary>
+    /// <summary>Ends a run in which the submission has done too much within one event (a <i>turn</i>), as in a loop that sends without ever
+    /// awaiting.</summary>
     public void FailAtLimitOfTurn(TurnOverrun overrun) => StopAtLoopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
 
     /// <summary>Ends a run in which events follow each other endlessly while virtual time stands still, as in a loop around
     /// <c>Task.Yield</c>.</summary>
     public void FailInLoopOfEvents(string text)
     {
-        // The loop is not on the stack between two events, so the Finder supplies its location in place of a stack trace.
+        // This is called between two events, so an existing end stops the loop by itself, and is kept. For the same reason, the loop is not
+        // on the stack, and the Finder supplies its location in place of a stack trace.
         if (_end is null)
             StopAtLoop(text, kernel.LoopLimits.Finder.DescribeAcrossEvents(), kernel.LoopLimits.FirstEventOfStandstill);
     }
@@ -191,7 +207,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 
     private void StopAtLoopInTurn(string text, string frames, int firstEvent)
     {
-        // Keep a proven bug, or an exception of the suite or of Labs. Replace any milder end, such as a budget that the loop has exceeded.
+        // The code was still looping within one event, perhaps after the end was set. Keep a proven bug, or an exception of the suite or of
+        // Labs. Replace any milder end, such as a budget that the loop has exceeded.
         if (_end is RunEnd.Aborted || Rules.ProvesBug(_end))
             return;
         _end = null;
@@ -201,7 +218,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     private void StopAtLoop(string text, string frames, int firstEvent)
     {
         // Runs are compared by the trace's hash, which must not depend on how long the loop ran. So restore the hash from when virtual time
-        // stopped advancing, and drop most of the loop's events. firstEvent is the number of the trace event with which the loop began.
+        // stopped advancing (the standstill), and drop most of the loop's trace entries, which begin at the number firstEvent.
         kernel.Trace.RollBackLoop(firstEvent, kernel.LoopLimits.HashBeforeStandstill);
         var failure = RecordFailure(FailureKind.BusyLoop, new Violation(text), frames);
         Stop(new RunEnd.Looped(failure));
