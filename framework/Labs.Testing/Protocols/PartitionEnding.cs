@@ -3,23 +3,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Ends a protocol's trial with a network partition (a <i>cut</i>) that stays in place, to test the liveness properties that must
-/// hold during a partition.</summary>
+/// <summary>Ends a randomized test with a network partition that stays in place, to check that the servers still do what they must, such as
+/// agree on a leader among those that reach each other.</summary>
 /// <remarks>
-/// <para>A trial's random choices are recorded as a list of <i>steps</i>, its <i>plan</i>, which can be replayed with steps removed or
-/// edited. <see cref="Draw"/> chooses this ending's steps, but they only store what to do. <see cref="RunAsync"/> does it once the plan is
-/// over. So in any plan, the cut hits servers that have recovered from all other faults. The ending has these phases, in which all requests
-/// are optional:</para>
+/// <para>The partition is called the <i>lasting cut</i>. The test saves its random choices as lines of text, its <i>steps</i>, which can be
+/// edited and replayed. This class works in two passes. First, <see cref="Draw"/> chooses steps like these, of which only the first is
+/// required:</para>
+/// <code>
+/// at the end, a lasting cut separates SERVERS from SERVERS
+/// just before the lasting cut, ask server/0 to offer(a new number)
+/// the request before the lasting cut has a head start of 2 ms
+/// during the lasting cut, ask server/1 to offer(a new number)
+/// late in the lasting cut, ask server/2 to offer(a new number)
+/// </code>
+/// <para>These steps only queue their work, so it doesn't matter where they stand among the others. After the last step,
+/// <see cref="ProtocolSearch"/> repairs all faults and lets the servers recover. Then <see cref="RunAsync"/> makes the second pass:</para>
 /// <list type="number">
-/// <item>A server gets a request just before the cut, so that the cut interrupts its work.</item>
-/// <item>The cut begins, servers get requests, and the properties are checked.</item>
-/// <item>Servers get late requests, and the properties are checked again.</item>
+/// <item>It asks server 0, and cuts the links 2 ms later, in the middle of that server's work.</item>
+/// <item>It asks server 1, and checks the properties that the lab has declared with <c>WhileCut</c>.</item>
+/// <item>It asks server 2, and checks them again.</item>
 /// </list>
-/// <para>A replay skips <see cref="Draw"/>, so only steps may change the fields. Saved plans contain the steps' sentences. Any change in
-/// the use of <c>Dice</c> changes the plan of a seed, and then <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
+/// <para>A replay skips <see cref="Draw"/>, so only steps may change the fields. Don't reword a step, because users' saved files contain
+/// its text. <c>StoredGossipTests</c> notices if such a file replays differently, and <c>MembershipTests</c> tests the three phases. If you
+/// change any use of <c>Dice</c>, a seed gives other steps, so raise <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class PartitionEnding : Moves
 {
+    // All odds and counts in this class are heuristics. They mix plain endings, whose failures are easy to read, with harder ones.
     private const int SecondCutPercent = 25;
     private const int EarlyRequestPercent = 50;
     private const int LateRequestsPercent = 70;
@@ -35,7 +45,7 @@ internal sealed class PartitionEnding : Moves
     private readonly PlannedRequests _requestsBefore;
     private readonly PlannedRequests _requestsAtStart;
     private readonly PlannedRequests _lateRequests;
-    private readonly List<Action> _plannedCuts = [];
+    private readonly List<Action> _queuedCuts = [];
     private TimeSpan _headStart;
 
     public PartitionEnding(MoveContext context, ProtocolDeclaration protocol, ProtocolCallGenerator requests)
@@ -43,27 +53,29 @@ internal sealed class PartitionEnding : Moves
     {
         _protocol = protocol;
         var run = context.Search.Run;
-        int earlierStepKinds = run.Forms.Count;
+        // Forms lists the kinds of step that have been defined so far, and each definition below appends to it.
+        int firstOwnStepKind = run.Forms.Count;
         var servers = StepWord.ListOf(StepWord.OneOf(Servers));
-        // Define returns a delegate that records the step in the plan and runs the lambda. Each StepWord formats and parses one {}.
+        // Calling _planCut records this sentence with its two lists of servers, and then runs the lambda. Passive only labels the step as
+        // one that calls no node.
         _planCut = context.Search.Steps.Passive.Define(
             "at the end, a lasting cut separates {} from {}",
             servers,
             servers,
-            (some, others) => _plannedCuts.Add(() => Faults.Separate(some, others, Forever)));
+            (some, others) => _queuedCuts.Add(() => Faults.Separate(some, others, Forever)));
         _setHeadStart = context.Search.Steps.Passive.Define(
             "the request before the lasting cut has a head start of {}", StepWord.Time, time => _headStart = time);
         _requestsBefore = new PlannedRequests(requests, run, "just before the lasting cut, ");
         _requestsAtStart = new PlannedRequests(requests, run, "during the lasting cut, ");
         _lateRequests = new PlannedRequests(requests, run, "late in the lasting cut, ");
-        // A stress test repeats and varies a plan's steps. Exclude the kinds of step that were defined above.
-        run.ExcludeFromRepeats(earlierStepKinds);
+        // A stress test repeats steps many times. Keep it from repeating those that this constructor has defined.
+        run.ExcludeFromRepeats(firstOwnStepKind);
     }
 
-    /// <summary>Whether the plan has asked for this ending.</summary>
-    public bool IsPlanned => _plannedCuts.Count > 0;
+    /// <summary>Whether a step has asked for this ending.</summary>
+    public bool IsPlanned => _queuedCuts.Count > 0;
 
-    /// <summary>Chooses the cut and the requests at random, and adds them to the plan.</summary>
+    /// <summary>Chooses the cut and the requests at random, and calls the steps that queue them.</summary>
     public void Draw()
     {
         // A protocol has no separate clients, so Calls.Clients has a handle for each server, indexed by the server's number.
@@ -71,6 +83,7 @@ internal sealed class PartitionEnding : Moves
         if (survivors.Count < 2)
             return;
         var separated = DrawCut();
+        // Two cuts together can form shapes that one can't, such as three separate groups.
         if (Dice.Chance(SecondCutPercent))
             DrawCut();
         if (Dice.Chance(EarlyRequestPercent))
@@ -82,24 +95,24 @@ internal sealed class PartitionEnding : Moves
             Repeat(Dice.Between(2, 5), () => _lateRequests.Draw(Dice.Pick(survivors)));
     }
 
-    /// <summary>Applies the planned cut, makes the planned requests, and checks the properties. The caller must repair the cut.</summary>
+    /// <summary>Applies the queued cuts and requests, and checks the properties. The caller must repair the links afterwards.</summary>
     public Task RunAsync()
     {
-        // Don't merge the two paths: an extra await would add a simulator event, and so change how saved plans replay.
-        return _requestsBefore.Any || _lateRequests.Any ? RunWithRequestsAsync() : CheckDuringCutAsync(Cut());
+        // Don't merge the two paths: an extra await would add a simulator event, and so change how saved steps replay.
+        return _requestsBefore.Any || _lateRequests.Any ? RunWithRequestsAsync() : RequestAndCheckAsync(ApplyCuts());
     }
 
     private async Task RunWithRequestsAsync()
     {
-        var cut = _requestsBefore.Any ? await CutDuringWorkAsync() : Cut();
-        await CheckDuringCutAsync(cut);
+        var reachability = _requestsBefore.Any ? await CutDuringWorkAsync() : ApplyCuts();
+        await RequestAndCheckAsync(reachability);
         if (!_lateRequests.Any)
             return;
 
-        // The properties' time limits count from the creation of a ProtocolFinalChecks, so the late requests get the full time. SettleAsync
-        // returns as soon as the properties have held for a while.
+        // The properties' time limits start anew here, so the late requests get the full time. Unlike the first check, this one ends as
+        // soon as the properties have held for a while. followsLateRequests affects only the wording of a failure.
         _lateRequests.Make();
-        await new ProtocolFinalChecks(_protocol, cut, followsLateRequests: true).SettleAsync();
+        await new ProtocolFinalChecks(_protocol, reachability, followsLateRequests: true).SettleAsync();
     }
 
     // Making a request can itself let virtual time pass, so the timer for the cut must be started before the request is made.
@@ -114,32 +127,33 @@ internal sealed class PartitionEnding : Moves
         async Task<Reachability> CutLaterAsync()
         {
             await _protocol.Cluster.PassAsync(_headStart);
-            return Cut();
+            return ApplyCuts();
         }
     }
 
     // Cuts the links, and returns a snapshot of which servers can still reach each other.
-    private Reachability Cut()
+    private Reachability ApplyCuts()
     {
         var search = Context.Search;
         search.World.Tell(_requestsBefore.Any ? "the lasting cut begins" : "the servers have settled, and the lasting cut begins");
-        // Faults.Separate is a step too, but the plan is over, so it must not be recorded.
-        search.Run.RunUnrecorded(() => _plannedCuts.ForEach(cut => cut()));
+        // Faults.Separate is itself a step. Recording it here would make a replay cut the links twice.
+        search.Run.RunUnrecorded(() => _queuedCuts.ForEach(apply => apply()));
+        // A lab's check that reads the time of the cut may assume that all earlier work had ended. InterruptsWork excuses its failures.
         return new Reachability(search.World, Servers) { InterruptsWork = _requestsBefore.Any };
     }
 
-    private Task CheckDuringCutAsync(Reachability cut)
+    private Task RequestAndCheckAsync(Reachability reachability)
     {
         _requestsAtStart.Make();
-        // This watches the properties until after their longest time limit, and fails the trial if one is false past its limit.
-        return new ProtocolFinalChecks(_protocol, cut).OutlastLimitsAsync();
+        // Watch until after the longest time limit, even if the properties hold at once: the servers may not have noticed the cut yet.
+        return new ProtocolFinalChecks(_protocol, reachability).OutlastLimitsAsync();
     }
 
     private TimeSpan DrawHeadStart() => Dice.Chance(ShortHeadStartPercent)
         ? Dice.Between(1, ShortHeadStartMicrosecondsMax).Microseconds()
         : DrawTimeBetween(1.Milliseconds(), Timeout);
 
-    // Plans a cut in one of four shapes, and returns the servers on one side.
+    // Queues a cut in one of four shapes, and returns the servers on one side.
     private SimulatedNode[] DrawCut()
     {
         // The target is usually the presumed leader. Unless it has stopped, it is sorted to the front, and so is on the returned side.
@@ -162,20 +176,20 @@ internal sealed class PartitionEnding : Moves
         private readonly ProtocolCallGenerator _requests;
         private readonly PlanRun _run;
         private readonly IReadOnlyDictionary<string, Action<object?[]>> _steps;
-        private readonly List<Action> _planned = [];
+        private readonly List<Action> _queued = [];
 
         public PlannedRequests(ProtocolCallGenerator requests, PlanRun run, string prefix)
         {
             _requests = requests;
             _run = run;
-            _steps = requests.DefineSteps(prefix, _planned.Add);
+            // Define a step "PREFIX ask SERVER to ..." for each kind of request. Running such a step adds the request to the queue.
+            _steps = requests.DefineSteps(prefix, _queued.Add);
         }
 
-        public bool Any => _planned.Count > 0;
+        public bool Any => _queued.Count > 0;
 
         public void Draw(NodeHandle server) => _requests.DrawRequest(server, _steps);
 
-        // The plan is over by now, so anything that the requests do must not be recorded as further steps.
-        public void Make() => _run.RunUnrecorded(() => _planned.ForEach(request => request()));
+        public void Make() => _run.RunUnrecorded(() => _queued.ForEach(request => request()));
     }
 }

@@ -2,17 +2,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Holds everything that a lab's author has declared in a <see cref="Protocol{TServer}"/>, in a form that doesn't depend on the
-/// server's type, and generates the lab's scenarios and rules from it.</summary>
+/// <summary>Turns an author's short description of a lab with servers but no clients, such as broadcast, into that lab's tests and the
+/// rules in its README.</summary>
 /// <remarks>
-/// <para>A <i>protocol</i> is a lab with servers but no clients, such as broadcast. Its author declares <i>requests</i> (calls from the
-/// tests to a server), the faults, and the <i>properties</i> that the servers' events must have. Each generated scenario takes random
-/// steps, and records them as a <i>plan</i> that can be replayed and edited. A <i>rule</i> is a requirement that the lab's README
-/// states.</para>
-/// <para>The author's constructor fills a new instance for each use. One instance is asked to <see cref="Describe"/> the lab. Each trial
-/// then has its own, which also holds that trial's servers, recorded events and unfinished requests.</para>
-/// <para>The base class has the settings, such as <c>GroupSizes</c> and <c>Faults</c>. Its <c>Require</c> rejects a mistaken declaration,
-/// whereas <c>Properties.Require</c> judges the student's servers.</para>
+/// <para>The author derives a class from <see cref="Protocol{TServer}"/>, which stores everything here, with the server's type erased so
+/// that the test generator need not be generic. For example:</para>
+/// <code>
+/// AddServers(Harm.Lose | Harm.Stop, node => ...);                                  // the faults
+/// Offers = Request("offer", NewNumber, (server, n) => server.Offer(n));            // a request: a call from the tests to a server
+/// Always("no-creation", "A server shows 0, or a number that was offered.", ...);   // a property: what the tests check
+/// </code>
+/// <para>This gives scenarios without faults, with lost messages, with stopped servers and with both, all of which make random offers. The
+/// README gets one rule that describes the faults, and one for the property.</para>
+/// <para>The author's constructor runs anew for each use, so an instance has one of two jobs:</para>
+/// <list type="bullet">
+/// <item>When the lab is loaded, one instance runs <see cref="Describe"/>, which needs only the declared settings.</item>
+/// <item>Each trial gets a fresh instance. Only there do <see cref="Recorder"/>, <see cref="MakeRequestAsync"/>,
+/// <see cref="RequestCount"/>, <see cref="Goals"/> and <see cref="HasGracePeriod"/> matter.</item>
+/// </list>
+/// <para>Existing labs list the generated scenarios by name in <c>lab.json</c>, so don't add or rename one. Check a change with
+/// <c>ProtocolTests</c>, and with <c>StoredGossipTests</c>, which runs a lab from an earlier release.</para>
 /// </remarks>
 internal sealed class ProtocolDeclaration : DeclaredSystem
 {
@@ -20,6 +29,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     private readonly List<ProtocolEvent> _unreturnedRequests = [];
 
+    /// <param name="path">The author's source file, which the generated scenarios and rules give as their location.</param>
     public ProtocolDeclaration(Cluster cluster, Trial trial, string path)
         : base(cluster, trial.Servers, path)
     {
@@ -38,10 +48,12 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     public List<ProtocolRequest> Requests { get; } = [];
 
-    // A StepWord generates an input of a request. ProtocolCallGenerator recognizes NewNumber and OtherServer by reference and supplies
-    // their values. A plan contains only the words "a new number", so editing or repeating a step can never produce the same number twice.
+    /// <summary>The input "a number that no earlier request had".</summary>
+    /// <remarks>The 0 is a dummy. <see cref="ProtocolCallGenerator"/> recognizes this object by reference, and supplies the number when it
+    /// makes the request. A saved step says only "a new number", so repeating that step never gives the same number twice.</remarks>
     public StepWord<int> NewNumber { get; } = StepWord.Choice("NUMBER", [0], _ => "a new number");
 
+    /// <summary>The input "any server but the one that gets the request", which is also recognized by reference.</summary>
     public StepWord<int> OtherServer { get; }
 
     /// <summary>Maps a group size to the number of servers that may stop for good; null for the default, a minority.</summary>
@@ -59,12 +71,14 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     /// <summary>The number of requests that the servers have received in this trial.</summary>
     public int RequestCount { get; private set; }
 
-    /// <summary>The liveness properties: the lab's own, and "every request returns" if <see cref="AwaitsRequests"/> is set.</summary>
-    /// <remarks>Only with that setting does <see cref="FaultModelRule"/> return a rule with a time limit.</remarks>
+    /// <summary>The liveness properties that a trial checks at its end: the lab's own, and "every request returns" if
+    /// <see cref="AwaitsRequests"/> is set.</summary>
+    /// <remarks>A failed check must cite a rule of the README. "Every request returns" is a sentence of <see cref="FaultModelRule"/>, which
+    /// is a <see cref="TimeRule"/> exactly if it has that sentence.</remarks>
     public IReadOnlyList<Goal> Goals =>
-        FaultModelRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
+        FaultModelRule() is TimeRule rule ? [new Goal(rule, CheckRequestsHaveReturned), .. Properties.Goals] : Properties.Goals;
 
-    /// <summary>Whether the steps of a stress test have added a grace period to the time limits.</summary>
+    /// <summary>Whether this trial is a stress test, whose extra load has extended all time limits.</summary>
     public bool HasGracePeriod => Cluster.Grace > TimeSpan.Zero;
 
     protected override int ServersMax => 50;
@@ -123,7 +137,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     });
 
     /// <summary>Checks the declaration, and returns its scenarios and rules.</summary>
-    /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
+    /// <exception cref="DeclarationException">A <c>Require</c> has found a mistake of the author.</exception>
     public GeneratedScenarios Describe()
     {
         CheckSettings();
@@ -132,17 +146,20 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         Require(MayStop is null || Faults.HasFlag(Harm.Stop), "MayStop is set, but no server may stop; allow Harm.Stop in AddServers");
         Require(GroupSizes.All(size => StopsMaxFor(size) >= 0 && StopsMaxFor(size) < size),
             "MayStop must return 0 or more, and leave one server");
+        // The scenario with stopped servers, like all but the last scenario, runs only on the first group size.
         Require(
             !Faults.HasFlag(Harm.Stop) || StopsMaxFor(GroupSizes[0]) > 0,
             $"Harm.Stop is allowed, but none of {GroupSizes[0]} servers may stop; set MayStop, or begin GroupSizes with a larger number");
+        // A cut rule, declared with WhileCut, must hold during a lasting network partition.
         Require(
             !Properties.HasCutRules || (Faults.HasFlag(Harm.Cut) && GroupSizes.Max() > 1),
             "WhileCut needs a link that can be cut; allow Harm.Cut in AddServers, and have at least two servers");
-        // The ladder is the list of generated scenarios, from no faults to all. The lambda runs one trial, and must use that trial's own
-        // declaration instead of this one.
+        // The ladder is the list of generated scenarios, from no faults to all. The lambda runs one trial. It gets that trial's fresh
+        // instance of the author's class, and must use the declaration in there instead of this one.
         var ladder = new ScenarioLadder(
-            this, (declared, profile) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, profile).RunAsync());
-        // Each lab's lab.json lists the scenarios by name, so renaming or adding a scenario breaks existing labs.
+            this, (ofTrial, profile) => new ProtocolSearch(((IDeclaredProtocol)ofTrial).Declaration, profile).RunAsync());
+        // The setting "clients" is shared with labs that have clients. Here, 1 only turns off the requests that are aimed at the middle of
+        // other work to provoke races.
         ladder.AddWithoutFaults("The_protocol_works_without_faults", clients: 1);
         if (Requests.Count > 0)
             ladder.AddWithoutFaults("The_protocol_works_with_concurrent_requests");
@@ -165,6 +182,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
             text += $"Each time limit begins after the last fault{(Requests.Count > 0 ? ", and the tests' last request" : "")}. ";
         if (Properties.HasCutRules)
             text += "A cut of any links can also last. The rules about such a cut count their time from its start. ";
+        // The README groups its rules into tables, and this table applies to all parts of the lab.
         const string Table = ProtocolProperties.CommonTable;
         // The rule's id is "faults". Within replaces {} with the limit; Progress makes a rule without a limit.
         var rule = AwaitsRequests
@@ -174,19 +192,21 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     }
 
     // The check of the liveness property "every request returns", for one server.
-    private void RequireReturns(int server)
+    private void CheckRequestsHaveReturned(int server)
     {
         // A request that a crash interrupted stays in the list forever, so count only the requests since the server's latest start.
         var request = _unreturnedRequests.Find(asked => asked.Server == server && asked.Incarnation == Servers.Nodes[server].Incarnation);
+        // Unlike the Require in Describe, this one blames the student: it fails the trial if the condition is still false at the time
+        // limit.
         Properties.Require(request is null, "a request has not returned", request);
     }
 }
 
 /// <summary>A kind of request, with the types of the server and the value erased.</summary>
 /// <param name="Words">The generators of the request's inputs.</param>
-/// <param name="Log">The request's <see cref="EventLog{T}"/>.</param>
+/// <param name="Log">The request's <see cref="EventLog{T}"/>, by which a handwritten scenario names this kind of request.</param>
 /// <param name="IsAllowed">Whether the server with the given number may get the request now.</param>
-/// <param name="Join">Combines the inputs into the single value that is logged and passed to <paramref name="CallAsync"/>.</param>
+/// <param name="Join">Packs the inputs into one value, such as a tuple, for the log and for <paramref name="CallAsync"/>.</param>
 /// <param name="Record">Logs the request, and runs its safety checks.</param>
 /// <param name="CallAsync">Calls the student's server, which is the first argument.</param>
 internal sealed record ProtocolRequest(

@@ -2,27 +2,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// A change must keep these rules:
+// A change must keep these rules. PlanSearchTests tests the mechanisms, and SavedPlanTests replays the plans of earlier releases.
 // - Replaying the recorded steps repeats the run. So steps are synchronous methods that run the event loop themselves. An await would add
 //   an event to the simulation.
 // - Shrinking, which reruns a failed plan with steps left out, can undo any random choice. So choices such as the trial's last checks or
 //   its size are steps too, and a replay doesn't derive them from the seed.
 // - Even a shrunk or edited plan has only faults that the lab allows. So each step enforces the fault model itself.
 
-/// <summary>The base class of a <i>search</i>: a scenario that takes random steps, to find bugs that scripted scenarios miss.</summary>
+/// <summary>The base class of a randomized test, a <i>search</i>, which records its random actions as text so that a failure can be
+/// replayed and simplified.</summary>
 /// <remarks>
+/// <para>Each action is a <i>step</i>, and the steps of a trial form its <i>plan</i>. A step can also interrupt another at a <i>point</i>:
+/// just before a message arrives, or just after a node has done something such as a send or a save. So a fault can be aimed at what has
+/// just happened. The search sees only the types of messages and never their content. In this plan, the second step interrupts the
+/// first:</para>
+/// <code>
+/// 1. wait 1 s
+/// 2. after the 2nd save of raft/1: crash raft/1 for 250 ms
+/// </code>
 /// <para>A lab derives its own search, whose constructor states the allowed <see cref="Faults"/> and defines the lab's <see cref="Steps"/>.
-/// A trial then has two phases, and the cluster's invariants are checked throughout:</para>
-/// <list type="number">
-/// <item><see cref="Draw"/> <i>draws</i> steps: it chooses them at random, and runs each at once. They are recorded as text, such as
-/// <c>wait 1 s</c>, and form the trial's <i>plan</i>. A trial that is given a saved plan replays that plan instead.</item>
-/// <item><see cref="FinishAsync"/> repairs all faults, and demands progress.</item>
+/// <see cref="RunAsync"/> then runs the plan in one of three modes:</para>
+/// <list type="bullet">
+/// <item>Drawing: <see cref="Draw"/> chooses steps at random and runs each at once. <see cref="DrawAt"/> does so at each point.</item>
+/// <item>Replay: the steps come from a saved plan, and neither of those methods runs.</item>
+/// <item>Exhaustive search: a replay in which <see cref="ListAt"/> also reports which steps could be added to the plan.</item>
 /// </list>
-/// <para>A step can be interrupted by other steps (<see cref="DrawAt"/>) at a <i>point</i>: just before a message arrives, or just after a
-/// node's <i>effect</i>, such as a send or a save. So a fault can be aimed at what has just happened, such as a commit. The search sees
-/// only the types of messages and the kinds of effects, and never their content.</para>
-/// <para>Code that draws may look at the world, but only steps may change it. That code doesn't run at all when a plan is replayed or
-/// shrunk, so whatever the checks need must be recorded by steps.</para>
+/// <para>In each mode, the cluster's invariants are checked throughout, and <see cref="FinishAsync"/> then repairs all faults and demands
+/// progress. Code that draws may look at the world, but only steps may change it or record what the checks need.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -36,10 +42,11 @@ public abstract class PlanSearch
 
     private readonly Cluster _cluster;
 
-    // Runs each step, and records it in the plan.
+    // Every step goes through _run, which records it and runs it.
     private readonly PlanRun _run;
 
-    // Turns the simulator's messages and effects into points.
+    // The simulator shows _interceptor each message and each action of a node. It reports these as points to _run, which draws or replays
+    // the steps there.
     private readonly SearchInterceptor _interceptor;
 
     // In some trials, makes all clocks agree and operations begin at the same instant, to expose ids that are derived from a clock.
@@ -56,19 +63,19 @@ public abstract class PlanSearch
     {
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
-        // The DeviationFilter, if the run has one, records what happens and lets shrinking leave some of it out. Make it work on whole
-        // steps, and not on single faults or operations within a step.
+        // Shrinking usually removes single faults and operations, which the DeviationFilter records. Make it record whole steps instead. A
+        // run that doesn't keep its plan has no filter.
         World.Kernel.DeviationFilter?.IsPlanned = true;
         // A probed run reads the servers' state through their optional inspection methods, the probes. Only such a run measures coverage,
         // because the conditions given to Sometimes may need the probes.
-        _run = new PlanRun(World, drawAt: DrawAllAt, checkCoverage: World.Kernel.Checks.IsProbed ? CheckCoverage : null);
+        _run = new PlanRun(World, drawAt: DrawScaleAndLabStepsAt, checkCoverage: World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
         Steps = new StepKinds(_run);
 
-        // The order matters: if a line of a saved plan matches several kinds of step, the kind that was defined first wins. Time, Faults,
-        // Messages and _clockTies define their usual steps here, before the lab does. Other steps, such as those of Scale and Endings, are
-        // defined when the lab asks for them.
+        // Time, Faults, Messages and _clockTies define their usual steps here, before the lab does. If a saved line matches several kinds
+        // of step, the kind that was defined first wins. So keep this order, and give a new step a sentence that fits no existing line. The
+        // steps of Scale and Endings are defined only when the lab asks for them.
         Time = new SearchTime(World, _run, _interceptor, Steps);
         Faults = new SearchFaults(World, _interceptor, Steps, Time);
         Messages = new SearchMessages(World, _run, _interceptor, Steps, Faults, Time);
@@ -110,17 +117,20 @@ public abstract class PlanSearch
     protected virtual int PendingOperations => _operations.Count(operation => !operation.Done.IsCompleted);
 
     /// <summary>Whether the trial replays a plan that begins with a step from <see cref="DefineStart"/>.</summary>
-    /// <remarks>Any input that the lab derives from the seed should then be small.</remarks>
+    /// <remarks>Any input that the lab derives from the seed should then be small, because an exhaustive search reruns the trial for every
+    /// possible fault at every point.</remarks>
     protected bool HasStart => PlanStep.In(World.Kernel.DeviationFilter?.Keys ?? []) is [var first, ..]
         && first.Text.StartsWith(StartStepPrefix, StringComparison.Ordinal);
 
     /// <summary>The operations that <see cref="Operate"/> has begun, as one task.</summary>
     protected Task Operations => Task.WhenAll(_operations.Select(operation => operation.Done));
 
+    /// <summary>The components of this search in one bundle, for the framework's helper classes.</summary>
     private protected SearchContext Parts { get; }
 
-    // The schedule that holds the plan to replay, or null if this trial draws its own plan. A schedule lists, in its Keys, the faults and
-    // steps that may happen in a run. If it allows all steps instead of listing some, it dictates no plan.
+    // The saved plan to replay, or null if this trial draws its own. A saved plan arrives as a Schedule, whose Keys (the same list as
+    // DeviationFilter.Keys) are strings such as "step 1 wait 1 s". A schedule can instead allow all steps, which means "draw a plan, and
+    // record it".
     private Schedule? ReplayedSchedule =>
         World.Kernel.DeviationFilter?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
 
@@ -173,7 +183,7 @@ public abstract class PlanSearch
         {
             ListIfAllowed(Harm.Lose, message.Caller, TimeSpan.Zero, _ => Messages.Lose());
             ListIfAllowed(Harm.Hold, message.Caller, pastTimeout, Messages.Hold);
-            // Only requests can be duplicated, and Harm.None is never allowed.
+            // Only requests can be duplicated. For a reply, these two lines list nothing, because Allows is false for Harm.None.
             ListIfAllowed(message.IsReply ? Harm.None : Harm.Duplicate, message.Caller, TimeSpan.Zero, Messages.Duplicate);
             ListIfAllowed(message.IsReply ? Harm.None : Harm.Duplicate, message.Caller, pastTimeout, Messages.Duplicate);
             return;
@@ -224,8 +234,10 @@ public abstract class PlanSearch
         steps();
     }));
 
-    /// <summary>Tells in advance whether the plan will contain a step. Call it in the constructor, for a step that chooses input which the
-    /// nodes need as soon as they start.</summary>
+    /// <summary>Tells the constructor in advance whether the plan will contain a step.</summary>
+    /// <remarks>Some input, such as a MapReduce job, must exist before the first step runs, so no step can choose it. Instead, the
+    /// constructor makes the random choice, passes it as <paramref name="isDrawn"/>, and builds the input from the result. A replay gets
+    /// the result from the saved plan, so removing the step undoes the choice.</remarks>
     /// <param name="sentence">The text of the step, which must have no values.</param>
     /// <param name="isDrawn">The result to return if the plan is drawn rather than replayed. If it is true, <see cref="Draw"/> must call
     /// the step.</param>
@@ -290,12 +302,12 @@ public abstract class PlanSearch
         }
 
         _clockTies.Draw();
-        // Runs the lab's Draw. In a large trial, Scale inserts its own steps among the lab's.
+        // This calls the lab's Draw once. If the trial is a stress test, Scale inserts its own steps among the lab's.
         Scale.Draw(Draw);
         Endings.Draw();
     }
 
-    private void DrawAllAt(SearchPoint point)
+    private void DrawScaleAndLabStepsAt(SearchPoint point)
     {
         Scale.DrawAt(point);
         DrawAt(point);

@@ -2,15 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Checks, for a lab's author, that the random steps of a trial (its <i>plan</i>) give the same run after they have been saved and
-/// read back.</summary>
+/// <summary>Checks, for a lab's author, that a randomized test gives the same run after its actions have been saved as text and read
+/// back.</summary>
 /// <remarks>
-/// <para>Otherwise a failure can't be minimized or replayed, and a bug in the test would look like the student's. For each seed, the check
-/// runs the trial, writes its plan as a <see cref="PlanFile"/>, replays that text, and compares the trace hashes of the two runs.</para>
-/// <para>Rare kinds of step may not occur with the given seeds. Each of those is then checked in a plan that has only an example of that
-/// step.</para>
+/// <para>Otherwise a failure can't be minimized or replayed, and a bug in the test would look like the student's. Each action is a
+/// <i>step</i>, and the steps of one trial are its <i>plan</i>. For each seed, the check goes round this circle:</para>
+/// <list type="number">
+/// <item>It runs the trial, which records each step as a string, its <i>key</i>: <c>step 2 crash raft/1 for 250 ms</c>.</item>
+/// <item>It puts the keys into a <see cref="Schedule"/>, which tells a trial to replay those steps instead of choosing its own. An
+/// <see cref="Attempt"/> adds the seed and the number of servers.</item>
+/// <item>It writes the attempt as a <see cref="PlanFile"/>, parses that text, and runs the result.</item>
+/// <item>It compares the trace hashes of the two runs.</item>
+/// </list>
+/// <para>Rare kinds of step may not occur with the given seeds. Each of those then goes round the same circle, in a plan that has only an
+/// example of that step. <c>SavedPlanTests</c> applies this class to the labs.</para>
 /// </remarks>
-/// <param name="scenario">A <i>search</i>, which is a scenario with random steps.</param>
+/// <param name="scenario">A scenario with random steps.</param>
 /// <param name="subject">A correct solution.</param>
 internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
 {
@@ -29,8 +36,9 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
     /// <returns>A description of the first problem; <see langword="null"/> if there is none.</returns>
     public string? Run(IReadOnlyList<ulong> seeds)
     {
-        // Schedule.Everything lets the seed generate its plan, and makes the run record it. Check removes entries from _notYetSeen, so the
-        // second pass needs a copy of them.
+        // There are two passes, and each stops at its first problem. Their order matters:
+        // 1. Each seed generates and records a plan (Schedule.Everything). As a side effect, this fills _notYetSeen.
+        // 2. Each kind of step that is left there runs as an example. That removes it from _notYetSeen, hence the copy by ToList.
         return seeds.Select(seed => Check(new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything))).FirstOrDefault(IsProblem)
             ?? _notYetSeen.Values.Where(step => step.Example is not null).ToList().Select(CheckExample).FirstOrDefault(IsProblem);
 
@@ -49,17 +57,20 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
     private string? Check(Attempt attempt)
     {
         var original = Run(attempt);
-        // WrongStep is the number of a step that can't be parsed, or 0. A generated plan is not parsed, so only the one-step plan of
-        // CheckExample can fail here.
+        // If a step can't be parsed, the run ends without a verdict. WrongStep is then that step's number, and Inconclusive is the parser's
+        // message. A generated plan is not parsed, so only the one-step plan of CheckExample can fail here.
         if (original.Search is { WrongStep: > 0 })
             return $"the step '{PlanStep.In(attempt.Schedule.Keys!)[0].Text}' can't be read: {original.Inconclusive}";
         Note(original.Search?.Steps ?? []);
-        // The deviations are the steps, faults and delays that happened. A schedule with exactly their keys should repeat the run.
+        // Deviations lists all that the run has recorded: its steps, and also the random delays that a replay must repeat.
         var recorded = attempt with { Schedule = new Schedule([.. original.Deviations.Select(deviation => deviation.Key)]) };
         string plan = $"the plan of seed {Seeds.Format(attempt.Seed)}";
         try
         {
-            var replayed = Run(PlanFile.Read(new PlanFile("lab", scenario.Name, recorded).Write()).Attempt, original.Search?.SlowSince);
+            // The file needs a lab's name, which nothing here reads. A trial reduces its load once the solution has proved slow, and
+            // reports that moment as SlowSince. The replay must reduce its load at the same moment.
+            var replayed = Run(
+                PlanFile.Read(new PlanFile(Lab: "lab", scenario.Name, recorded).Write()).Attempt, loadCutoff: original.Search?.SlowSince);
             if (replayed.Search is { WrongStep: > 0 and int step })
                 return $"step {step} of {plan} can't be read: {replayed.Inconclusive}";
             return replayed.TraceHash == original.TraceHash
@@ -72,8 +83,7 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
         }
     }
 
-    // A trial reduces its load once the solution has proved slow. The load cutoff (SlowSince in a result) is the number of events after
-    // which that happened. A replay gets the cutoff of the original run, so that both do the same work.
+    // Runs a single trial.
     private RunResult Run(Attempt attempt, long? loadCutoff = null) => TrialRunner.Run(
         scenario,
         subject,
@@ -82,13 +92,15 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
         {
             Schedule = attempt.Schedule,
             Servers = attempt.Servers,
-            // Only a probed run reports its kinds of step, in Search.Steps.
+            // This turns on the measuring of coverage, without which the result would not list the kinds of step (Search.Steps).
             Probing = Probing.Always,
             LoadCutoff = loadCutoff,
-            // Like the original run, the replay may end a long step early to limit the work.
+            // A step such as "repeat 3000 times" ends early at a limit on simulated work, which both runs reach at the same place. Without
+            // this option, the replay would then be run again at full size, and so differ from the original.
             MayCutPlanShort = true,
         }).Run;
 
+    // Sorts the kinds of step that a run has reported into _seen and _notYetSeen.
     private void Note(IReadOnlyList<StepNote> steps)
     {
         _seen.UnionWith(steps.Where(step => step.HasOccurred).Select(step => step.Sentence));

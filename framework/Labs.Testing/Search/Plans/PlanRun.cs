@@ -4,28 +4,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs the steps of one trial of a randomized test (a <i>search</i>), and records them as a <i>plan</i> that can be saved,
-/// minimized and replayed.</summary>
+/// <summary>Runs the actions of a randomized test, and records each as a line of text, so that the lines alone can repeat the
+/// run.</summary>
 /// <remarks>
-/// <para>Steps are either <i>drawn</i> (chosen at random while the trial runs) and come through <see cref="RunStep"/>, or are read from a
-/// saved plan and come through <see cref="RunReplayed"/>. Drawing may look at the world, but every change must be a step. That is why the
-/// recorded steps alone give the same run again.</para>
-/// <para>A step happens in one of three ways:</para>
-/// <list type="bullet">
-/// <item>A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous main step.</item>
-/// <item>A <i>step at a point</i>, such as a crash, interrupts a main step. A <i>point</i> is the moment just before a message arrives, or
-/// just after a node's effect, such as a save.</item>
-/// <item>A <i>substep</i> is called by another step. It is not recorded, because replaying the outer step calls it again.</item>
-/// </list>
+/// <para>Each action is a <i>step</i>, and the recorded lines are the <i>plan</i>. Only a step's outermost call is recorded: its
+/// <i>substeps</i> run again when it is replayed. But a step can be interrupted at a <i>point</i>, such as just before a message arrives or
+/// just after a save, and the steps there are recorded too. For example:</para>
+/// <code>
+/// what runs                  _depth  Point  recorded as
+/// a main step: a wait        1       null   1. wait 1 s
+///   raft/1 saves: a point    0       set
+///     a step at the point    1       set    2. after the 1st save of raft/1: crash raft/1 for 250 ms
+///       any substep of it    2       set
+/// the wait goes on           1       null
+/// </code>
+/// <para>A step that is chosen at random (drawn) enters through <see cref="RunStep"/>, and a saved step through <see cref="RunReplayed"/>.
+/// Both paths meet in <see cref="RecordAndPerform"/>. The plan must hold exactly what that method is given. So change a step's arguments
+/// either before that method, where the change is recorded, or inside it, where a replay makes the same change. Check with
+/// <c>PlanSearchTests</c>, <c>LargeTrialTests</c> and <c>SavedPlanTests</c>.</para>
 /// </remarks>
-/// <param name="drawAt">Lets the search inject random steps at a point. It is not called in a replay.</param>
+/// <param name="drawAt">Lets the test inject random steps at a point. It is not called in a replay.</param>
 /// <param name="checkCoverage">Notes which interesting situations the trial reaches. It gets each point before any step happens there, and
 /// null after each main step. It is null if the run doesn't measure coverage.</param>
 internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<SearchPoint?>? checkCoverage)
 {
     private readonly Kernel _kernel = world.Kernel;
 
-    // The simulated node on which the scenario's own code runs, and a synchronization context for that code.
+    // The test's own code runs as a simulated process of its own, the tester, with this synchronization context.
     private readonly Incarnation _tester = (Incarnation)world.Tester;
     private readonly TurnContext _testerContext = new((Incarnation)world.Tester);
 
@@ -37,8 +42,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     // Not null only during CollectStepTexts. RunStep then adds a step's text to this list instead of running the step.
     private List<string>? _listedSteps;
 
-    // The nesting depth of the running steps: 1 in a recorded step, and more in its substeps. At a point, it begins at 0 again, so that the
-    // steps there are recorded.
+    // The number of steps that are running inside each other. At a point, it begins at 0 again, so that the steps there are recorded.
     private int _depth;
 
     // The number of main steps and steps at points so far. A drawn step gets its number in the plan from it.
@@ -71,17 +75,19 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>The kinds of step (<i>forms</i>) that the search has defined, in the order of their definition.</summary>
     public List<StepDefinition> Forms { get; } = [];
 
-    /// <summary>The hooks through which a large trial (a stress test) repeats main steps, or makes their strings long.</summary>
+    /// <summary>The hooks through which a stress test repeats main steps, or makes their strings long.</summary>
     public RepeatableSteps Repeatable { get; } = new();
 
     /// <summary>Describes each kind of step, and whether it has occurred in the plan.</summary>
     public List<StepNote> Notes() => Forms.ConvertAll(form => new StepNote($"{form}", form.Example, _occurredForms.Contains(form)));
 
-    /// <summary>Keeps a large trial from repeating or changing the kinds of step that were defined since <see cref="Forms"/> had
+    /// <summary>Keeps a stress test from repeating or changing the kinds of step that were defined since <see cref="Forms"/> had
     /// <paramref name="firstForm"/> entries.</summary>
     public void ExcludeFromRepeats(int firstForm) => Repeatable.Exclude(Forms.Skip(firstForm));
 
-    /// <summary>Runs code within a step, without drawing steps or checking coverage at the points that it reaches.</summary>
+    /// <summary>Runs part of a step without drawing steps at the points that it reaches, and without checking coverage.</summary>
+    /// <remarks>A long step of a stress test passes thousands of points, and faults at those would make the plan too long to
+    /// read.</remarks>
     public void WithoutDrawing(Action part)
     {
         bool drewAtPoints = _drawsAtPoints;
@@ -90,7 +96,9 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         part();
     }
 
-    /// <summary>Ends the plan, even if an exception has left a step unfinished.</summary>
+    /// <summary>Ends the plan.</summary>
+    /// <remarks>An exception in a step ends the plan early, and skips the code that lowers the depth. The trial's final checks may still
+    /// run, so the depth is reset here.</remarks>
     public void End()
     {
         HasPlanEnded = true;
@@ -110,20 +118,21 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Runs a step that the search's code has called, and records it unless it is a substep.</summary>
     public void RunStep(StepCall call)
     {
-        // While a plan is drawn, the hook Around wraps each repeatable step. It may add stress-test steps before or after that step, or
-        // throw to end a plan that has done too much work.
         if (_listedSteps is not null)
             _listedSteps.Add(TextWithPoint(call));
         else if (IsInStep)
-            DoSubstep(call);
+            RunSubstep(call);
         else if (Repeatable.Around is { } around && IsRepeatable(call))
-            around(call, () => DoDrawn(call));
+            // The hook may add the steps of a stress test before or after this one, or throw to end a plan that has done too much work.
+            around(call, () => RunDrawn(call));
         else
-            DoDrawn(call);
+            RunDrawn(call);
     }
 
     /// <summary>Counts an occurrence of a point in the current main step, and returns its name with the ordinal, as in 'the 2nd save of
     /// raft/1'.</summary>
+    /// <remarks>Call it once for each occurrence. A replay finds its points by these names, so a miscount moves a saved fault to another
+    /// moment.</remarks>
     /// <param name="name">The point's name, with the ordinal 0.</param>
     public PointName CountPoint(PointName name) =>
         name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_pointCountsOfStep, name, out _) };
@@ -157,6 +166,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     }
 
     /// <summary>Collects the texts of the steps that an action calls, without running them.</summary>
+    /// <remarks>During a replay, an exhaustive search learns in this way which steps it could append to the plan.</remarks>
     public void CollectStepTexts(List<string> texts, Action callSteps)
     {
         _listedSteps = texts;
@@ -164,17 +174,18 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _listedSteps = null;
     }
 
+    /// <summary>Runs a main step or a step at a point from a saved plan, and records it again with its saved number and text.</summary>
     public void RunReplayed(ParsedStep step)
     {
         _recordedCount++;
-        RecordAndDo(step.Call, step.Step.Number, step.Step.Text);
+        RecordAndPerform(step.Call, step.Step.Number, step.Step.Text);
     }
 
     // No message can carry half of a surrogate pair, so no solution could handle it. The round trip through UTF-8 turns it into U+FFFD.
     private static string ReplaceLoneSurrogates(string text) =>
         text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') ? Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)) : text;
 
-    // Whether a large trial may repeat this step or change its strings. Steps at points never qualify.
+    // Whether a stress test may repeat this step or change its strings. Steps at points never qualify.
     private bool IsRepeatable(StepCall call) => Point is null && Repeatable.Includes(call.Form);
 
     private void CheckCoverage(SearchPoint? point)
@@ -183,30 +194,31 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
             checkCoverage?.Invoke(point);
     }
 
-    private void DoSubstep(StepCall call)
+    private void RunSubstep(StepCall call)
     {
         bool isCalledByMainStep = _depth == 1 && Point is null;
         if (TracesSubsteps && isCalledByMainStep && _kernel.IsTraced)
             world.Tell(call.ToString());
-        Perform(call);
+        PerformBody(call);
     }
 
-    private void DoDrawn(StepCall call)
+    private void RunDrawn(StepCall call)
     {
-        // A drawn step may have copied a string that a large trial has lengthened, and that would be too long for a line of the plan.
+        // A drawn step may have copied a string that a stress test has lengthened. Shorten it before it is recorded, so that it fits on a
+        // line of the plan.
         call = Repeatable.CutLongTexts(call);
         // This check is for a lab's author. It reports an argument that couldn't be parsed back from a saved plan.
         if (_kernel.Options.ChecksSteps && !call.IsReadable)
             world.UpdateSearch(notes => notes with { HasUnreadableStep = true });
         _recordedCount++;
-        // A run keeps its plan only if it has a DeviationFilter. Otherwise only the trace needs the text.
+        // Most runs need no text. It is formatted only for the trace, or if the run keeps its plan (see Record).
         bool needsText = _kernel.DeviationFilter is not null || _kernel.IsTraced;
-        RecordAndDo(call, _recordedCount, needsText ? TextWithPoint(call) : null);
+        RecordAndPerform(call, _recordedCount, needsText ? TextWithPoint(call) : null);
     }
 
-    // The text is null if the run keeps neither its plan nor a trace. The step is recorded before its strings are changed, because a replay
-    // comes through here too, and makes the same changes.
-    private void RecordAndDo(StepCall call, int number, string? text)
+    // The text is null if the run keeps neither its plan nor a trace. The step is recorded before its strings are changed, so the plan
+    // keeps the short originals. A replay makes the same changes here.
+    private void RecordAndPerform(StepCall call, int number, string? text)
     {
         if (Point is null)
             BeginMainStep(number);
@@ -220,7 +232,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         if (IsRepeatable(call))
             call = Repeatable.ChangeAndRemember(call);
 
-        Perform(call);
+        PerformBody(call);
         if (!IsInStep && Point is null)
             CheckCoverage(point: null);
     }
@@ -232,7 +244,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _pointCountsOfStep.Clear();
     }
 
-    private void Perform(StepCall call)
+    private void PerformBody(StepCall call)
     {
         _depth++;
         call.Perform();
@@ -241,8 +253,8 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsStepPrefix}: {call}";
 
-    // Adds a step to the run's deviations, the list of its faults, delays and steps, from which the plan is saved. That also traces the
-    // step. If the run keeps no such list, the step is only traced (Tell).
+    // Stores a step where the plan is later saved from: in the DeviationFilter, which lists all that shrinking may leave out of a run. The
+    // stored key is "step NUMBER TEXT". Storing also adds a line to the trace. A run without that list gets only the line.
     private void Record(int number, string text, StepRole role)
     {
         string traceText = _kernel.IsTraced ? $"step {number}: {text}" : "";
@@ -253,7 +265,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         }
 
         deviations.Record(new Deviation(new PlanStep(number, text).Key, traceText, world.Now) { Role = role });
-        // LatestEvent is the trace event of the step just recorded. For a main step, make it the cause of the events that follow.
+        // Make the trace show a main step as the cause of the events that follow it.
         if (Point is null)
             _kernel.Trace.Causes.BeginSegment(deviations.LatestEvent);
     }
