@@ -3,33 +3,51 @@ using static Labs.Testing.FactKind;
 
 namespace Labs.Testing;
 
-/// <summary>Orders the facts of a failure report by relevance, and decides which of them count as causes of the failure.</summary>
+/// <summary>Orders the facts of a failure report so that the best lead on the bug comes first, and decides which facts count as
+/// causes.</summary>
 /// <remarks>
-/// <para>Each shape of failure, such as a stall (a timeout) or a wrong result, has a list of the kinds of fact that can explain it. For
-/// example, after a wrong result, the <see cref="Loss"/> of its key ranks above the line that returned the <see cref="Result"/>. Facts of
-/// these kinds with <see cref="Relevance.Supporting"/>, the highest relevance, are the <i>candidates</i>, and come first. A candidate is a
-/// <i>cause</i> only if it can have influenced the failure (<see cref="CausalPast"/>), and is not about another key or operation
-/// (<see cref="Bystander"/>). Failing those tests doesn't change its rank.</para>
-/// <para>A stall is explained by a <i>chain of waits</i>: A waits for B, which waits for C. Its links are the <see cref="Wait"/> facts, in
-/// that order. A <i>turn</i> is all that a node's code does at one instant because of one input.</para>
-/// <para>A report marks the first cause with <c>&gt;</c>, if <see cref="TrustIn"/> allows it. To let a new kind of row get that mark, give
-/// it its own <see cref="FactKind"/>, and add that to the list of each shape of failure that it can explain. Then run
-/// <c>dotnet run --project framework/benchmarks -- marks</c>, which uses mutants (solutions with a planted bug). If the row points at the
-/// bug in fewer than two of three reports, make <see cref="TrustIn"/> return <see cref="Trust.None"/> for it.</para>
+/// <para>For example, a get returns a stale value, and three facts are found: a server crashed (<see cref="Other"/>), a line returned the
+/// value (<see cref="Result"/>), and a command overwrote the key (<see cref="Loss"/>). Three separate decisions follow:</para>
+/// <para>1. Order. Each shape of failure has a list of the kinds of fact that can explain it. Facts of these kinds move to the front, in
+/// the list's order, unless they have been demoted to background. Here that gives the loss, the result, and then the crash.</para>
+/// <para>2. Causes. A fact of a listed kind is a <i>cause</i> if it is not demoted, can have influenced the failure, and is not about
+/// another key or operation. This doesn't affect the order. If the loss came after the get, it stays first, but only the result is a
+/// cause.</para>
+/// <para>3. The mark. The report marks the first cause with <c>&gt;</c>, unless <see cref="TrustIn"/> says that it is too
+/// unreliable.</para>
+/// <para>To let a new kind of row get the mark, give it its own <see cref="FactKind"/>, and add that to each list whose failure it can
+/// explain. After this or any reordering, run <c>dotnet run --project framework/benchmarks -- marks</c>, which checks the marks on
+/// solutions with a planted bug. If a kind points at the bug in fewer than two of three reports, make <see cref="TrustIn"/> return
+/// <see cref="Trust.None"/> for it.</para>
 /// </remarks>
 internal static class Ranking
 {
-    // The kinds of fact that can explain each shape of failure. In each list, an earlier kind is nearer to the bug.
+    // In each list, an earlier kind is usually nearer to the bug: the point where something first went wrong precedes the code that merely
+    // passed the damage on. FactKind defines each kind in full.
+
+    // A timeout: an exception left work undone; the last timer ended; something is awaited; replicas differ; a value was lost; it arrived
+    // but was ignored; it never arrived. The Wait facts form a chain, in order: A waits for B, which waits for C.
     private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Divergence, Loss, Delivery, LostRequest];
-    // A stall in which a server never reacts to a value as its protocol demands. A server that has received the value needs no timer to
+
+    // A timeout in which a server never reacts to a value as its protocol demands. A server that has received the value needs no timer to
     // fetch it, so here LastTimer ranks below Delivery.
     private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
+
+    // An exceeded limit: a late message rolled a value back; then the failing code, or the messages that make up most of the traffic.
     private static readonly FactKind[] OfBudget = [Undoing, FailingTurn];
     private static readonly FactKind[] OfTrafficBudget = [Undoing, Traffic];
+
+    // A wrong answer: damage to the key (the first three); its last write; a rollback; the code that set what the answer was computed from;
+    // the code that set a value which was merely passed on; the line that answered.
     private static readonly FactKind[] OfWrongResult =
         [Divergence, Loss, LostRequest, LastWrite, Undoing, AnswerSetter, LastSetter, Result];
+
+    // A broken invariant, such as two leaders: replicas differ; a value was lost; a removed value came back; a peer forgot its vote; it
+    // voted wrongly; a value was ignored; a rollback; the code that set the value; the code that the check rejected.
     private static readonly FactKind[] OfWrongState =
         [Divergence, Loss, Revival, Reset, Vote, Delivery, Undoing, LastSetter, FailingTurn];
+
+    // Anything else, such as an exception: the code that was running.
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
     /// <summary>Returns the informative facts, the most relevant first, with <see cref="Evidence.IsCause"/> set. Facts of equal rank keep
@@ -42,9 +60,8 @@ internal static class Ranking
         var adjusted = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfOtherOrFailingTurn) : informative;
         var withCauses = WithCauses(scene, adjusted, kinds);
 
-        // The facts that can explain the failure come first, in the order of their kinds. The others follow by relevance.
-        var explaining = kinds.SelectMany(kind => CandidatesOf(kind, withCauses)).ToList();
-        return [.. explaining, .. withCauses.Except(explaining).OrderBy(fact => fact.Relevance)];
+        var front = kinds.SelectMany(kind => FrontFactsOf(kind, withCauses)).ToList();
+        return [.. front, .. withCauses.Except(front).OrderBy(fact => fact.Relevance)];
     }
 
     /// <summary>Returns how reliably a cause points at the bug, as measured by the benchmark <c>marks</c>.</summary>
@@ -58,9 +75,9 @@ internal static class Ranking
         // The run doesn't show whether the bug is in this change, in the data that it stored, or in the code that reads the data.
         LastWrite or AnswerSetter => Trust.None,
         Wait when cause.Event.Variant == EventVariant.ForDelay => Trust.Line,
-        // Code that waits for a reply or a task is usually right, and the bug is in the code that should end the wait. A Declared event,
-        // such as a broadcast in a protocol with generated tests, is different: it created the obligation that was not met, so it falls
-        // through to Turn.
+        // Code that waits for a reply or a task is usually right, and the bug is in the code that should end the wait. The exception is a
+        // Declared event, such as a broadcast that is never delivered. Its row shows the code that began the unfinished work, and gets
+        // Turn.
         Wait when cause.Event.Variant != EventVariant.Declared => Trust.None,
         _ => Trust.Turn,
     };
@@ -75,9 +92,9 @@ internal static class Ranking
         _ => OfFailedCode,
     };
 
-    // If a server votes, restarts, and votes for a rival, the restart explains the failure, unless there is an earlier symptom. The
-    // unclassified facts and the code that finally failed would then only distract. A Reset is the turn in which the server forgot its
-    // vote. If that turn's input is not the node's start, the Reset is only a guess.
+    // If a server votes, restarts, forgets its vote (a Reset), and votes for a rival, the restart explains the failure, unless there is an
+    // earlier symptom. The unclassified facts and the code that finally failed would then only distract. A Reset that is not a restart
+    // doesn't suffice, because it is inferred only from which fields changed.
     private static bool IsExplainedByRestart(FailureScene scene, List<Evidence> facts) =>
         scene.FirstSymptom == scene.FailureEvent && facts.Exists(fact => fact is { Kind: Reset, Input.Event: EventKind.Start });
 
@@ -89,25 +106,25 @@ internal static class Ranking
     {
         // If the chain of waits ends in a handler that simply replied, no wait counts as a cause. The run doesn't show whether the bug is
         // in that reply, in the request, or in the state from which the handler replied.
-        bool endsInReply = CandidatesOf(Wait, facts).Any(end => end.IsReplyOnly);
+        bool endsInReply = FrontFactsOf(Wait, facts).Any(end => end.IsReplyOnly);
         var causalKinds = endsInReply ? kinds.Except([Wait]).ToArray() : kinds;
         // Nothing is a cause if the run may have stalled only because a call of the scenario was still queued for a busy client.
         return facts.ConvertAll(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) });
 
         bool IsCause(Evidence fact) =>
-            causalKinds.Contains(fact.Kind) && IsEligible(fact) && scene.Past.Includes(fact.Node, fact.At)
+            causalKinds.Contains(fact.Kind) && IsWorthBlaming(fact) && scene.Past.Includes(fact.Node, fact.At)
                 && !Bystander.IsUnrelated(scene, fact);
     }
 
-    // Returns the facts of one kind that move to the front. From a chain of waits, only the last eligible link does, because it is nearest
-    // to the bug. The earlier links rank with the remaining facts, but may still be causes.
-    private static IEnumerable<Evidence> CandidatesOf(FactKind kind, List<Evidence> facts)
+    // Returns the facts of one kind that move to the front. From a chain of waits, only the last link that is worth blaming does, because
+    // it is nearest to the bug. The earlier links rank with the remaining facts, but may still be causes.
+    private static IEnumerable<Evidence> FrontFactsOf(FactKind kind, List<Evidence> facts)
     {
-        var found = facts.Where(fact => fact.Kind == kind && IsEligible(fact));
+        var found = facts.Where(fact => fact.Kind == kind && IsWorthBlaming(fact));
         return kind == Wait ? found.TakeLast(1) : found;
     }
 
-    private static bool IsEligible(Evidence fact)
+    private static bool IsWorthBlaming(Evidence fact)
     {
         // A wait without a source line is about the suite's own nodes or faults, and not about the student's code.
         bool isAboutSuite = fact is { Kind: Wait, Source: null };
@@ -122,8 +139,8 @@ internal enum Trust
     /// <summary>The cause is too unreliable to be marked.</summary>
     None,
 
-    /// <summary>The buggy code ran on that node at that instant, or the cause is the fault that this code mishandles. The row is
-    /// marked.</summary>
+    /// <summary>The buggy code ran on the row's node at the row's time, or the row shows the fault that exposes the bug, such as the
+    /// restart after a missing save. The row is marked.</summary>
     Turn,
 
     /// <summary>The cause's source line is inside the buggy member. The row is marked, and annotations and editors point there.</summary>

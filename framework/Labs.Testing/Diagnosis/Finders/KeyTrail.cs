@@ -2,20 +2,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The history of a failed operation's key in the fields of all nodes, up to a given event. It serves to find the moment at which
-/// a value was lost.</summary>
+/// <summary>Finds the moment at which a server lost a key's value, so that a failure report can explain why a client got a wrong
+/// answer.</summary>
 /// <remarks>
-/// <para>The key has an <i>entry</i> in each collection that holds it, such as <c>_values["k"]</c> and <c>_locks["k"]</c>. An entry is
-/// identified by its <see cref="FieldHistory"/> path. A <i>step</i> holds the changes that one node's code made without a pause, and step
-/// indexes order the steps of all nodes. <c>scene.StateOf</c> gives a node's fields at the time of the wrong answer.</para>
-/// <para>In a replicated service, the servers of a <i>group</i> execute the same log of commands. A step's <c>Applied</c> is the last log
-/// index that its node has reached, and <c>Restored</c> is the index of the node's last snapshot. Each is 0 if there is none.</para>
-/// <para>A <i>loss</i> is a change that removes an entry or sets it back to an older value. Correct code does both, for example when it
-/// releases a lock or moves a shard to another group. <see cref="LastLoss"/> therefore filters out harmless losses, so that a report
-/// doesn't blame correct code.</para>
+/// <para>For example, a get of "k" returns "a" instead of "b". The recording of the server's fields shows:</para>
+/// <code>
+/// 1.0 s  _table["k"]: absent -> "a"
+/// 2.0 s  _table["k"]: "a" -> "b"
+/// 3.0 s  _table["k"]: "b" -> "a"     a late duplicate of the first put
+/// </code>
+/// <para><c>_table["k"]</c> is an <i>entry</i>: the key's item in one of the student's collections. The third change is a <i>loss</i>: a
+/// change that removes an entry or sets it back to an older value. <see cref="LastLoss"/> finds it in three stages:</para>
+/// <para>1. <see cref="Changes"/> lists the changes of the key's entries on all nodes, and flags the losses.</para>
+/// <para>2. <see cref="OncePerCommand"/> drops the repetitions that replication causes.</para>
+/// <para>3. <see cref="IsRecent"/> and <see cref="IsHarmless"/> drop the losses that correct code has, too, as when it releases a
+/// lock.</para>
+/// <para>Stage 3 is heuristic, and excusing fewer losses can make a report blame correct code. After a change, run <c>KeyFactTests</c> and
+/// <c>RestartMarkTests</c>, and the benchmark that <see cref="Ranking"/> describes.</para>
 /// </remarks>
+/// <param name="upTo">The event after which changes are ignored. It is usually the wrong answer. <c>scene.StateOf</c> always gives a node's
+/// fields at the wrong answer, whatever this event is.</param>
 internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
 {
+    // Keeps a row, one item of the report's timeline, short if many collections hold the key.
     public const int EntriesPerRowMax = 2;
 
     // Only this many of an entry's last changes on a node are examined, so a return to an even older value goes unnoticed.
@@ -29,8 +38,8 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
 
     private readonly FieldHistory _fields = scene.Fields;
 
-    /// <summary>The key's entries. Those in a collection that was too large to record in full are left out, because they can seem to come
-    /// and go without any real change.</summary>
+    /// <summary>The key's entries, as indexes into <see cref="FieldHistory.Paths"/>.</summary>
+    /// <remarks>Collections that were too large to record in full are left out, because their items seem to come and go.</remarks>
     public List<int> Entries => field ??=
         [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsAlwaysRecorded(path))];
 
@@ -58,7 +67,8 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     /// which is more informative. Any other change, and any loss, is returned as it is.</summary>
     public EntryChange OriginOf(EntryChange change)
     {
-        // The node has executed no command beyond its snapshot.
+        // Restored is the log index of the node's last snapshot (0 if none). The change came from that snapshot if the log index that the
+        // node has reached (Applied) is no higher.
         bool isBySnapshot = change.Step.Restored != 0 && change.Step.Restored >= change.Step.Applied;
         if (change.IsLoss || !isBySnapshot)
             return change;
@@ -101,54 +111,60 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
         return laterChanges <= (loss.Node == ReplyingServer ? LaterChangesMax : 0);
     }
 
-    // Here and below, "server" is the server that gave the wrong answer or, if that is unknown, the node of the loss.
     private bool IsHarmless(EntryChange loss)
     {
-        string server = ReplyingServer ?? loss.Node;
-        return IsKeptInAnotherTable(loss) || HasKeyReturned(loss, server) || HasReceivedLostValue(loss, server)
-            || IsHarmlessRestart(loss, server);
+        // If it is unknown which server answered, assume that it was the node of the loss.
+        string replier = ReplyingServer ?? loss.Node;
+        return IsKeptInAnotherCollection(loss) || HasKeyReturned(loss, replier) || HasReceivedLostValue(loss, replier)
+            || IsHarmlessRestart(loss, replier);
     }
 
     // Whether the loss is due to a restart, and is harmless for one of three reasons:
-    // - The restarted node is not the server that answered, and some node still has the value.
-    // - Nobody can have seen the lost write: the entry is as it was when the node last revealed anything before its crash.
+    // - The restarted node is not the replier, and some node still has the value.
+    // - Nobody can have seen the lost write. The entry is back to what it was at the node's last output, such as a reply, before the crash
+    //   (LastRevealedState).
     // - The node can rebuild the write by replaying its log.
-    private bool IsHarmlessRestart(EntryChange loss, string server)
+    private bool IsHarmlessRestart(EntryChange loss, string replier)
     {
         if (Restart.FindInStep(scene, loss.StepIndex) is not { } restart)
             return false;
-        // Every node's fields at the moment just after the loss.
-        var others = _fields.Nodes.Select(node => loss.After with { Node = node });
-        bool isKeptByOthers = loss.Node != server && others.Any(other => AreEqualIn(loss.Entry, loss.Before, other));
-        string? written = OperationLocator.WriteBefore(scene.Index, scene.Operation!)?.Begin.Operation?.Value;
-        return isKeptByOthers || AreEqualIn(loss.Entry, restart.LastRevealedState, loss.After) || restart.CanRebuild(loss.Entry, written);
+        // A NodeState is only a node and a point in time, so replacing Node gives each node's fields just after the loss.
+        var allNodes = _fields.Nodes.Select(node => loss.After with { Node = node });
+        bool isKeptByOthers = loss.Node != replier && allNodes.Any(other => AreEqualIn(loss.Entry, loss.Before, other));
+        // CanRebuild looks for the value of the contradicted write in the node's other fields, such as its log. Operation is not null here,
+        // because without it there would be no key, and so no loss.
+        string? writtenValue = OperationLocator.WriteBefore(scene.Index, scene.Operation!)?.Begin.Operation?.Value;
+        return isKeptByOthers || AreEqualIn(loss.Entry, restart.LastRevealedState, loss.After)
+            || restart.CanRebuild(loss.Entry, writtenValue);
     }
 
-    // A key may leave one table, such as that of the locks, and keep its value in another.
-    private bool IsKeptInAnotherTable(EntryChange loss) => loss.IsRemoval && Entries.Exists(loss.After.Has);
+    // Whether the node still has the key in some collection. A key may leave _locks, for example, and keep its value in _values.
+    private bool IsKeptInAnotherCollection(EntryChange loss) => loss.IsRemoval && Entries.Exists(loss.After.Has);
 
-    // Whether a command removed the key in the server's own group, but the server has the key again when it answers. That happens if a
-    // shard moves to another group and back.
-    private bool HasKeyReturned(EntryChange loss, string server)
+    // Whether a command of the log removed the key in the replier's own replica group, but the replier has the key again when it answers.
+    // That happens if a shard moves to another group and back.
+    private bool HasKeyReturned(EntryChange loss, string replier)
     {
         bool isRemovedByCommand = loss.IsRemoval && loss.Step.Applied > 0;
-        return isRemovedByCommand && TracedEvents.AreInSameGroup(server, loss.Node) && scene.StateOf(server).Has(loss.Entry);
+        return isRemovedByCommand && TracedEvents.AreInSameGroup(replier, loss.Node) && scene.StateOf(replier).Has(loss.Entry);
     }
 
-    // Whether the server has the lost value at the time of the wrong answer, or got it at some point after the loss. If the server is in
-    // another group, an earlier time counts too, because a shard's new group gets the value before the old group removes it.
-    private bool HasReceivedLostValue(EntryChange loss, string server)
+    // Whether the replier has the lost value when it answers, or got it at some point after the loss. If the replier is in another group,
+    // an earlier time counts too, because a shard's new group gets the value before the old group removes it.
+    private bool HasReceivedLostValue(EntryChange loss, string replier)
     {
-        bool isInOtherGroup = !TracedEvents.AreInSameGroup(server, loss.Node);
-        var changes = Changes.Where(other => other.Node == server && (other.StepIndex > loss.StepIndex || isInOtherGroup));
-        var states = changes.Select(other => other.After).Prepend(scene.StateOf(server));
+        bool isInOtherGroup = !TracedEvents.AreInSameGroup(replier, loss.Node);
+        var changes = Changes.Where(other => other.Node == replier && (other.StepIndex > loss.StepIndex || isInOtherGroup));
+        var states = changes.Select(other => other.After).Prepend(scene.StateOf(replier));
         return states.Any(state => AreEqualIn(loss.Entry, loss.Before, state));
     }
 
     private static bool AreEqualIn(int entry, NodeState state, NodeState other) => !state.Differences(entry, other).Any();
 }
 
-/// <summary>A change of one entry of the key, made by one step of one node.</summary>
+/// <summary>A change of one entry of the key on one node.</summary>
+/// <param name="StepIndex">Identifies the <i>step</i> that made the change: one uninterrupted stretch of the node's code, such as a handler
+/// up to its next await. The steps of all nodes are numbered in one sequence.</param>
 internal sealed record EntryChange(FieldHistory Fields, string Node, int Entry, int StepIndex)
 {
     /// <summary>Whether the change removes the entry, or sets it back to a value that it has already had since the node last

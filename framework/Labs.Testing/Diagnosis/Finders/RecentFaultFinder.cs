@@ -2,17 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Gives a failure report its context: the last crash, restart, step-down, pause and network cut of the nodes involved.</summary>
+/// <summary>Adds the latest crash, restart, loss of leadership, pause and network cut to a failure report, so that the student sees what
+/// the nodes had just been through.</summary>
 /// <remarks>
-/// <para>A row is, for example, <c>restarts after its crash at 19.644 s</c>. A run may contain many faults, so only the latest ones up to
-/// <see cref="FailureScene.FocusEvent"/>, the moment that the report examines, are shown. A pause or a cut is shown only if the node's code
-/// can have noticed it, and <c>FaultPeriod.FindLast</c> skips one that ended well before the failing work began.</para>
-/// <para>Most faults are found by comparing a node's successive <see cref="NodeCondition"/>s, which say whether it is up, paused or
-/// leading. A condition's <c>Since</c> is the event that brought it about. A <i>stall</i> is a failure by timeout, and its <c>Chain</c> of
-/// clues already tells who was waiting for whom.</para>
+/// <para>A run may inject hundreds of faults, so the job is to leave most of them out. For example, server 0 sends a wrong reply at 21 s,
+/// after ten crashes. The report shows only <c>restarts after its crash at 19.644 s</c>, and perhaps <c>is cut off from servers 1 and
+/// 2</c>. Faults after the moment that the report examines (<c>FocusEvent</c>, here the reply) are ignored. A pause or a cut must also have
+/// affected the node's code, and must not have ended long before the failed operation began.</para>
+/// <para>These rows are context, and are never marked as the cause. A row's relevance is <c>Supporting</c> by default, so that it survives
+/// in a long report. Less useful rows are demoted to <c>Background</c>, which a long report drops.</para>
+/// <para>A <i>stall</i> is a failure by timeout. Its report already explains who was waiting for whom (<c>scene.Chain</c>), and this class
+/// avoids repeating that. After a change, run <c>FaultRowTests</c> and <c>TimelineTruthTests</c>.</para>
 /// </remarks>
 internal static class RecentFaultFinder
 {
+    // A heuristic: more nodes would give more context, but a longer report. scene.Nodes lists the most important node first.
     private const int NodesMax = 2;
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
@@ -20,8 +24,8 @@ internal static class RecentFaultFinder
         // If no particular event has exceeded the budget, scene.Nodes are only the nodes that happened to run last.
         if (scene is { Run.Failure.Kind: FailureKind.Budget, OffendingEvent: null })
             return [];
-        // If several nodes of a group have the same event at the same instant, keep one row. For a crash or a restart, that row names the
-        // other nodes in its SoDoOthersClause.
+        // If both nodes are in one group and have the same kind of event at the same instant, keep only the first row. The row of a crash
+        // or a restart names the other node in its SoDoOthersClause. The row of a pause or a step-down does not.
         return RowsOfNodes(scene).DistinctBy(row => (row.At, row.Event.Event, row.Event.Variant, TracedEvents.GroupOf(row.Node)));
     }
 
@@ -29,9 +33,8 @@ internal static class RecentFaultFinder
     {
         foreach (string node in scene.Nodes.Take(NodesMax))
         {
-            foreach (var row in RowsOfNode(scene, node).OfType<Evidence>().Where(row => !IsInChain(scene, row)))
+            foreach (var row in RowsOfNode(scene, node).OfType<Evidence>().Where(row => !IsRepeatOfChain(scene, row)))
             {
-                // The first node is the most important. A long report drops Background rows.
                 var relevance = node == scene.Nodes[0] ? row.Relevance : Relevance.Background;
                 // The row says only what the suite did or saw, so it has no source line and reveals nobody's code.
                 yield return row with { Relevance = relevance, Origin = EvidenceOrigin.Suite, Source = null };
@@ -42,6 +45,7 @@ internal static class RecentFaultFinder
     // Yields the node's last crash, restart or step-down, its last pause, and its last cut. Some of the rows may be null.
     private static IEnumerable<Evidence?> RowsOfNode(FailureScene scene, string node)
     {
+        // A condition is the node's status (down, paused, role) from the event Since until its next condition.
         var conditions = scene.Index.ConditionsOf(node).Where(condition => condition.Since.Id <= scene.FocusEvent.Id).ToList();
         var changeRows = conditions.Zip(conditions.Skip(1), (before, after) => ChangeRowOrNull(scene, before, after))
             .OfType<Evidence>().ToList();
@@ -50,7 +54,7 @@ internal static class RecentFaultFinder
         if (changeRows.FindLast(row => row.Event.Event is EventKind.Crash or EventKind.Start) is { } outage && outage != changeRows[^1])
             yield return outage with { Relevance = Relevance.Background };
         yield return PauseRow(scene, node);
-        // A cut is shown only outside a stall, because a stall's chain already names the cuts that prevent progress.
+        // A stall's chain already names the cuts that prevent progress. Otherwise, the cut of the most important node has to suffice.
         if (!scene.IsStall && node == scene.Nodes[0])
             yield return CutRow(scene, node);
     }
@@ -69,6 +73,11 @@ internal static class RecentFaultFinder
         return new Evidence($"is paused{pause.UntilClause}", pause.Begin) { Relevance = relevance };
     }
 
+    // Describes the node's last network cut; null if it is long past or has cost no message. For example, on server 0:
+    // 1. At 2 s, the links to servers 1, 2 and 3 are cut.
+    // 2. At 3 s, the link to server 3 is restored.
+    // 3. At 4 s, a message to server 1 is lost.
+    // The row says "is cut off from servers 1 and 2", and has the time 2 s.
     private static Evidence? CutRow(FailureScene scene, string node)
     {
         // An event that changes a node's links carries the complete list of the nodes from which it is now cut off.
@@ -76,21 +85,24 @@ internal static class RecentFaultFinder
         if (FaultPeriod.FindLast(scene, changes, change => change.CutOff!.Count > 0) is not { } cut)
             return null;
         var unreachable = cut.Begin.CutOff!;
-        // The last change may merely have restored some other link, so go back to when these nodes first were all unreachable.
-        var sinceCutLatestFirst = changes.Where(change => change.Id <= cut.Begin.Id).Reverse()
+        // FindLast returns the period since the last change (3 s in the example). Move its start back over the changes after which all of
+        // these nodes were already unreachable (to 2 s).
+        var changesDuringCutLatestFirst = changes.Where(change => change.Id <= cut.Begin.Id).Reverse()
             .TakeWhile(change => unreachable.All(change.CutOff!.Contains));
-        cut = cut with { Begin = sinceCutLatestFirst.Last() };
-        var messages = scene.Index.Events.Where(one => one.Id <= scene.FocusEvent.Id && cut.Contains(one))
+        cut = cut with { Begin = changesDuringCutLatestFirst.Last() };
+        var messagesOnCutLinks = scene.Index.Events.Where(one => one.Id <= scene.FocusEvent.Id && cut.Contains(one))
             .Where(one => (one.Node == node && unreachable.Contains(one.Peer)) || (one.Peer == node && unreachable.Contains(one.Node)))
             .ToList();
         // A cut affects a node's code only if a message is lost to it.
-        if (!messages.Exists(message => message.Variant == EventVariant.AtCut))
+        if (!messagesOnCutLinks.Exists(message => message.Variant == EventVariant.AtCut))
             return null;
+        // Name only the unreachable nodes of the node's own group, if there are any. The full list may include clients, too.
         var peers = unreachable.Where(other => TracedEvents.AreInSameGroup(other, node)).ToList();
         var named = peers.Count > 0 ? peers : unreachable;
-        // If a request that was sent during the cut has arrived, the link still worked in one direction. Cause is the ID of its sending.
-        bool isCrossed = messages.Exists(message => message.Event == EventKind.Receive && message.Cause > cut.Begin.Id);
-        string direction = isCrossed ? " in at least one direction" : "";
+        // A cut can be one-way. That shows if a request arrived although its Send event (Cause) came after the start of the cut.
+        bool hasRequestGotThrough =
+            messagesOnCutLinks.Exists(message => message.Event == EventKind.Receive && message.Cause > cut.Begin.Id);
+        string direction = hasRequestGotThrough ? " in at least one direction" : "";
         return new Evidence($"is cut off from {scene.Formatter.NameNodes(named)}{direction}{cut.UntilClause}", cut.Begin)
             { Relevance = Relevance.Background };
     }
@@ -105,8 +117,10 @@ internal static class RecentFaultFinder
             return RestartRow(scene, change);
         // A role that a node gives up at time zero never took effect, and is not worth a row.
         bool hasLostRole = before.Role == StateRole.Leads && after.Role != StateRole.Leads && change.At > TimeSpan.Zero;
-        // Losing the role through a crash is not a step-down, even if the loss shows only at or after the restart. IsOutdated means that
-        // the role was left over from before a restart with an empty disk.
+        // Losing the role through a crash is not a step-down. The trace can record that loss at three moments, tested in this order:
+        // - While the node is down.
+        // - Some time after a restart with an empty disk. Until then, the condition still has the old role (IsOutdated).
+        // - At the very instant of the restart, when the node comes up as a follower.
         bool isByCrash = after.IsDown || before.IsOutdated || after.Start?.At == change.At;
         // The roles of clients and workers serve only to color the diagram.
         bool hasSteppedDown = hasLostRole && !isByCrash && !scene.Index.IsInClientGroup(change.Node);
@@ -120,11 +134,12 @@ internal static class RecentFaultFinder
         // Clients, including workers, need no disk, so an empty disk is worth mentioning only for a server.
         string disk = start.Variant == EventVariant.WithEmptyDisk && !scene.Index.IsInClientGroup(start.Node) ? " with an empty disk" : "";
         string outage = crash is null || crash.At == start.At ? "" : $" after its crash at {PhraseFormatter.FormatTime(crash)}";
+        // Setting Input merges this row with other finders' rows about the same restart, such as one that lists the lost fields.
         return new Evidence($"restarts{disk}{outage}", start) { Input = start, TextSuffix = scene.Formatter.SoDoOthersClause(start) };
     }
 
-    // Whether a stall's chain already shows the row's event. It is always false for a restart, the only row here that has an Input, so that
-    // restarts are kept.
-    private static bool IsInChain(FailureScene scene, Evidence row) =>
+    // Whether a stall's chain already shows the row's event. A restart, the only row here that has an Input, never counts as a repetition.
+    // RowMerge combines it with any other row that has the same Input.
+    private static bool IsRepeatOfChain(FailureScene scene, Evidence row) =>
         row.Input is null && scene.Chain?.Clues.Any(clue => clue.Event == row.Event) == true;
 }

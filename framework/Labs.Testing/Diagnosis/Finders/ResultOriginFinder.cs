@@ -6,13 +6,19 @@ namespace Labs.Testing;
 /// <summary>Adds rows to a failure report that show where a wrong result came from: the line that returned it, the calls that led to it,
 /// and the server that answered.</summary>
 /// <remarks>
-/// <para>For example, the client gets the row <c>GetAsync returns ""</c>, and the server <c>answers Get with GetReply(Value=""), without
-/// asking another server</c>. The same is then shown for the earlier write that the result contradicts. If the failure is not about a
-/// result, the finder only lists the calls of the operation in question, <see cref="FailureScene.FollowedOperation"/>.</para>
-/// <para>An operation's <i>actions</i> are its remote calls and file accesses. <see cref="CallTree"/> makes rows of them, and of what the
-/// handlers of those calls did. An <i>exit</i> is the event of a return from a method of the lab's interfaces.</para>
-/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug, so code that merely forwards a value should not get
-/// that kind. <c>IsCited</c> makes the report quote a row's source code. A <c>Background</c> row is dropped from a long report.</para>
+/// <para>For example, a get misses an earlier put. <see cref="ResultRows"/> shows that <c>GetAsync returns ""</c>, that the server
+/// <c>answers Get with GetReply(Value=""), without asking another server</c>, and the get's <i>actions</i>: its remote calls and file
+/// accesses. <see cref="EarlierWriteRows"/> then shows how the put was answered.</para>
+/// <para>The delicate part is whom to blame. The report may mark a row as the likely bug if it has the kind <see cref="FactKind.Result"/>
+/// and is not demoted to <c>Background</c>. So only code that decided the result may get such a row, and not code that forwarded it.
+/// <c>IsCited</c> assigns no blame, and only makes the report quote the row's source code. Run <c>WrongAnswerTests</c> after a
+/// change.</para>
+/// <para>An operation begins and ends with one of three pairs of events:</para>
+/// <code>
+/// Invoke, Return     a client's recorded operation, such as a get
+/// Called, Returned   a call that the scenario made directly on a node, and whose result proved wrong
+/// Enter, Exit        any call of a method of the lab's interfaces; such a pair can also occur inside the other two
+/// </code>
 /// </remarks>
 internal sealed class ResultOriginFinder(FailureScene scene)
 {
@@ -23,10 +29,11 @@ internal sealed class ResultOriginFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // If the run stalled, the explanation of the stall (scene.Chain) already lists the calls of the stuck operation.
+        // FollowedOperation is the work whose calls the report should list. After a timeout, the chain of waits may list them already.
         if (scene.FollowedOperation is not { } operation || operation == scene.Chain?.Operation)
             return [];
-        // scene.Operation is the operation whose result is wrong or missing. If there is one, it is also the followed operation.
+        // scene.Operation is set if a result is wrong or missing, and is then the same as operation. It has an End if the result is wrong.
+        // For other failures, such as an exception, just list the calls.
         bool hasWrongResult = scene.IsFailedCheck && scene.Operation?.End is not null;
         if (!hasWrongResult)
             return [.. Title(operation), .. _tree.Rows(_actions.OfOperation(operation))];
@@ -38,15 +45,14 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         return [.. resultRows, .. isDirectCall ? EarlierDirectCallRows(operation, resultRows) : EarlierWriteRows(operation)];
     }
 
-    // For example: begins its put of "k", which takes 2 s. Work that doesn't begin with a method call, such as a worker's task, gets no
-    // title.
+    // For example: begins its put of "k", which takes 2 s. Work that begins with any other event, such as a worker's task, gets no title.
     private IEnumerable<Evidence> Title(TracedOperation operation)
     {
         string time = operation.End is { Event: EventKind.Return or EventKind.Exit } end
             ? $", which takes {FormatDuration(end.At - operation.Begin.At)}"
             : "";
-        bool isCalled = operation.Begin.Event is EventKind.Invoke or EventKind.Enter;
-        return isCalled ? [new($"begins {scene.Formatter.NameOperation(operation)}{time}", operation.Begin)] : [];
+        bool getsTitle = operation.Begin.Event is EventKind.Invoke or EventKind.Enter;
+        return getsTitle ? [new($"begins {scene.Formatter.NameOperation(operation)}{time}", operation.Begin)] : [];
     }
 
     // The rows for the operation's return, for the last reply that it got, and for its calls. If it sent nothing, the result of its last
@@ -68,18 +74,20 @@ internal sealed class ResultOriginFinder(FailureScene scene)
 
     private Evidence ReturnRow(TracedOperation operation, TraceEvent exit, bool hasReply)
     {
+        // The client's own code can decide the result of a write, as when it returns Maybe after a resend. So quote that line.
         var row = new Evidence($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit)
         {
             Kind = FactKind.Result, IsCited = !operation.IsRead
         };
-        // In a read, the client library merely forwards the server's reply, so its line is not worth showing.
+        // In a read, the client merely forwards the server's reply. Background keeps the row from being blamed, in spite of its kind.
         return operation.IsRead && hasReply ? row with { Relevance = Relevance.Background, Source = null } : row;
     }
 
     private Evidence ReplyRow(TracedOperation operation, TracedCall call)
     {
         var row = _replies.RowOf(call, call.Send.Type!);
-        // The reply to a read is suspect if the server didn't first confirm with its peers. If it did, it merely reports its state.
+        // The reply to a read may be blamed if the server didn't first confirm with its peers. Any other reply merely reports the server's
+        // state, so it is quoted without blame.
         bool isSuspect = operation.IsRead && !_replies.IsConfirmed(call);
         return isSuspect ? row with { Kind = FactKind.Result } : row with { IsCited = true };
     }
@@ -95,8 +103,8 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         var actions = _actions.OfOperation(write);
         if (LastAnswered(actions) is not { } lastCall)
             return [];
-        // Count how often the write reached a server. The network may have duplicated the answered request, and an unanswered attempt may
-        // have been executed, too.
+        // Count how often the write may have been executed: the arrivals of the answered request, which the network may have duplicated,
+        // plus those of all unanswered attempts. A file access has no Call, and counts as 0.
         int arrivals = actions.Where(action => action.Call?.Send == lastCall.Send || action.Fate != CallFate.Answered)
             .Sum(action => action.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
         // One background row is enough if the write arrived once, the check didn't object to it, and the server waited for its peers.
@@ -123,12 +131,12 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         return rows.Prepend(new Evidence($"{exit.Type} returns", exit) { IsCited = true });
     }
 
-    // Returns the call that was answered last; null if there is none. It is also null if a method of the test suite made that call
-    // (SuiteResult), because the student's code then saw only that method's result. A duplicated request is handled twice, so AsAnswered
-    // keeps only the arrival and the reply that completed the call.
+    // Returns the call that was answered last; null if there is none, or if the student's code never saw its reply.
     private TracedCall? LastAnswered(List<OperationAction> actions)
     {
         var last = actions.Where(action => action.Fate == CallFate.Answered).MaxBy(action => action.Call!.ReplyArrival!.Id);
+        // SuiteResult is set if a method of the test suite made the call, and passed on only its own result. AsAnswered drops the events of
+        // duplicates of the request.
         return last is { SuiteResult: null } ? last.Call!.AsAnswered(_index) : null;
     }
 

@@ -2,15 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Shows, in the failure report of a sharded store, what each replica group and the client believe about the shard of the failed
-/// operation's key, and which commands last changed that shard's status.</summary>
+/// <summary>Adds rows to the failure report of a sharded store that show who thinks it owns the failed key's shard, and which commands last
+/// changed that.</summary>
 /// <remarks>
-/// <para>For example, one row says <c>the key "k" is in shard 3</c>, with the detail <c>client 0 has _owners[3] = 101</c>. Another row
-/// shows the command that made the change <c>_shards[3].IsFrozen: false -> true</c>. To keep the report short, each group is represented by
-/// one of its servers.</para>
-/// <para>The student's field names are unknown, so the shard's data is recognized as items of collections that are indexed by shard number.
-/// A <i>path</i> is a number that identifies a field or anything nested in it, and its <i>parts</i> are its direct children. A <i>step</i>
-/// is a recorded set of changes to one node's fields. States are taken at <c>scene.FocusEvent</c>, usually the wrong reply.</para>
+/// <para>One row says <c>the key "k" is in shard 3</c>, and lists what the client and one server of each replica group hold for that shard.
+/// Further rows show commands with changes such as <c>_shards[3].IsFrozen: false -> true</c>. None of them is ever marked as the
+/// bug.</para>
+/// <para>The student's field names are unknown, so they are recognized by their form. An <i>entry</i> is the shard's item in a collection
+/// that is indexed by shard. Its <i>status</i> is the simple values that say, for example, who owns it. For shard 3:</para>
+/// <code>
+/// _owners[3] = 101              an entry, and status
+/// _shards[3]                    an entry, but not a simple value
+/// _shards[3].IsFrozen = true    status
+/// _shards[3].Values["k"] = "a"  not status: every put changes such data, which would hide the last move of the shard
+/// </code>
+/// <para>Each of these lines is a <i>path</i>, which the code identifies by a number. Fields are read at <c>scene.FocusEvent</c>, usually
+/// the wrong reply. <c>StateFactTests</c> checks the row about the key's shard.</para>
 /// </remarks>
 internal sealed class ShardFinder(FailureScene scene)
 {
@@ -21,12 +28,13 @@ internal sealed class ShardFinder(FailureScene scene)
 
     private readonly FieldHistory _fields = scene.Fields;
 
-    // The paths of the shard's items, such as _shards[3], except those in the code of a lab that this lab builds on.
+    // IsEntryOfShard takes a collection to be indexed by shard if all its indexes are shard numbers, and cover most shards. The objects of
+    // an earlier lab that this lab builds on, such as Raft, are skipped.
     private List<int> Entries => field ??=
         [.. _fields.AllPaths.Where(path => scene.Key!.IsEntryOfShard(path) && !_fields.MainObjectOf(path).IsOfLowerLab)];
 
-    // The shard's status: the entries that are simple values, and the simple members of the others, such as _shards[3].IsFrozen. The
-    // shard's keys and values are left out, because every put changes them.
+    // Takes each entry and its direct members, but not its items, such as _tables[3]["k"]. Of these, keeps the simple values (those without
+    // parts), except times, which change constantly in healthy runs.
     private List<int> StatusPaths => field ??=
     [
         .. Entries.SelectMany(entry => _fields.PartsOf(entry).Where(part => !_fields.IsItem(part)).Prepend(entry))
@@ -35,11 +43,14 @@ internal sealed class ShardFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
+        // Requires a key in a sharded lab, and a check that rejected something or timed out. If the recording of fields stopped early, the
+        // last commands are unknown.
         if (scene.Key is not { Shard: not null } key || !scene.IsFailedCheck || !_fields.IsRecordedToEnd)
             yield break;
         var servers = Representatives();
         foreach (int stepIndex in servers.Select(LastCommandInGroupOf).OfType<int>().Take(CommandsMax))
             yield return CommandRow(stepIndex);
+        // Add the client. A key exists only if there is an Operation.
         yield return HoldingsRow(key, [.. servers, scene.Operation!.Begin.Node]);
     }
 
@@ -48,6 +59,7 @@ internal sealed class ShardFinder(FailureScene scene)
     private List<string> Representatives()
     {
         var groups = _fields.Nodes.Where(node => scene.IsUp(node) && LogIndexOf(node) > 0).GroupBy(TracedEvents.GroupOf);
+        // A group without such a command (null) sorts last.
         var servers = groups.Select(RepresentativeOf).OrderBy(RankInFailure).ThenByDescending(LastCommandInGroupOf);
         return [.. servers.Take(GroupsMax)];
     }
@@ -62,13 +74,14 @@ internal sealed class ShardFinder(FailureScene scene)
     // The last index of the replicated log that the node has been given; 0 for a node without a log, such as a client.
     private int LogIndexOf(string node) => _fields.Steps[scene.StateOf(node).StepIndex].Applied;
 
-    // Finds the last command that changed the shard's status in a server's group, or null if there is none. Every replica executes the
-    // command, and the result is the index of the earliest of these steps.
+    // Finds the command with the highest log index that changed the shard's status in a server's group; null if there is none. The result
+    // is the index of the step (recorded set of changes) in which the first replica executed that command.
     private int? LastCommandInGroupOf(string server)
     {
         var group = _fields.Nodes.Where(node => TracedEvents.AreInSameGroup(node, server));
         var stepIndexes = group.SelectMany(node => StatusPaths.SelectMany(path => _fields.StepsThatChange(node, path))).Order();
         var commands = stepIndexes.Where(stepIndex => IsCommandBeforeFailure(_fields.Steps[stepIndex])).ToList();
+        // All replicas' steps for one command have the same Applied. The list is in order of time, and MaxBy keeps the first of equals.
         return commands.Count == 0 ? null : commands.MaxBy(stepIndex => _fields.Steps[stepIndex].Applied);
     }
 
@@ -90,9 +103,11 @@ internal sealed class ShardFinder(FailureScene scene)
         {
             Node = "",
             Source = null,
+            // The row names only the student's own fields, so it need never be hidden to protect our solutions.
             Origin = EvidenceOrigin.TestedLab,
             Details = [.. nodes.Select(scene.StateOf).Where(state => Entries.Exists(state.Has)).Select(HoldingsOf)],
             FieldPaths = Entries,
+            // After a timeout (a stall), keep the row even in a long report: disagreement about the owner can leave an operation stuck.
             Relevance = scene.IsStall ? Relevance.Supporting : Relevance.Background,
         };
 

@@ -2,17 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Tells, in a failure report, where a command or value that the failed check names went, or where it came from.</summary>
+/// <summary>Tells, in a failure report, who lost a value that should still exist, or how a node got a value that it should not
+/// have.</summary>
 /// <remarks>
-/// <para>A failed check <i>cites</i> the events that it is about, often with a value. If the cited event is the <i>offending</i> one, which
-/// the check rejects, then that event used the value, and the question is how the node got it. If another event is cited, such as an
-/// earlier commit, the value is missing, and the question is who lost or ignored it. Either way, a row tells who held it: <c>"c3" is held
-/// by servers 0, 2 and 3 (3 of 5)</c>.</para>
-/// <para>Rows of the kinds <c>Loss</c>, <c>Delivery</c> and <c>Revival</c> may be marked as the likely bug. Correct code also drops values,
-/// in compactions and crashes, so much of this class rules out harmless losses.</para>
-/// <para>A <see cref="ValueTrail"/> finds the <i>places</i> in the student's fields that hold the value, such as <c>_log[2]</c>. A
-/// <c>lossIndex</c> or <c>gainIndex</c> identifies a <i>step</i>, one recorded set of changes to a node's fields. A <c>Declared</c> event,
-/// such as a request or a delivery, belongs to a lab whose tests are generated from a declaration of its protocol.</para>
+/// <para>A failed check <i>cites</i> the events that it is about, often with a value. For example, server 0 applies "c3" at some log index,
+/// and later server 1 applies "c4" at the same index. Suppose that the check cites both events, and rejects the second (the
+/// <i>offending</i> event). This class searches the student's fields for each value:</para>
+/// <para>- "c3" is missing. <see cref="FirstLastingLoss"/> shows who lost it, and <see cref="IgnoredMessage"/> whether server 1 ignored
+/// it.</para>
+/// <para>- "c4" was used. <see cref="LastGain"/> shows how server 1 got it.</para>
+/// <para>- For both, <see cref="HoldersRow"/> adds a line such as <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>.</para>
+/// <para>The report may mark the first three rows as the likely bug. But correct code also drops values, in compactions and crashes, so
+/// much of this class excuses harmless losses. Narrowing an excuse can blame correct code. After a change, run <c>RestartMarkTests</c> and
+/// the benchmark that <see cref="Ranking"/> describes.</para>
+/// <para>A <c>Declared</c> event, such as <c>reports deliver(7)</c>, comes from a lab whose tests are generated from a declaration of its
+/// protocol. That can be any protocol, so the rules below that assume a majority or a compaction method don't hold for it.</para>
 /// </remarks>
 internal sealed class ValueFinder(FailureScene scene)
 {
@@ -21,7 +25,7 @@ internal sealed class ValueFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // A demand is a protocol event to which a server failed to react in time. Its Type is the value that it is about.
+        // If a server failed to react in time to a Declared event, such as a broadcast of 7, follow only that event's value (its Type).
         var citations = scene.DemandEvent is { } demand ? [new Citation(demand, demand.Type)] : scene.Citations;
         foreach (var (cited, value) in citations.Where(citation => citation.Value is not null))
         {
@@ -39,6 +43,8 @@ internal sealed class ValueFinder(FailureScene scene)
     // to lose the value makes the others replace it, too. Losses that can have influenced the failure are preferred.
     private Evidence? FirstLastingLoss(ValueTrail trail, TraceEvent cited)
     {
+        // StateOf gives a node's fields at the failure. A loss or gain is identified by the index of its step, one recorded set of changes.
+        // Gains and losses alternate, so on a node that lacks the value, the last of them is a loss.
         var lacking = _fields.Nodes.Select(scene.StateOf).Where(state => !trail.IsIn(state));
         var lastLosses = lacking.SelectMany(state => trail.GainsAndLossesUpTo(state).TakeLast(1));
         var losses = lastLosses.Where(stepIndex => !IsCleanup(stepIndex, cited))
@@ -47,29 +53,33 @@ internal sealed class ValueFinder(FailureScene scene)
         if (losses.Count == 0)
             return null;
 
+        // The earliest loss that can have influenced the failure or, if there is none, the earliest of all.
         int lossIndex = losses.Where(CanHaveInfluence).DefaultIfEmpty(losses.Min()).Min();
         var change = FieldChange.InStep(lossIndex, PlacesWronglyLost(trail, lossIndex, cited)[0], _fields);
         return _turnRows.RowOfStep(lossIndex, [$"loses {trail.Name}: {change}"], [change.Path]) with { Kind = FactKind.Loss };
     }
 
-    // Lists the places from which a step removed the value. For a restart, it omits the places that correct code may lose, too: spare
-    // copies, and places that were filled after the node last communicated (LastRevealedState). Places are compared by shape, which ignores
-    // indexes and keys, so _log[2] matches _log[3].
+    // Lists the places, such as _log[2], from which a step removed the value. For a restart, it omits spare copies, and places that were
+    // filled after the node's last output before the crash (LastRevealedState). For example:
+    // - Harmless: a follower appends "c3", and crashes before it saves or replies.
+    // - Harmful: it acknowledges "c3", crashes, and comes back without it.
     private List<int> PlacesWronglyLost(ValueTrail trail, int lossIndex, TraceEvent cited)
     {
         var places = trail.PlacesIn(_fields.StateBefore(lossIndex));
         if (Restart.FindInStep(scene, lossIndex) is not { } restart)
             return places;
+        // A shape ignores indexes and keys, so _log[2] matches _log[3].
         var revealed = trail.PlacesIn(restart.LastRevealedState).Select(_fields.ShapeOf).ToHashSet();
         string node = _fields.Steps[lossIndex].Node;
         return places.FindAll(place => revealed.Contains(_fields.ShapeOf(place)) && !IsSpareCopy(trail, node, place, cited));
     }
 
-    // Whether a restarting node was allowed to lose this copy of the value. That requires both of the following:
-    // - At the cited event, such as a decision, the other servers that held the value were a majority of the group.
-    // - The copy is not one of the replicated ones. Either the node learned the value only after the cited event, or no other server keeps
-    //   the value in this field, as when a proposer keeps its own proposal.
-    // A copy is never spare for a Declared event, or on the node of the cited or the offending event.
+    // Whether a restarting node was allowed to lose this copy of the value. At the cited event, such as a decision, a majority of the group
+    // must have held the value without counting this node. Even then, the loss is harmful if the copy is a replicated one: the node had the
+    // value by then, and other servers keep it in the same field. For example:
+    // - Harmless: a proposer loses its own _proposal, while a majority has the value in _accepted.
+    // - Harmless: a server loses a value that it learned only after the decision.
+    // - Harmful: one of the servers that had accepted the value loses its _accepted.
     private bool IsSpareCopy(ValueTrail trail, string node, int place, TraceEvent cited)
     {
         if (cited.Variant == EventVariant.Declared || cited.Node == node || scene.OffendingEvent?.Node == node)
@@ -87,21 +97,22 @@ internal sealed class ValueFinder(FailureScene scene)
 
     private bool CanHaveInfluence(int stepIndex) => scene.Past.Includes(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
 
-    // Whether a step merely discards a value that the node has already delivered, by calling the test suite (EventKind.Call). That usually
-    // counts only inside a method of the lab's interface, such as a compaction. For a Declared event, it counts at any time. A restart is
-    // never a cleanup.
+    // Whether a step merely discards a value that the node has already handed to the test suite (EventKind.Call). For example:
+    // - Harmless: a server applies "c3", and drops it when the suite asks it to compact its log.
+    // - Harmless: a server reports deliver(7), a Declared event, and drops 7 at any later time.
+    // - Harmful: a server applies "c3", and drops it while handling a peer's message, or in a restart.
     private bool IsCleanup(int stepIndex, TraceEvent cited)
     {
         var step = _fields.Steps[stepIndex];
-        var deliveries = scene.Index.Events.Where(call => call.Event == EventKind.Call && call.Node == step.Node && call.At <= step.At);
-        bool hasDelivered = deliveries.Any(call => call.Value == cited.Value && call.Type == cited.Type);
+        var callsOfSuite = scene.Index.Events.Where(call => call.Event == EventKind.Call && call.Node == step.Node && call.At <= step.At);
+        bool hasHandedOver = callsOfSuite.Any(call => call.Value == cited.Value && call.Type == cited.Type);
         // Either a call of such a method (Enter) made the node's code run, or the step itself began with such a method.
         bool isInInterfaceMethod = scene.Turns.OfStep(stepIndex).Input?.Event == EventKind.Enter || step.Method is not null;
-        return !step.IsStart && hasDelivered && (isInInterfaceMethod || cited.Variant == EventVariant.Declared);
+        return !step.IsStart && hasHandedOver && (isInInterfaceMethod || cited.Variant == EventVariant.Declared);
     }
 
-    // Describes the cited event, and adds which servers of its group held the value at that time. ObservedActionRow can describe a call of
-    // the test suite or a node's becoming leader, and returns null for other events.
+    // Describes the cited event, and adds which servers of its group held the value at that time. Returns null for a Declared event, and
+    // unless the event is a call of the test suite or a node's becoming leader.
     private Evidence? HoldersRow(ValueTrail trail, TraceEvent cited)
     {
         if (cited.Variant == EventVariant.Declared || ObservedActionRow.Of(cited) is not { } output)
@@ -116,7 +127,7 @@ internal sealed class ValueFinder(FailureScene scene)
         return output with { Details = [held] };
     }
 
-    // If the offending node never held the value, shows the last request (Receive) or reply (Answer) that carried the value to that node.
+    // If the offending node never had the value in its fields, shows the last request (Receive) or reply (Answer) that brought it there.
     private Evidence? IgnoredMessage(ValueTrail trail)
     {
         if (scene.OffendingEvent is not { } offending || trail.GainsAndLossesUpTo(scene.StateOf(offending.Node)).Count > 0)
@@ -132,13 +143,16 @@ internal sealed class ValueFinder(FailureScene scene)
     private Evidence? LastGain(ValueTrail trail, TraceEvent offending)
     {
         var state = _fields.StateAt(offending.Node, offending);
-        if (!trail.IsIn(state) || trail.GainsAndLossesUpTo(state) is not [.. var earlier, int gainIndex])
+        if (!trail.IsIn(state) || trail.GainsAndLossesUpTo(state) is not [.. var earlierGainsAndLosses, int gainIndex])
             return null;
         var after = _fields.StateAfter(gainIndex);
         var change = new FieldChange(trail.PlacesIn(after)[0], _fields.StateBefore(gainIndex), after);
         var row = _turnRows.RowOfStep(gainIndex, [change.ToString()], [change.Path]);
         // Correct code also gets a value back from its disk if it crashes before it has saved the removal or let others see it.
         bool isHarmless = Restart.FindInStep(scene, gainIndex) is { } restart && trail.IsIn(restart.LastRevealedState);
-        return earlier.Count > 0 && !isHarmless ? row with { Kind = FactKind.Revival } : row with { Relevance = Relevance.Background };
+        // Gains and losses alternate, so anything before this gain means that the node had lost the value.
+        return earlierGainsAndLosses.Count > 0 && !isHarmless
+            ? row with { Kind = FactKind.Revival }
+            : row with { Relevance = Relevance.Background };
     }
 }
