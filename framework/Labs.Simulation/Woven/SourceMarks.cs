@@ -2,54 +2,66 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Hooks through which a submission reports the source lines at which it sends, saves, replies, returns and waits, so that a
-/// failure report can cite those lines.</summary>
+/// <summary>Hooks that Labs inserts into a student's compiled code, so that a failure report can cite the source line behind each message,
+/// save, reply and wait.</summary>
 /// <remarks>
-/// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call these hooks, the <i>marks</i>. A stack trace wouldn't do: it
-/// lacks inlined methods, and a handler has already returned when its reply is sent. The weavers in <c>Labs.Testing</c> find a mark by name
-/// and push its arguments in IL. So a mark must have no overloads, and the compiler won't notice if its parameters change.</para>
-/// <para>Marks record only in a <i>traced</i> run, which keeps events for a report, and they must not change that run. The kernel's
-/// <c>LineRecorders</c> and <c>WaitRecorders</c> exist in every traced run, and <c>FieldRecorder</c> only in some.</para>
-/// <para>Many marks only leave a <i>hint</i>, such as "line 50 is about to save", which the next effect or mark consumes. So their order
-/// matters, and most hints expire at the end of the simulator's current event.</para>
-/// <para>A lab's <i>contract</i> is the set of interfaces through which the submission and the tests call each other. A student's method
-/// that implements one of them, and calls another, is woven like this:</para>
+/// <para>A stack trace wouldn't do: it lacks inlined methods, and a handler has already returned when its reply is sent. So the code
+/// reports its own lines, through calls to these hooks, the <i>marks</i>. Marks record only in a <i>traced</i> run, which keeps events for
+/// a report. A <i>contract</i> is an interface that the lab prescribes. A method that implements one contract and calls another
+/// becomes:</para>
 /// <code>
 /// public Task PutAsync(string key)
 /// {
-///     if (BeginsStep(this, "PutAsync")) StepArgument(key);                    // lets field changes be attributed to this call
+///     if (BeginsStep(this, "PutAsync")) StepArgument(key);                    // attributes changes of fields to this call
 ///     if (BeginsEntry("Kv:PutAsync")) { Argument("key", key); EndsEntry(); }  // the trace event for the call
-///     Acts(...); BeginsCall(...); CallsContract("WriteAsync");                // hints for what the callee does
+///     Acts(...); BeginsCall(...); CallsContract("WriteAsync");                // see the table below
 ///     var task = store.WriteAsync(key);
-///     EndsCall(); Asked(task, ...);                                           // drops the unused hints
+///     EndsCall(); Asked(task, ...);
 ///     Exits(task, ...);                                                       // the trace event for the result, once known
 ///     return task;
 /// }
 /// </code>
-/// <para>An await is marked by <see cref="Awaits"/> or one of its variants before it, and by <see cref="Resumes"/> after it.</para>
+/// <para>The order matters, because these marks only leave a note for whatever comes next. A turn is one pass of the event loop.</para>
+/// <code>
+/// Mark           Its note is used by                 The note lasts until
+/// Acts           the next effect, such as a send     it is used, or Asked, or the end of the turn
+/// Calls          the marks inside the called helper  the end of the turn
+/// CallsContract  the callee's BeginsEntry            Asked, or the end of the turn, at the latest
+/// BeginsCall     the requests that the callee sends  EndsCall, but the callee keeps it across its awaits
+/// Completes      the tasks that finish               Completed, or the end of the turn
+/// Makes          the sending of that reply object    the object is garbage
+/// </code>
+/// <para>A mark must not change the run. It must have no overloads, because the code in <c>Labs.Testing/Subjects/Weaving</c> finds it by
+/// name. That code pushes the arguments in IL, so the compiler won't notice a changed parameter. Search that folder for
+/// <c>nameof(SourceMarks.</c> to find the IL that must match, and then run <c>SourceLineTests</c>.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SourceMarks
 {
     /// <summary>The simulator that runs on the calling thread; null unless its run is traced.</summary>
+    /// <remarks>Its <c>LineRecorders</c> and <c>WaitRecorders</c> then always exist. Its <c>FieldRecorder</c> exists only if the run also
+    /// records the student's fields (the option <c>KeepFields</c>), which a hidden scenario never does.</remarks>
     [field: ThreadStatic]
     internal static Kernel? Kernel { get; set; }
 
     /// <summary>Marks a line that is about to have a visible effect, such as sending, saving, printing or setting a timer.</summary>
-    /// <remarks><paramref name="method"/> names the method that contains the line, by which its caller is looked up. For example, line 10
-    /// calls <c>Persist</c>, which saves at line 50. <see cref="Calls"/> reports line 10 under the name of <c>Persist</c>, and this mark
-    /// then reports line 50 under the same name. The event for the save cites both lines.</remarks>
+    /// <remarks>If line 10 calls <c>Persist</c>, which saves at line 50, then <see cref="Calls"/> reports line 10, and this mark reports
+    /// line 50. Both pass the name of <c>Persist</c>, which links them, so the event for the save cites both lines.</remarks>
+    /// <param name="method">The full name of the method that contains the line, with its number of parameters:
+    /// <c>Kv.Server.Persist/0</c>.</param>
     public static void Acts(string file, int line, string method) =>
         Kernel?.LineRecorders!.Sources.SetEffectLine(new SourceLine(file, line), method);
 
-    /// <summary>Marks a line that is about to call <paramref name="method"/>, a helper that has an effect or creates a reply. The effect's
-    /// trace event can then name this line too.</summary>
+    /// <summary>Marks a line that is about to call a helper which has an effect or creates a reply, so that the effect can cite this line
+    /// too.</summary>
+    /// <param name="method">The helper's full name, as the helper's own marks pass it to <see cref="Acts"/>.</param>
     public static void Calls(string file, int line, string method) =>
         Kernel?.LineRecorders!.Sources.AddCaller(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call a task-returning method of another class or of a contract, so that requests which the
     /// callee sends can name this line, even after an await.</summary>
-    /// <remarks><paramref name="arguments"/> is null unless the callee is a contract's method whose arguments are plain values.</remarks>
+    /// <param name="arguments">Null unless the callee is a contract's method whose arguments are plain values.</param>
+    /// <param name="method">The callee's plain name, such as <c>Put</c>, for display.</param>
     public static void BeginsCall(object?[]? arguments, string file, int line, string method)
     {
         // ClassCall keeps a stack of the calls in progress, which flows across the callee's awaits. EndsCall pops this entry.
@@ -64,23 +76,25 @@ public static class SourceMarks
             ClassCall.End();
     }
 
-    /// <summary>Marks a line of <paramref name="method"/> that has created a reply, or an object that may be serialized. The line is
-    /// attached to the object, which is sent only later.</summary>
+    /// <summary>Marks a line that has created a reply or another object that may be serialized, and attaches the line to that
+    /// object.</summary>
+    /// <param name="method">The full name of the method that contains the line, as for <see cref="Acts"/>.</param>
     public static void Makes(object? reply, string file, int line, string method)
     {
         if (Kernel is { } kernel && reply is not null)
             kernel.LineRecorders!.RecordCreation(reply, new SourceLine(file, line), method);
     }
 
-    /// <summary>Marks that the submission itself is about to call a contract's method. Unlike a call from the tests, such a call normally
-    /// stays out of the trace.</summary>
-    /// <param name="method">A plain name, such as <c>Put</c>, always hides the call. <c>Kv:Put</c> hides it only if the callee is in the
-    /// assembly <c>Kv</c>, so a call into another lab's solution is still shown.</param>
+    /// <summary>Keeps the next call of a contract's method out of the trace, because the submission makes it, and not the tests.</summary>
+    /// <param name="method">The callee, in one of two forms. <c>Put</c> hides the call wherever the callee is. <c>Kv:Put</c> hides it only
+    /// if the callee is in the assembly <c>Kv</c>. So with that form, Raft's call of a state machine in another lab's solution is still
+    /// shown.</param>
     public static void CallsContract(string method) => Kernel?.LineRecorders!.Entries.ExpectInternalCall(method);
 
-    /// <summary>Marks the start of a contract's method, whoever has called it, for the recorder of fields. That recorder divides a node's
-    /// execution into <i>steps</i>, and compares the node's fields before and after each.</summary>
-    /// <returns>Whether a new step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
+    /// <summary>Tells the recorder of fields that a contract's method begins, so that it can attribute changes of fields to this
+    /// call.</summary>
+    /// <param name="method">The method's plain name, such as <c>Put</c>.</param>
+    /// <returns>Whether the recorder wants the call's arguments. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
     public static bool BeginsStep(object target, string method) => Kernel?.FieldRecorder?.BeginCall(target, method) == true;
 
     /// <summary>Marks an argument of the method of <see cref="BeginsStep"/>.</summary>
@@ -104,25 +118,29 @@ public static class SourceMarks
     /// <summary>Marks that all arguments have been passed to <see cref="Argument"/>, and records the call's trace event.</summary>
     public static void EndsEntry() => Kernel?.LineRecorders!.Entries.End();
 
-    /// <summary>Marks a line at which a contract's method returns a value or a task. A task is always marked, but any other value only
-    /// if <see cref="BeginsEntry"/> has returned true.</summary>
-    /// <remarks><paramref name="hasResult"/> says whether the method's signature declares a result, which a plain <c>Task</c> doesn't. The
-    /// line is 0 if it is unknown.</remarks>
+    /// <summary>Marks a line at which a contract's method returns a value or a task.</summary>
+    /// <remarks>A task is always marked, but any other value only if <see cref="BeginsEntry"/> has returned true.</remarks>
+    /// <param name="hasResult">False only if the method returns a plain <c>Task</c>.</param>
+    /// <param name="method">The returning method's plain name, such as <c>Put</c>.</param>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
-        Kernel?.LineRecorders!.Exits.RecordReturn(method, result, hasResult, OriginIfKnown(file, line, method: ""));
+        Kernel?.LineRecorders!.Exits.RecordReturn(method, result, hasResult, OriginIfKnown(file, line, containingMethod: ""));
 
-    /// <summary>Marks a line at which a contract's method returns bytes, even if the call is not shown in the trace. If other code forwards
-    /// these bytes, the trace can then name the line that produced them.</summary>
+    /// <summary>Marks a line at which a contract's method returns bytes, so that the trace can cite it if other code forwards
+    /// them.</summary>
+    /// <remarks>It runs even if the call is not shown in the trace. <paramref name="method"/> is as for <see cref="Exits"/>.</remarks>
     public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
-        Kernel?.LineRecorders!.Bytes.Add(result, method, OriginIfKnown(file, line, method: ""));
+        Kernel?.LineRecorders!.Bytes.Add(result, method, OriginIfKnown(file, line, containingMethod: ""));
 
-    /// <summary>Marks that a line's call of a contract's method has returned. <paramref name="answer"/> is the returned task, or null if
-    /// the method returns no task.</summary>
+    /// <summary>Marks that the submission's call of a contract's method has returned, and drops the notes that the callee hasn't
+    /// used.</summary>
+    /// <param name="answer">The returned task, whose result is traced once it is known; null if the method returns no task.</param>
+    /// <param name="method">The callee's plain name, such as <c>Put</c>.</param>
     public static void Asked(Task? answer, string file, int line, string method) =>
         Kernel?.LineRecorders!.EndContractCall(method, answer, new SourceLine(file, line));
 
-    /// <summary>Marks a line of <paramref name="method"/> that is about to complete a task, as with <c>SetResult</c>.</summary>
-    /// <remarks>Tasks that finish between this mark and <see cref="Completed"/> are attributed to the line.</remarks>
+    /// <summary>Marks a line that is about to complete a task, as with <c>SetResult</c>, so that the trace can cite it for the
+    /// result.</summary>
+    /// <param name="method">As for <see cref="Acts"/>; empty if the line is the return of an async method.</param>
     public static void Completes(string file, int line, string method) =>
         Kernel?.LineRecorders!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
 
@@ -145,7 +163,7 @@ public static class SourceMarks
             Kernel?.LineRecorders!.Channels.RecordFailedWrite(new SourceLine(file, line));
     }
 
-    /// <summary>Marks a line that is about to await a task.</summary>
+    /// <summary>Marks a line that is about to await a task, and begins a wait that <see cref="Resumes"/> ends.</summary>
     public static void Awaits(Task? task, string file, int line)
     {
         if (Kernel is { } kernel && task is { IsCompleted: false })
@@ -176,7 +194,7 @@ public static class SourceMarks
         StepBudget.CountAwait();
         if (Kernel is not { } kernel)
             return;
-        // The suite has no marks, so look now for tasks that it has completed during the await.
+        // Test code is not instrumented, so no Completes reports the tasks that it has completed during the await. Look for them now.
         kernel.LineRecorders!.Tasks.Resume();
         kernel.FieldRecorder?.Resume(file, line);
         kernel.WaitRecorders!.Awaits.RecordResume(file, line);
@@ -192,16 +210,17 @@ public static class SourceMarks
         Kernel?.WaitRecorders!.Targets.SetDescription(task, isAll ? EventVariant.ForAll : EventVariant.ForAny,
             isAll ? "Task.WhenAll" : "Task.WhenAny");
 
-    /// <summary>Marks a line that has called <c>EnterAsync</c> on a lock. <paramref name="turn"/> is that call's task, which completes when
-    /// the lock is acquired, and is returned unchanged.</summary>
+    /// <summary>Marks a line that has asked for a lock by calling <c>EnterAsync</c>.</summary>
+    /// <param name="turn">That call's task, which completes when the lock is acquired.</param>
+    /// <returns>The same task. Passing it to this mark takes it off the IL stack, where the student's code still needs it.</returns>
     public static Task<IDisposable> Enters(AsyncLock gate, Task<IDisposable> turn, string file, int line)
     {
         Kernel?.WaitRecorders!.Targets.AddLockRequest(gate, turn, new SourceLine(file, line));
         return turn;
     }
 
-    // Pairs a line with the line that has called its method. Returns null for line 0, which the weaver passes if it doesn't know the line.
-    // 'method' names the method that contains the line, or is empty if no caller is wanted.
-    private static Origin? OriginIfKnown(string file, int line, string method) =>
-        line == 0 ? null : Kernel!.LineRecorders!.Sources.OriginOf(new SourceLine(file, line), method);
+    // Pairs a line with the line that has called containingMethod. An empty name leaves the caller out. Line 0 stands for an unknown line,
+    // and gives null.
+    private static Origin? OriginIfKnown(string file, int line, string containingMethod) =>
+        line == 0 ? null : Kernel!.LineRecorders!.Sources.OriginOf(new SourceLine(file, line), containingMethod);
 }

@@ -1,18 +1,25 @@
 namespace Labs.Testing;
 
-/// <summary>Generates random situations in which a client's request arrives twice or late, to test that a service executes each operation
-/// only once.</summary>
+/// <summary>Makes a client's request arrive twice or late, to test that a service executes each operation only once.</summary>
 /// <remarks>
-/// <para>The test can't make a client retry. It loses or holds messages, and the submission's own client code then retries.</para>
-/// <para>To <i>draw</i> is to choose a step at random and run it at once. <c>Calls.DrawCall</c> begins a random call and usually lets
-/// its first messages arrive, but does nothing if the client is still busy. <c>ReadBack</c> reads a key of the latest write. Each wait for
-/// an answer lasts at most the given time. <c>FailoverTime</c> is the time that a typical solution needs to work around a fault.</para>
-/// <para>Any change in the random choices changes the steps of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>The test can't order a client to retry. It loses or delays messages, and the student's client code then retries. For
+/// example:</para>
+/// <code>
+/// 1. A client sends append("x"), and the leader executes it.
+/// 2. The reply is lost, and the client is cut off, so that no retry gets through yet.
+/// 3. Another server takes over.
+/// 4. The client is reconnected, retries, and reads. If it sees "xx", the trial's check of the history fails.
+/// </code>
+/// <para>Each public method is a <i>move</i>: one such recipe, which <see cref="Rounds"/> or <see cref="PlanGenerator"/> picks at random.
+/// To <i>draw</i> a step is to choose it at random, run it at once, and record it for replay. Moves check nothing themselves. If a wait
+/// runs out, or a client is still busy, or a fault is forbidden, the move simply goes on.</para>
+/// <para>Adding, removing or reordering a step or a use of <c>Dice</c> changes the trials of stored seeds. Then raise
+/// <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c> to check that known bugs are still found.</para>
 /// </remarks>
 internal sealed class RetryMoves(MoveContext context) : Moves(context)
 {
     /// <summary>Loses a reply, and lets the servers fail over or restart before the client can retry.</summary>
-    public void Retry() => ClientMoves.DrawRetry(meanwhile: ChangeServers);
+    public void Retry() => ClientMoves.DrawRetry(meanwhile: DisturbServers);
 
     /// <summary>Loses the reply to a write, and delays the client's retry for a long time, or until others have done many
     /// operations.</summary>
@@ -21,35 +28,41 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
     {
         if (Calls.PickReadyClient() is not { } client)
             return;
-        // Setting NextToBeCutOff makes the client lose its next reply, and cuts it off at that moment. The client stays cut off and paused
-        // until DrawEndOfRetry, which also awaits its retry.
+        // Set a trap: when the next reply to this client is about to arrive, ClientMoves.DrawAt loses it and cuts the client off. If that
+        // reply is slow, the trap stays set until DrawEndOfRetry. The cut only blocks messages; the pause also stops the retry loop.
         ClientMoves.NextToBeCutOff = client;
         Calls.DrawCall(client, isWrite: true);
         Faults.Pause(client.Node, Forever);
+
+        // The other clients move on: one reads the key that was just written, and one writes.
         ReadBack(FailoverTime);
         WriteAndWait(FailoverTime);
 
-        // Draw one more write, for Scale to repeat many times. The write may take several steps, such as a read that fetches a version
-        // first, and all of them must be repeated. Scale can repeat at most the last three steps.
+        // Draw one more write, to be repeated many times. It may take several steps, as when a read must fetch a version first.
         int drawnBefore = Calls.DrawnCount;
         WriteAndWait(TimeSpan.Zero);
         int stepsOfWrite = Calls.DrawnCount - drawnBefore;
-        // If this trial was chosen to grow by a long time or by repetitions, let that happen now. Otherwise, repeat the write up to
-        // CrowdMax times, with new keys or by restarted clients.
+        // Scale turns some trials into stress tests. If it has planned a very long wait or many repetitions for this trial, insert them
+        // here. Otherwise repeat the write, either with new keys or from restarted clients, which may overflow a table of past requests.
+        // DrawCrowd can repeat only the last one to three steps, so a longer write is not repeated.
         if (Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
             Scale.DrawNow();
         else if (stepsOfWrite is > 0 and <= 3)
             Scale.DrawCrowd(GeneratorTuning.CrowdMax, stepsOfWrite);
+        // Remove the trap, end the cut and the pause, await the retry, and let the client read.
         ClientMoves.DrawEndOfRetry(client);
     }
 
-    /// <summary>Delays a client's request until its retry or next write has reached the servers, but has no reply yet.</summary>
+    /// <summary>Delays a client's request, so that its own retry or next write reaches the servers first.</summary>
+    /// <remarks>This finds servers that take the late request for a new one. The reads put the key's value before, between and after the
+    /// writes into the history, where a second execution then shows.</remarks>
     public void OvertakeRequest()
     {
         if (Calls.PickReadyClient() is not { } client)
             return;
         ReadBack(client, FailoverTime);
-        // Hold back the first request of a write. Half of the time, give a retry the time to complete that write.
+        // 1. Hold back the first request of a write. The end of a using block only stops the holding of further messages: those already
+        //    held stay held. So a retry can get through now. Half of the time, wait for it to complete the write.
         using (HoldMessages(client.Node, areReplies: false))
             Calls.DrawCall(client, isWrite: true);
         if (Dice.Chance(50))
@@ -58,22 +71,23 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
             ReadBack(client, FailoverTime);
         }
 
-        // Let the retry or, if the client is free again, a new write reach the servers, but hold back the replies.
+        // 2. Let the retry or, if the client is free again, a new write reach the servers. Hold back the replies, so that the client is
+        //    still waiting in step 3.
         using (HoldMessages(client.Node, areReplies: true))
         {
             Calls.DrawCall(client, isWrite: true);
             Calls.Await(client, FailoverTime);
         }
 
-        // Only now does the first request arrive.
+        // 3. Deliver the first request. The replies stay held until a later step recovers the client, so it has to retry once more.
         DeliverHeld(client.Node, areReplies: false);
         Calls.Await(client, FailoverTime);
         ReadBack(FailoverTime);
     }
 
-    // Does one or two of these, as far as the scenario allows: wait, make one server unavailable until the others take over, run operations
-    // with changing servers unavailable, or restart all servers.
-    private void ChangeServers()
+    // Does one or two of these, as far as the scenario allows: just wait; force a failover; run a few operations, each with a different set
+    // of servers unavailable; or restart all servers.
+    private void DisturbServers()
     {
         List<Action> moves = [ClientMoves.DrawWait];
         if (ServersMaySuffer(DeclaredSystem.OutageFaults))

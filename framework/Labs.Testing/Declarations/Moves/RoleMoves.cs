@@ -2,19 +2,30 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Generates random patterns of faults that make servers take over each other's roles, to find bugs such as stale reads from an
-/// old leader, or writes that a failover loses.</summary>
+/// <summary>Forces servers to take over from each other in random ways, to find bugs such as stale reads from an old leader, or writes that
+/// a failover loses.</summary>
 /// <remarks>
-/// <para>The patterns must suit any solution, so they never know who really leads: <c>PresumedLeader</c> guesses the leader, and
-/// <c>PickTarget</c> usually returns that guess. <c>MakeUnavailable</c> partitions, crashes or pauses a server, and <c>ForceTakeover</c>
-/// also waits for the others to take over. A fault that lasts <c>Forever</c> ends when <c>Faults.Recover</c> is called for its node. For
-/// <c>Faults.Separate</c>, that is the first node of the first group. Some patterns leave faults in force for the following steps.</para>
-/// <para><c>Calls.DrawCall</c>, <c>WriteAndWait</c> and <c>ReadBack</c> (which reads a key of the latest write) begin a client's call, and
-/// wait at most the given time for the answer. A typical solution gives up on a peer after <c>Timeout</c>, and works around a fault within
-/// the longer <c>FailoverTime</c>. A <i>point</i> is a moment within a call: just before a message arrives, or just after a send or a
-/// save.</para>
-/// <para><c>Dice.Chance</c> takes a percentage. Adding, removing or reordering a random choice changes the steps of a seed, and then
-/// <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
+/// <para>For example, <see cref="Depose"/> may produce this:</para>
+/// <code>
+/// 1. Client A makes a call, and so learns that server 1 answers.
+/// 2. Server 1 is cut off from the other servers, but not from A.
+/// 3. Client B writes, and server 2 takes over.
+/// 4. A reads from server 1. If it gets the old value, the trial's check of the history fails.
+/// </code>
+/// <para>Each public method is a <i>move</i>: one such recipe, whose steps run at once and are recorded for replay. To add a move, list it
+/// in <c>Rounds.AllowedFaultMoves</c>, with the faults and the number of servers that it needs. These rules hold for all moves:</para>
+/// <list type="bullet">
+/// <item>A move must suit any solution, so it can only guess the leader. <c>PickTarget</c> usually returns that guess.</item>
+/// <item>A forbidden fault does nothing, so a move need not ask first. <c>Allows</c> and <c>ShouldInject</c> only avoid useless
+/// steps.</item>
+/// <item>Injecting a fault doesn't wait for its end. A client's call waits at most the given time, and then goes on in the
+/// background.</item>
+/// <item>A move may leave faults in force, and may find some. <c>Faults.Recover</c> ends those of one node, and a <c>Separate</c> belongs
+/// to the first node that it names. <see cref="PlanGenerator"/> ends all that remain after the trial's main part.</item>
+/// </list>
+/// <para>All chances are heuristic percentages, whether they are literals or named. Changing a chance, a step or the order of the uses of
+/// <c>Dice</c> changes the trials of stored seeds. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only
+/// declared</c> to check that known bugs are still found.</para>
 /// </remarks>
 internal sealed class RoleMoves(MoveContext context) : Moves(context)
 {
@@ -37,14 +48,13 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         var server = PickTarget();
         bool isDeposed = false;
 
-        // A FaultCountdown injects its fault at the n-th matching point, and NewFaultCountdown picks a small n. Often choose the first
-        // reply to the server instead, because a server that awaits its peers' replies is about to decide something.
+        // Cut the server off either just before the first reply reaches it, or at one of the next few points. A point is the moment before
+        // a message arrives, or after a send or a save. A server that awaits replies is a good target, as it is about to decide something.
         var countdown = Dice.Chance(50) ? new FaultCountdown(1, IsReplyToServer, DeposeAt) : NewFaultCountdown(DeposeAt);
         BeginCallWithHook(point =>
         {
             countdown.OnPoint(point);
-            // Hold back replies that were already under way, so that they reach the server long after it has been replaced.
-            // ShouldInject is true with the given chance, if the scenario allows the fault. Hold delays the message of this point.
+            // Hold back replies that were already under way. ContinueWithout delivers them after the server has been replaced.
             if (isDeposed && IsReplyToServer(point) && ShouldInject(GeneratorTuning.HoldLastReply, Harm.Hold, server))
                 Messages.Hold(Forever);
         });
@@ -87,8 +97,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         Faults.Recover(client.Node);
     }
 
-    /// <summary>Cuts links between servers, in one direction or both, while all other nodes stay connected. Then runs some calls, and reads
-    /// after further waits or faults.</summary>
+    /// <summary>Cuts links between servers, in one direction or both, and then runs calls amid further waits and faults.</summary>
+    /// <remarks>It ends none of its faults.</remarks>
     public void CutServerLinks()
     {
         var server = PickTarget();
@@ -118,7 +128,8 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     /// <summary>Makes the presumed leader unavailable and reads from the others, which must have all the data.</summary>
     public void FailOver()
     {
-        // Servers without disks may crash only after a fault-free time. For other servers, this does nothing.
+        // A server without a disk must copy its state from its peers after a crash. Its lab therefore declares a fault-free time that must
+        // precede each crash. Wait for that time, if there is one.
         AwaitRecoveryTime();
         var server = PresumedLeader();
         MakeUnavailable(server, Forever);
@@ -130,6 +141,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
 
     /// <summary>Makes the presumed leader unavailable in the middle of a write, and lets all other servers try to take over at the same
     /// instant.</summary>
+    /// <remarks>The caller must ensure that there are at least three servers, and that they may be paused.</remarks>
     public void RaceForTakeover()
     {
         var server = PresumedLeader();
@@ -150,11 +162,12 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     }
 
     /// <summary>Lets a server miss many writes, and injects faults while it catches up.</summary>
+    /// <remarks>It leaves the random faults switched on. <see cref="Rounds"/> runs next, and replaces their settings.</remarks>
     public void CatchUpOnMuch()
     {
         var server = Dice.Pick(Servers);
-        // Take the server away only if the writes can complete without it: in a protocol, which has no clients that await answers, or in a
-        // service that tolerates the loss of a server.
+        // Take the server away only if that blocks no client: either the lab has no clients, or a group of this size must still answer with
+        // a server unavailable.
         if (!HasClients || Declared.MayBeAway(Declared.Size) > 0)
             MakeUnavailable(server, Forever);
         WriteAndWait(FailoverTime);
@@ -163,7 +176,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         // DrawFill repeats the last step many times with new keys, which is useful only if that step was the write.
         if (Calls.DrawnCount > before)
             Scale.DrawFill(GeneratorTuning.BacklogWritesMax);
-        // Switch on unaimed faults at points (DrawStyle), and make them more likely at the returning server (Pivot).
+        // From now on, inject faults at random moments, preferably at the returning server.
         RandomFaults.DrawStyle();
         RandomFaults.Pivot = server;
         Faults.Recover(server);
@@ -187,7 +200,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
 
     private void CallWithRandomOutages()
     {
-        // MayBeAway is the number of unavailable servers with which the system must still answer.
+        // Take away as many servers as a group of this size must tolerate, but at least one.
         int count = Math.Max(1, Declared.MayBeAway(Declared.Size));
         var away = Dice.Shuffled(Servers)[..count];
         foreach (var server in away)
@@ -224,26 +237,28 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         if (!canCut || Dice.Chance(20))
             MakeUnavailable(server, Forever);
         else if (Declared.ExtraNodes.Any() && Dice.Chance(GeneratorTuning.LosesOnlyGiven))
-            Faults.Separate([server], [.. peers.Except(Servers)], Forever);
+            Faults.Separate([server], [.. peers.Except(Servers)], Forever); // Only from the extra nodes.
         else if (Dice.Chance(GeneratorTuning.KeepsSomePeers))
             Faults.Separate([server], Dice.SomeOf(peers), Forever);
         else
             Faults.Separate([server], peers, Forever);
     }
 
-    // Lets the other servers accept writes without the isolated server, and then sends the stale clients to it.
+    // Lets the other servers accept writes without the isolated server, and then sends the stale clients to it. Sometimes the server stays
+    // isolated afterwards.
     private void ContinueWithout(SimulatedNode server, List<NodeHandle> staleClients)
     {
         if (Dice.Chance(50))
             Time.Wait(Dice.Between(Timeout, FailoverTime));
         if (Calls.PickReadyClient() is { } writer)
         {
+            // Often cut the writer off from the old server too, so that it finds the new leader sooner.
             if (ShouldInject(GeneratorTuning.WriterLeaves, Harm.Cut, server))
                 Faults.Separate([server], [writer.Node], Forever);
             Repeat(Dice.OneOf(1, 1, 2, 3), () => Calls.DrawCall(writer, isWrite: true, FailoverTime));
         }
 
-        // A second failover may give the old server its role back, or leave it two leaders behind.
+        // Sometimes force a second failover, so that the old server may lead again, or may have missed two changes of leader.
         if (Dice.Chance(25))
             ForceTakeover(Dice.Pick(Servers));
 
@@ -263,6 +278,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         ReadBack(Timeout);
     }
 
+    // Begins a call without awaiting it: usually a read of the key of the latest write, to expose a stale value, and otherwise a write.
     private void Ask(NodeHandle client)
     {
         if (Dice.Chance(65))

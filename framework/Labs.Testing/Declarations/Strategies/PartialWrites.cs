@@ -2,36 +2,41 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A strategy for random tests that makes the replicas diverge in many ways: each write reaches only some servers, and the server
-/// that accepted it fails at once.</summary>
+/// <summary>Makes the replicas of a service diverge, by letting writes reach only some servers, and failing the server that accepted
+/// them.</summary>
 /// <remarks>
-/// <para>The test doesn't know the solution's protocol, so it first watches one write to guess which type of message replicates it. It then
-/// blocks (loses or delays) only that type, on a random set of links, so that other traffic, such as elections, can go on. In each round,
-/// either the server that received an operation fails, or all faults end, so that the servers must reconcile their copies.</para>
-/// <para><c>Timeout</c> is the time after which a typical solution gives up on another node, and <c>FailoverTime</c> the longer time that
-/// it needs to work around a fault. <c>ShouldInject</c> takes a percentage, and is false if the node may not suffer that fault now.</para>
-/// <para>To <i>draw</i> is to choose a replayable step at random and run it at once. Adding or removing a use of <c>Dice</c>, even one
-/// whose result is ignored, changes the steps that a seed produces.</para>
+/// <para>The test doesn't know the solution's protocol, so it first watches one write to guess which type of message replicates it. It
+/// blocks (loses or delays) only that type, so that other traffic, such as elections, can go on. Then come rounds like these:</para>
+/// <code>
+/// 1. The link from server 1 to 3 is blocked. Server 1 accepts write A, copies it only to server 2, and crashes.
+/// 2. The link from 2 to 3 is blocked. Server 2 accepts write B. Server 1 comes back, and server 2 is cut off.
+/// 3. A calm round: all faults end, and the servers must reconcile their three different copies.
+/// </code>
+/// <para>A replay runs only the recorded steps, and never this code. So act only through <c>Calls</c>, <c>Faults</c>, <c>Messages</c> and
+/// <c>Time</c>, which record what they do, or through the helpers of <see cref="Moves"/> that are built on them.</para>
+/// <para>The chances are heuristic percentages. An argument that <c>OneOf</c> gets twice is twice as likely. Changing a chance, or adding
+/// or removing a use of <c>Dice</c>, changes the trials of stored seeds. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run
+/// <c>.ci/long --only declared</c> to check that known bugs are still found.</para>
 /// </remarks>
 internal sealed class PartialWrites(MoveContext context) : Moves(context), IStrategy
 {
-    // Whether each directed link is blocked. This is decided, with a chance of _blockedPercent, at the link's first message after a reset.
+    // Whether each directed link is blocked. A link gets its entry when it first carries a message, and keeps it until ResetBlockedLinks.
     private readonly Dictionary<(SimulatedNode From, SimulatedNode To), bool> _isBlocked = [];
     private int _blockedPercent;
 
-    // The server that was made unavailable after the previous write, if any. It comes back after the next write has begun.
+    // The server that the previous round made unavailable, if any. After the last round, PlanGenerator ends its fault.
     private SimulatedNode? _absentServer;
 
     public void Draw()
     {
         // Keep the calls on one key, so that the writes conflict, and reads reveal which of them survived.
         using var sameKey = Calls.UseLastWrittenKey();
-        string? type = GuessReplicationType();
+        string? replicationType = GuessReplicationType();
         int calmPercent = Dice.OneOf(10, 30);
         int restartPercent = Dice.OneOf(0, 0, 30);
         bool delaysMessages = !Faults.Allowed.HasFlag(Harm.Lose) || Dice.Chance(50);
-        using var blocking = Hooks.OnMessage((message, _) => Block(message, type, delaysMessages));
-        Repeat(GeneratorTuning.PartialWriteCount, () => DrawRound(calmPercent, restartPercent));
+        using var blocking = Hooks.OnMessage((message, _) => Block(message, replicationType, delaysMessages));
+        Repeat(GeneratorTuning.PartialWriteCount, () => RunRound(calmPercent, restartPercent));
     }
 
     // Runs a write, and returns the type of a message that it causes, preferably one between servers. Returns null if there was no message,
@@ -49,16 +54,19 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
             return null;
         var betweenServers = seen.FindAll(message => Servers.Contains(message.From));
         var messages = betweenServers.Count > 0 ? betweenServers : seen;
+        // This is only a guess: half of the time take the write's last message, and otherwise any of them.
         return Dice.OneOf(messages[^1], Dice.Pick(messages)).Type;
     }
 
     // Called just before each message arrives; Messages.Lose acts on that message. Repeated messages are blocked like new ones.
-    private void Block(SearchMessage message, string? type, bool delaysMessages)
+    private void Block(SearchMessage message, string? replicationType, bool delaysMessages)
     {
         var link = (message.From, message.To);
+        // Only the link's first roll counts. The later ones are discarded, but stored seeds depend on their being made.
         _isBlocked.TryAdd(link, Dice.Chance(_blockedPercent));
-        if (message.Type != type || !_isBlocked[link])
+        if (message.Type != replicationType || !_isBlocked[link])
             return;
+        // A delay lasts a random time, from a fraction of a timeout to several timeouts.
         if (delaysMessages)
             Delay(message);
         else if (Faults.Allows(Harm.Lose, message.Caller))
@@ -71,7 +79,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         _blockedPercent = percent;
     }
 
-    private void DrawRound(int calmPercent, int restartPercent)
+    private void RunRound(int calmPercent, int restartPercent)
     {
         // Usually block a new set of links. But sometimes keep the same links blocked, because a server that misses several writes in a row
         // may be dropped from the group.
@@ -79,6 +87,8 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
             ResetBlockedLinks(Dice.OneOf(30, 30, 50, 100));
         // Null means that no server fails this time: the round is a calm one, or no server has accepted the operation.
         var receiver = Dice.Chance(calmPercent) ? null : BeginOperation();
+
+        // The absent server returns only now. So this operation has gone to another server, which may lack the previous write.
         if (_absentServer is not null)
             Faults.Recover(_absentServer);
         _absentServer = null;
@@ -93,12 +103,13 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         }
         else
         {
-            // Partition, crash or pause the server. A fault that lasts Forever ends at the Faults.Recover of the next round.
+            // Partition, crash or pause the server. The next round ends that fault, unless its random duration is over before then.
             _absentServer = receiver;
             MakeUnavailable(receiver, Dice.OneOf(Forever, DrawOutageTime()));
         }
     }
 
+    // A calm round: ends all faults, runs one call on the healed system, and lets time pass. If no client is ready, DrawCall does nothing.
     private void LetServersAgree()
     {
         ResetBlockedLinks(0);
@@ -117,8 +128,8 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         // DrawCall waits for the answer for at most the given time. After that, the operation goes on in the background.
         Calls.DrawCall(client, isWrite, within: Dice.Chance(25) ? FailoverTime : TimeSpan.Zero);
 
-        // The client may have to try several servers. Wait until it has its answer, or until a server is sitting on its request:
-        // IsAwaited means that the client still waits for the reply to that request.
+        // The client may have to try several servers. Keep waiting while its operation is unfinished (IsWaiting), but no request of it is
+        // open (IsAwaited): either it has sent none yet, or it no longer expects a reply to the last one.
         var waited = TimeSpan.Zero;
         while (Calls.IsWaiting(client) && LastRequest()?.IsAwaited != true)
         {
@@ -129,6 +140,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         }
 
         var receiver = LastRequest()?.To;
+        // Sometimes begin another client's call too, so that the coming fault can hit two operations.
         if (Dice.Chance(30))
             BeginAnyCall();
         // Sometimes pause the client, so that it doesn't retry the unfinished operation right away.

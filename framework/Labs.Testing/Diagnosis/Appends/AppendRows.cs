@@ -4,14 +4,21 @@ namespace Labs.Testing;
 
 /// <summary>Builds the rows of a failure report that show where a key/value service lost an append, or applied it twice.</summary>
 /// <remarks>
-/// <para>The damage may be done long before a read reveals it, and on another server. So we search the recorded history of the student's
-/// fields for the appended text. <see cref="WrongAppend"/> says which text to follow, and <see cref="ValuePlaceLocator"/> finds the
-/// <i>place</i>, the fields in which the student stores the key's value. <see cref="AppendTrail"/> picks the <i>gains</i> and <i>losses</i>
-/// to show. Each is a <see cref="CountChange"/>, with a server's number of copies of the text before and after a step. For example, a row
-/// has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>.</para>
-/// <para>A <i>turn</i> is all that a node does at one instant because of one input, and a <i>step</i> is one recorded change of fields
-/// within a turn. A <i>path</i> is a number that identifies a field or item. <c>_place.Root</c> is the path that encloses the place. The
-/// <c>FocusEvent</c> is the server's reply to the wrong read.</para>
+/// <para>The damage may be done long before a read reveals it, and on another server. So the report follows the appended text through the
+/// recorded history of the student's fields. That history consists of <i>steps</i>, each one change of one node's fields. A <i>path</i> is
+/// a number that identifies a field or item. The <i>place</i> is the set of paths in which the student stores the key's value.</para>
+/// <para><see cref="AppendTrail"/> chooses the steps to show, and this class puts each into a row (an <see cref="Evidence"/>). A row says
+/// what made the step run, and has a detail line. If clients append "a;", "b;" and "c;", these are the details in the three cases:</para>
+/// <code>
+/// OfLoss          stores "b;": _store["k"]: "a;" -> "a;b;"
+///                 loses "b;": _store["k"]: "a;b;" -> "a;"                  (can be marked as the likely cause)
+/// OfDoubling      stores "b;": _store["k"]: "a;" -> "a;b;"
+///                 now has "b;" twice: _store["k"]: "a;b;" -> "a;b;b;"      (can be marked as the likely cause)
+/// OfMissedAppend  stores "b;": _store["k"]: "a;" -> "a;b;"                 (on one server)
+///                 has never stored "b;": _store["k"]: "a;" -> "a;c;"       (on another)
+/// </code>
+/// <para>The dangerous mistake is to blame correct code, so take care with <see cref="KindOfHarm"/>. After a change, run
+/// <c>AppendFactTests</c> and the grader's <c>TimelineTruthTests</c>.</para>
 /// </remarks>
 internal sealed class AppendRows
 {
@@ -42,6 +49,7 @@ internal sealed class AppendRows
     /// <summary>Returns the rows; none if the failure is not about an append, or if the student's fields don't show its text.</summary>
     public static List<Evidence> Build(FailureScene scene)
     {
+        // An append is found only if the failing operation is a read of a key. So the code below can rely on scene.Operation and scene.Key.
         if (WrongAppend.FindIn(scene) is not { } append || scene.Reply?.Node is not { } answerer)
             return [];
         var locator = new ValuePlaceLocator(scene, append, answerer);
@@ -57,24 +65,26 @@ internal sealed class AppendRows
         if (_trail.FindDoubling() is not { } doubling)
             yield break;
         string times = doubling.After == 2 ? "twice" : $"{doubling.After} times";
-        var row = RowOf(doubling, $"now has {Name} {times}", _append.Text);
+        var row = RowOfCountChange(doubling, $"now has {Name} {times}", _append.Text);
         yield return WithReadsAndChanges(row, doubling.StepIndex) with { Kind = KindOfHarm(doubling) };
         if (doubling.Before > 0 && _trail.GainBefore(doubling) is { } first)
             yield return WithOtherChanges(RowOfGain(first), first.StepIndex);
     }
 
-    // Shows the step that lost the text, and the earlier step that had stored it. If the loss spread to the answering server, other than by
-    // that server's restart, shows that too. A loss that doesn't explain the wrong read is shown only as context.
+    // Shows the step that lost the text, and the earlier step that had stored it.
     private List<Evidence> OfLoss()
     {
         var loss = _trail.FindLoss();
+        // Correct code also drops text, as when a former backup clears its table. A loss explains the answer only if it can have influenced
+        // the value that was read, and was not a rightful overwrite by a newer leader. Any other loss is shown only as context.
         if (loss is null || !_trail.ExplainsAnswer(loss))
             return [.. OfMissedAppend(), .. loss is null ? (Evidence[])[] : [RowOfLoss(loss)]];
         List<Evidence> rows = [WithReadsAndChanges(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfHarm(loss) }];
         if (_trail.GainBefore(loss) is { } gain)
             rows.Add(RowOfGain(gain));
-        if (_trail.FindLossOfAnswerer() is { Step.IsStart: false } copied && copied != loss)
-            rows.Add(RowOfLoss(copied));
+        // If the answering server lost the text in another step, show that step too, unless it is the server's start-up.
+        if (_trail.FindLossOfAnswerer() is { Step.IsStart: false } lossOfAnswerer && lossOfAnswerer != loss)
+            rows.Add(RowOfLoss(lossOfAnswerer));
         return rows;
     }
 
@@ -87,15 +97,15 @@ internal sealed class AppendRows
             yield break;
         if (_trail.FindFirstGain() is { } gain)
             yield return RowOfGain(gain);
-        string lacking = _answerer;
+        string serverWithoutText = _answerer;
         // The next text is that of a later append which the read does contain. The gap is the step that stored it without our text.
         if (_append.FindNextText() is { } next && _trail.FindGap(next) is { } gap)
         {
-            lacking = gap.Node;
-            yield return RowOf(gap, $"has never stored {Name}", next) with { Kind = FactKind.LastWrite };
+            serverWithoutText = gap.Node;
+            yield return RowOfCountChange(gap, $"has never stored {Name}", next) with { Kind = FactKind.LastWrite };
         }
 
-        if (!_trail.HasHeld(lacking) && LastRequestWithText(lacking) is { } request)
+        if (!_trail.HasHeld(serverWithoutText) && LastRequestWithText(serverWithoutText) is { } request)
             yield return request;
     }
 
@@ -103,6 +113,7 @@ internal sealed class AppendRows
     // arrived, shows the last such request that was sent, and that the report doesn't already list.
     private Evidence? LastRequestWithText(string server)
     {
+        // FocusEvent is the wrong reply. Events are numbered in order, so comparing their IDs compares their times.
         string quoted = FieldText.Quote(_append.Text);
         var calls = _scene.Index.Calls.Where(call => call.Target == server && call.Send.Id > _append.BeginEventId)
             .Where(call => call.Send.Id < _scene.FocusEvent.Id && call.Send.Value?.Contains(quoted, StringComparison.Ordinal) == true)
@@ -113,14 +124,14 @@ internal sealed class AppendRows
             return lost is null ? null : new CallTree(_scene.Index, _scene.Formatter).Row([lost]);
         }
 
-        // Describe the turn that handled the request, with the fields that it read before it replied.
+        // Describe all that the server did because of the request (its turn), and add the fields that it read before it replied.
         var turn = _scene.Turns.OfEvent(arrived.Receive!);
         var reads = _scene.Reads.BeforeEvent(arrived.Reply ?? arrived.Receive!, turn);
         return new SliceRows(_scene).WithReads(new TurnRows(_scene).RowOf(turn), turn, reads);
     }
 
-    // Whether another part of the report (ResultOriginFinder) already shows the call. That part lists the calls of the write that the read
-    // contradicts (WriteBefore), and the calls that their handlers make.
+    // Guesses whether ResultOriginFinder already shows the call, among those of the write that the read contradicts. This looks only at the
+    // client's own calls and at those of their handlers, so the two classes can disagree. At worst, a row is then repeated or missing.
     private bool IsAmongCallsOfWrite(TracedCall call)
     {
         if (OperationLocator.WriteBefore(_scene.Index, _scene.Operation!) is not { } write || write.Begin.Id != _append.BeginEventId)
@@ -131,31 +142,35 @@ internal sealed class AppendRows
         return request?.Send.Activity == write.Activity;
     }
 
-    // A row of the kind Loss, which also covers a doubling, can be marked as the likely cause. A LastWrite is shown as prominently, but
-    // without blame. It is used if IsCertain is false, or if a restart lost the text as it would in correct code: the node had not yet
-    // revealed the text to anyone, or can rebuild it from its log.
+    // Decides whether the row of a loss or a doubling may be marked as the likely cause. Despite their names, the kind Loss means "may be
+    // blamed", and LastWrite means "as prominent, but without blame".
+    // A crash can come between a change and its save, so correct code also loses text at a restart. Such a loss is excused in two cases:
+    // - The restart kept every copy that the node had when it last showed its state to others, as by a send or a reply. So nobody can have
+    //   seen the lost copy.
+    // - The node can rebuild the text by replaying its log.
     private FactKind KindOfHarm(CountChange harm)
     {
-        bool isHarmless = harm.After < harm.Before && Restart.FindInStep(_scene, harm.StepIndex) is { } restart
+        bool isExcusedRestart = harm.After < harm.Before && Restart.FindInStep(_scene, harm.StepIndex) is { } restart
             && (_place.CountCopies(_append.Text, restart.LastRevealedState) <= harm.After || restart.CanRebuild(_place.Root, _append.Text));
-        return IsCertain && !isHarmless ? FactKind.Loss : FactKind.LastWrite;
+        return IsCertain && !isExcusedRestart ? FactKind.Loss : FactKind.LastWrite;
     }
 
-    private Evidence RowOfGain(CountChange gain) => RowOf(gain, $"stores {Name}", _append.Text);
+    private Evidence RowOfGain(CountChange gain) => RowOfCountChange(gain, $"stores {Name}", _append.Text);
 
-    private Evidence RowOfLoss(CountChange loss) => RowOf(loss, $"loses {Name}", _append.Text);
+    private Evidence RowOfLoss(CountChange loss) => RowOfCountChange(loss, $"loses {Name}", _append.Text);
 
-    // The value may be stored in pieces, such as a list of appends. The row names the piece that gained or lost the text.
-    private Evidence RowOf(CountChange change, string what, string text)
+    // The value may be stored in pieces, such as a list of appends. The row names the piece that gained or lost the text. First always
+    // finds one, because the change's counts are sums over these pieces.
+    private Evidence RowOfCountChange(CountChange change, string what, string text)
     {
         var (before, after) = (_fields.StateBefore(change.StepIndex), _fields.StateAfter(change.StepIndex));
-        int holder = _place.HoldersOf(text).First(path => Math.Sign(CopiesGainedAt(path)) == Math.Sign(change.After - change.Before));
-        return RowOf(change.StepIndex, what, holder);
+        int piece = _place.HoldersOf(text).First(path => Math.Sign(CopiesGainedAt(path)) == Math.Sign(change.After - change.Before));
+        return RowOfPath(change.StepIndex, what, piece);
 
         int CopiesGainedAt(int path) => _place.CountCopies(text, after, path) - _place.CountCopies(text, before, path);
     }
 
-    private Evidence RowOf(int stepIndex, string what, int path)
+    private Evidence RowOfPath(int stepIndex, string what, int path)
     {
         var change = FieldChange.InStep(stepIndex, path, _fields);
         // The usual description of a long string leaves out its middle, where the change may be. So if the string is known and not empty on
@@ -164,7 +179,7 @@ internal sealed class AppendRows
             (_scene.Contents.ContentOf(change.Before, path), _scene.Contents.ContentOf(change.After, path)) is ([_, ..] old, [_, ..] now)
                 ? $"{_fields.NameOf(path)}: {TraceText.Contrast(old, now)} -> {TraceText.Contrast(now, old)}"
                 : change.ToString();
-        // RowOfStep words the row itself, as what made the step run. We supply its detail line, and the paths that the row is about.
+        // RowOfStep writes the row's main text, such as the message that caused the step. The paths select the source line that it cites.
         return new TurnRows(_scene).RowOfStep(stepIndex, [$"{what}: {text}"], [.. new[] { path, _place.Root }.Distinct()]);
     }
 
@@ -176,10 +191,10 @@ internal sealed class AppendRows
     }
 
     // Adds a few of the step's changes outside the value, apart from other keys' entries and routine changes (flags, times and tasks). The
-    // fields that share the most ancestors with the value come first, because the step may also change unrelated ones, such as Raft's.
-    // AncestryOf lists a path and all that enclose it.
+    // step may also change unrelated fields, such as Raft's. So those nearest to the value in the tree of objects come first.
     private Evidence WithOtherChanges(Evidence row, int stepIndex)
     {
+        // The path that encloses the whole value (Root), and all paths above it.
         var enclosing = _fields.AncestryOf(_place.Root).ToList();
         var others = FieldChange.ListInTurn(_scene.Turns.OfStep(stepIndex) with { StepIndexes = [stepIndex] }, _fields)
             .Where(change => !change.IsRoutine && !enclosing.Contains(change.Path))
