@@ -5,20 +5,30 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>Records what the servers of a protocol do, and runs the lab's safety checks on each new event.</summary>
+/// <summary>Logs what the servers under test visibly do, such as delivering a message, and runs the lab's safety checks on each new
+/// entry.</summary>
 /// <remarks>
-/// <para>Each kind of event has an <see cref="EventLog{T}"/>, which the checks read. A run that is <i>traced</i> for a failure report also
-/// copies the events into the simulator's trace. Tracing must not change how the run behaves.</para>
-/// <para>Requests (calls to a server) and upcalls (calls from a server to its application) are recorded and checked as they happen. A view
-/// (a value that a server exposes, such as its leader) announces no changes, so <see cref="ReadViews"/> polls it after the server's code
-/// has run.</para>
-/// <para>Values of upcalls and views are copied, by encoding and decoding, so that the student's code can't change them later.</para>
+/// <para>Each kind of event has its own <see cref="EventLog{T}"/>. Events get there in three ways:</para>
+/// <list type="bullet">
+/// <item>A <i>request</i> is a call from the test to a server, such as <c>broadcast(7)</c>. The test passes it to <see cref="Record"/>,
+/// which logs and checks it at once.</item>
+/// <item>An <i>upcall</i> is a call from a server to its application, such as <c>deliver(7)</c>. The server calls a delegate that
+/// <see cref="AddUpcall"/> has set up, and that ends in <see cref="Record"/> too.</item>
+/// <item>A <i>view</i> is a value that a server exposes, such as its leader. Nothing announces its changes, so <see cref="ReadViews"/>
+/// polls it each time that the server's code has run. The checks are deferred until all servers' views are up to date.</item>
+/// </list>
+/// <para>Values of upcalls and views are copied, by encoding and decoding, so that the student's code can't change them later. A failed run
+/// is repeated with tracing for its report, so code that depends on tracing must not change how the run behaves. Check a change with
+/// <c>ProtocolTests</c>, and with <c>MembershipTests</c> for large groups.</para>
+/// <para>If a server runs as a real process, nothing is logged or checked. Only <see cref="Print"/> and <see cref="ViewTexts"/>
+/// apply.</para>
 /// </remarks>
 internal sealed class EventRecorder(World world)
 {
     private const int ShownValuesMax = 8;
 
-    // Above this number of servers, ReadViewsOf takes a shortcut that restricts what a view may read. LAB-REFERENCE.md states the number.
+    // Up to this many servers, a change of one view makes us reread all servers' views. Larger groups skip the views that can't have
+    // changed, to save time. The number is a trade-off between safety and speed, and LAB-REFERENCE.md states it.
     private const int SmallGroupMax = 9;
 
     private readonly List<Action<SimulatedNode>> _viewReaders = [];
@@ -30,10 +40,11 @@ internal sealed class EventRecorder(World world)
     /// <summary>The number of events in all logs.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The most recent change of any view, by the server's number.</summary>
+    /// <summary>Maps a server's number to the last event in which one of that server's views changed.</summary>
     public Dictionary<int, ProtocolEvent> LastChanges { get; } = [];
 
-    /// <summary>For each view, a function that describes its value in the student's server, for the status of a real process.</summary>
+    /// <summary>For each view, a function that formats a server's current value for the <c>status</c> command of <c>./lab
+    /// run</c>.</summary>
     public List<Func<object, string>> ViewTexts { get; } = [];
 
     /// <summary>Prints the upcalls when the server runs as a real process, which keeps no logs; null in a simulation.</summary>
@@ -45,10 +56,11 @@ internal sealed class EventRecorder(World world)
     {
         CheckType<T>(name);
         var log = new EventLog<T>(shown => $"reports {name}({shown})");
+        // This is the delegate that the student's server calls to make the upcall.
         log.Record = value =>
         {
             if (Print is null)
-                Upcall(log, value);
+                HandleUpcall(log, value);
             else
                 Print($"{name}({Show(value)})");
         };
@@ -92,12 +104,14 @@ internal sealed class EventRecorder(World world)
         return happened;
     }
 
-    /// <summary>Records and checks any changes in a node's views. Call it only while no node's code is running.</summary>
+    /// <summary>Logs and checks any changes in a node's views.</summary>
+    /// <remarks>Call it only while no node's code is running. No student's code can then catch a failed check, so unlike
+    /// <see cref="Record"/>, this needs no <c>SuiteCode.Run</c>.</remarks>
     public void ReadViews(SimulatedNode node)
     {
         _nodesWithStableViews.Remove(node);
-        // A check may compare the views of all servers that are up, so wait until their constructors have run (Service is null until then).
-        // Don't wait for a server that was paused before its constructor ran.
+        // A check may compare the views of all servers that are up, so wait until each has its object (Service), unless it was paused
+        // before its constructor ran. The last server's first value then counts as a change, so the loop below catches up on the others.
         if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.LiveIncarnation is { Service: null } && !other.IsPausedAtStart))
             return;
         ReadViewsOf(node);
@@ -116,8 +130,8 @@ internal sealed class EventRecorder(World world)
     {
         long clockReadsBefore = node.Clock.ReadCount;
         _viewReaders.ForEach(read => read(node));
-        // In a large group, rereading every server's views at each change is too slow. So a view there must depend only on its server's
-        // state and clock. If the views didn't read the clock, they then stay the same until the server's code runs again.
+        // Views that didn't read the server's clock stay the same until its code runs again. That assumes that they depend on nothing
+        // outside the server, such as World.Now. Nothing enforces this: in a large group, such a view would be checked with a stale value.
         if (world.Nodes.Count > SmallGroupMax && node.Clock.ReadCount == clockReadsBefore)
             _nodesWithStableViews.Add(node);
     }
@@ -141,23 +155,25 @@ internal sealed class EventRecorder(World world)
         }
     }
 
-    private void Upcall<T>(EventLog<T> log, T value)
+    private void HandleUpcall<T>(EventLog<T> log, T value)
     {
         // Current is the incarnation whose code is running. The tester is the node on which the scenario itself runs.
         if (world.Kernel.Current is not { IsTester: false } server)
             throw new InvalidOperationException("only a server can make an upcall; call Record in its code, or in the call of a Request");
         byte[] bytes = MessageCodec.Encode(new Reported<T>(value));
-        // As with a send, the scenario may crash the server just before the upcall (in BeginEffect) or just after it (in EndEffect).
-        // BeginEffect returns false if the server has crashed.
+        // The simulator treats an upcall like a send: as a visible effect (of kind Callback), before or after which it may crash the
+        // server. So the hashing and logging must stay between BeginEffect and EndEffect. Otherwise an upcall that a crash prevented would
+        // be logged.
         if (!server.BeginEffect(EffectKind.Callback))
             return;
-        // The run's hash is kept even without tracing, and shows whether a replay did the same.
+        // The hash shows whether a replay did the same as the original run, so it must be fed whether or not the run is traced.
         world.Kernel.Trace.AddToHash(HashedAction.Callback, server.Node.Index, MessageCodec.Hash(bytes));
         // TakeEffectOrigin returns the student's line that made the upcall, and clears it so that the next effect can't reuse it.
         Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.LineRecorders?.Sources.TakeEffectOrigin());
         server.EndEffect(EffectKind.Callback);
     }
 
+    // Appends an event to its log and, in a traced run, to the trace. Unlike Record, this runs no check.
     private ProtocolEvent<T> Add<T>(EventLog<T> log, SimulatedNode node, T value, Origin? origin = null)
     {
         Count++;
@@ -174,8 +190,8 @@ internal sealed class EventRecorder(World world)
         return happened;
     }
 
-    // Returns the number of the new trace event, whose text is like "reports deliver(7)". The diagnosis of a failure recognizes a
-    // protocol's events by the variant Declared, and reads their values from Type.
+    // Adds a trace event with a text like "reports deliver(7)", and returns its number. The variant Declared tells a failure's diagnosis
+    // that this is a protocol's event. Type normally names a message's type, but is reused here for the value, which the diagnosis reads.
     private static int Note(SimulatedNode node, string text, string value, Origin? origin) =>
         node.LiveIncarnation!.Record(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
 

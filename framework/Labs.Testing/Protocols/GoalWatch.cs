@@ -2,24 +2,30 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Checks a protocol's liveness properties (its <i>goals</i>) while virtual time passes, and fails the trial if a goal is false
-/// after its time limit.</summary>
+/// <summary>Lets virtual time pass, and checks that conditions such as "all servers name the same leader" come true in time and then stay
+/// true.</summary>
 /// <remarks>
-/// <para>A goal, such as "all servers name the same leader", must come to hold at every server that has not stopped for good. It can hold
-/// by chance before the servers have settled, so it may become false again until its limit. From then on it must stay true.</para>
-/// <para>Goals are mostly conditions on the events that <c>protocol.Recorder</c> records. Goals that are false are polled. Goals that are
-/// true are rechecked after each new event, to catch even a brief lapse.</para>
+/// <para>Such a condition is a <i>goal</i>. It can hold by chance before the servers have settled, so it may become false again until its
+/// time limit. For example, with a limit of 2 s and a <see cref="StableTime"/> of 1 s:</para>
+/// <list type="number">
+/// <item>At first the goal is false, and is polled. At 0.3 s it holds, so from then on it is rechecked after every new event.</item>
+/// <item>At 0.5 s an event makes it false, and polling resumes. At 2 s or later, this would have failed the trial.</item>
+/// <item>From 0.6 s it holds again. At about 1.6 s it has been stable for long enough, and the watch may end.</item>
+/// </list>
+/// <para>Ending before the limit is intended. To catch a later lapse, pass a later <c>earliestEnd</c> to
+/// <see cref="WatchUntilAsync"/>.</para>
 /// <para>Create the watch right after the last fault or request, because the limits count from then. Call <see cref="Begin"/> once, and
-/// then <see cref="WatchUntilAsync"/> any number of times. Each call continues from the state that the previous call left.</para>
+/// then <see cref="WatchUntilAsync"/> any number of times. A lapse that begins and ends between two such calls goes unnoticed. Check a
+/// change with <c>ProtocolTests</c> and <c>PropertyKindTests</c>.</para>
 /// </remarks>
-/// <param name="cut">The network partition that is in force; null if there is none. A lab has separate goals for a partition
-/// (<c>CutGoals</c>), which then replace the usual goals.</param>
-/// <param name="followsLateRequests">True if the partition began earlier, and this watch starts because the servers have just been given
-/// more requests. It affects only the wording of a failure.</param>
+/// <param name="cut">The network partition that is in force, or null. During a cut, the lab's goals for cuts replace its usual
+/// ones.</param>
+/// <param name="followsLateRequests">True if the limits count from requests made during the cut, instead of from the start of the cut. It
+/// affects only the wording of a failure.</param>
 internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut, bool followsLateRequests)
 {
-    // Both refer to protocol.Timeout, the time after which a typical solution gives up on another node. Goals must hold for several
-    // timeouts, which gives the solution's own timers a chance to break them.
+    // The watch measures time in units of protocol.Timeout, after which a typical solution gives up on another node. Goals must hold for
+    // several timeouts, which gives the solution's own timers a chance to break them.
     private const int PollsPerTimeout = 5;
     private const int StableTimeouts = 10;
 
@@ -55,7 +61,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
     public async Task WatchUntilAsync(TimeSpan earliestEnd)
     {
         _isWatching = true;
-        while (!IsOver())
+        while (!HasWatchedLongEnough())
         {
             await protocol.Cluster.PassAsync(protocol.Timeout / PollsPerTimeout);
             // ReadViews records an event if a value that the server exposes, such as its leader, has changed. Such a value can depend on
@@ -63,19 +69,21 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             foreach (var server in protocol.Servers.Nodes)
                 protocol.Recorder.ReadViews(server);
             RecheckMetGoalsAfterChange();
-            // If the watch is about to end, check the met goals too, because a goal may depend on more than the recorded events. A breach
-            // makes IsOver false again, so the watch goes on.
-            foreach (var goal in Goals.Where(goal => _unmet.Contains(goal) || IsOver()))
+            // Poll the unmet goals. If the watch is about to end, check the met goals too, because a goal may depend on more than the
+            // recorded events. The filter is evaluated anew for each goal: once a check fails, the watch goes on, and the other met goals
+            // are skipped.
+            foreach (var goal in Goals.Where(goal => _unmet.Contains(goal) || HasWatchedLongEnough()))
                 CheckGoal(goal);
-            // LivelockWatch fails a stress test that keeps working while this counter stands still. Servers that meet all goals are not
-            // stuck, so count the poll as progress.
+            // Servers that meet all goals are not stuck, even if they complete no operations. Count the poll as progress, or else
+            // LivelockWatch could fail a stress test for working without any result.
             if (_unmet.Count == 0)
                 _world.Kernel.Progress.Completions++;
         }
 
+        // An exception skips this, which is harmless because it ends the trial.
         _isWatching = false;
 
-        bool IsOver() => _world.Now >= earliestEnd && _world.Now - _lastBreachTime >= StableTime;
+        bool HasWatchedLongEnough() => _world.Now >= earliestEnd && _world.Now - _lastBreachTime >= StableTime;
     }
 
     // A met goal may be false for only an instant, which polling would miss. An unmet goal can wait for the next poll.
@@ -93,7 +101,8 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
     {
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
         {
-            // FindBreach runs the check, and returns null if it holds. It needs lastChange only for the message if the check has a bug.
+            // FindBreach returns null if the goal holds at this server. If the lab's check itself has a bug, the error message cites
+            // lastChange.
             var lastChange = protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
             if (protocol.Properties.FindBreach(goal.Rule, lastChange, () => goal.Check(server.Id)) is not { } breach)
                 continue;
@@ -104,25 +113,27 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             return;
         }
 
-        // The goal holds at all servers. If it has just become true, record how much of the limit that took, so the lab's author can see
-        // how tight the limit is. A stress test has extra time, so its figure would mislead. ApplyIn returns Rule.Limit, and reports it to
-        // Labs' own tests.
+        // The goal holds at all servers. If it has just become true, record how much of its limit that took, so that the lab's author can
+        // see how tight the limit is. Skip a stress test (Grace > 0), whose extra time would make the figure misleading.
         if (_unmet.Contains(goal) && !protocol.HasGracePeriod)
+            // ApplyIn returns Rule.Limit. It also tells the framework's own tests, which compare all applied limits with a stored list.
             _world.NoteMargin(goal.Rule.Id, Elapsed, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);
     }
 
     private Exception BlameAndCreateFailure(Goal goal, SimulatedNode server, BreachException breach)
     {
-        // To simplify a failed trial, Labs reruns it with some faults suppressed. The goal may rely on such a fault, so give no verdict.
+        // To simplify a failed trial, the framework reruns it without some faults. The goal may rely on one of them, so give no verdict.
         if (_world.IsFaultSuppressed)
             return new InconclusiveException("the failure may depend on a fault that was left out");
         // The cause is the event that the check has named, such as a broadcast that wasn't delivered, or else the last change of a value
         // that the server exposes.
         var cause = breach.Because ?? protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
-        // These two calls only guide the failure report, to the lagging server and to the cause in the trace. 0 stands for no event.
+        // Only the failure report uses these two calls. The first says which server failed to react, and to which event (0 for none). The
+        // second makes the trace name that event as the cause of the failure.
         _world.Kernel.WaitRecorders?.Lagging.BlameUnmetDemand(server, cause?.TraceEventNumber ?? 0);
         _world.Kernel.Trace.Causes.BeginSegment(cause?.TraceEventNumber ?? 0);
+        // Seconds would print every digit, so round down to whole milliseconds.
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds(Elapsed.Ticks / TimeSpan.TicksPerMillisecond));
         string problem = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
         string lasted = followsLateRequests ? $"{time} since the last request" : time;

@@ -2,19 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Answers the questions that come up in explaining why a run made no progress: when progress was due, what counts as a long wait,
-/// and which nodes were running, connected or leading at the end.</summary>
+/// <summary>Answers basic questions about the trace of a test that timed out, such as "was this wait long?" and "could these two nodes
+/// reach each other at the end?".</summary>
 /// <remarks>
-/// <para><i>The stall</i> is the period from <see cref="Begin"/> to <see cref="End"/>. Scenarios have different time limits, so "long" and
-/// "recent" are measured relative to this period. In a stall from 2 s to 10 s, a wait of 1 s is long, and a node that has sent nothing
-/// since 6 s has fallen silent.</para>
-/// <para>Event IDs increase through the run, so comparing IDs orders even events that happen at the same virtual time. A call's <c>End</c>
-/// is its reply's arrival or its timeout, and null while it is open. A <see cref="NodeCondition"/> is a node's status (down, paused, cut
-/// links, role) from the event <c>Since</c> until the next change. An <i>incarnation</i> is one life of a node.</para>
+/// <para>The <i>stall</i> is the period in which the test expected progress and saw none. Tests have different time limits, so "long" and
+/// "recent" are measured relative to the stall. If a test begins to wait at 2 s and gives up at 10 s, then a wait of 1 s or more is long,
+/// and an event at 6 s or later is recent. Nodes and links are judged as they are at 10 s.</para>
+/// <para>To order events, compare their IDs, because many events share one virtual time. A very long trace drops its oldest events or a
+/// flood of equal messages, and the answers here cover only what is left.</para>
+/// <para>The classes that build a <see cref="WaitChain"/> share these answers. A change here can therefore alter which code any report of a
+/// timeout blames, though never a verdict. Check it with <c>StallTests</c>, which compares such explanations with approved texts.</para>
 /// </remarks>
 internal sealed class StalledRun(RunIndex index)
 {
-    /// <summary>A wait is long if it lasts at least as long as the period under consideration, divided by this number.</summary>
+    /// <summary>A wait in a node's code is long if it lasts at least the length of the stall divided by this number.</summary>
+    /// <remarks>The value is a heuristic: a larger one blames more harmless pauses, and a smaller one overlooks more real delays.
+    /// <see cref="ActivitySpan.LongWaits"/> applies it to just the part of the stall that it examines.</remarks>
     public const int LongWaitDivisor = 8;
 
     public RunIndex Index { get; } = index;
@@ -26,16 +29,22 @@ internal sealed class StalledRun(RunIndex index)
     /// <summary>The event at which the scenario began the wait that timed out, or null if that is unknown.</summary>
     public TraceEvent? ScenarioWait { get; } = index.Last(EventKind.Expects);
 
-    /// <summary>If a liveness property failed, the event that obliged a server to react. Null for other failures, or if the trace has
-    /// dropped the event.</summary>
-    /// <remarks>The scenario's wait stores that event's ID in <see cref="WaitDetail.Event"/>.</remarks>
-    public TraceEvent? DemandEvent => ScenarioWait?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
+    /// <summary>The event to which a server failed to react in time, such as a broadcast that it never delivered.</summary>
+    /// <remarks>Null if the failure names no such event, or if the trace has dropped it. In the pattern, <see cref="WaitDetail.Event"/> is
+    /// an event's ID, and 0 means none.</remarks>
+    public TraceEvent? DemandEvent => ScenarioWait?.Wait is { Event: > 0 and int demandId } ? Index.Find(demandId) : null;
 
     public TraceEvent Failure { get; } = index.Last(EventKind.Failure) ?? index.Events[^1];
 
-    /// <summary>The time from which progress was due.</summary>
-    /// <remarks>Usually that is when the scenario began to wait. Failing that, it is the start of the scenario's first unfinished call that
-    /// the failure is about (<c>Awaited</c>), then the last restoration of all links (<c>Heal</c>), and then time zero.</remarks>
+    /// <summary>The start of the stall.</summary>
+    /// <remarks>It is the first of these times that the trace has:
+    /// <list type="number">
+    /// <item>when the scenario began the wait that timed out;</item>
+    /// <item>when the scenario called a node for a result that it needed and never got;</item>
+    /// <item>when the network was last healed;</item>
+    /// <item>time zero.</item>
+    /// </list>
+    /// </remarks>
     public TimeSpan Begin { get; } = index.Last(EventKind.Expects)?.At
         ?? index.Events.FirstOrDefault(call => call.Variant == EventVariant.Awaited)?.At
         ?? index.Last(EventKind.Heal)?.At
@@ -46,45 +55,47 @@ internal sealed class StalledRun(RunIndex index)
     /// <summary>The minimum length of a wait that counts as long, because it takes up a large part of the stall.</summary>
     public TimeSpan LongWaitThreshold => (End - Begin) / LongWaitDivisor;
 
-    /// <summary>Downgrades a clue to mere context, which a report may show but won't blame. An exception that cut work short is not
-    /// downgraded.</summary>
+    /// <summary>Marks a row of the report as one that may be shown but not blamed, unless the row is about an exception that cut work
+    /// short.</summary>
     public static Evidence AsCircumstance(Evidence clue) =>
         clue.Kind == FactKind.StallingException ? clue : clue with { Kind = FactKind.Circumstance };
 
     /// <summary>Whether an event is recent. This is the test for "still going on" as opposed to "has stopped".</summary>
     public bool InSecondHalf(TraceEvent happened) => End - happened.At <= (End - Begin) / 2;
 
-    /// <summary>Whether a call ended during the stall or is still open, and its caller is running and has not restarted since.</summary>
+    /// <summary>Whether a call was unfinished at some point in the stall, and its caller is running and has not restarted since.</summary>
     public bool OverlapsStall(TracedCall call) => InLiveIncarnation(call.Send) && (call.End?.At ?? End) >= Begin;
 
-    /// <summary>Trims a list of calls to its last unbroken series, so that a report can truthfully say how often the request has been sent
-    /// since the first call of that series.</summary>
-    /// <remarks>A series can begin only after the last <i>omitted</i> call: a call with the same caller, target and type that isn't in the
-    /// list and doesn't overlap the stall. A leader's series of calls to its peers also begins only after its election, provided that it
-    /// has made any of the calls since then.</remarks>
+    /// <summary>Trims a list of calls so that a report can truthfully sum them up as "sends this request N times since time T".</summary>
+    /// <remarks>
+    /// <para>Suppose that a node has sent a request five times. Call 1 is still open, calls 2 and 3 ended before the stall, and calls 4 and
+    /// 5 were sent during it. The list of calls that overlap the stall is 1, 4, 5, but "3 times since call 1" would be false. The result is
+    /// 4, 5. Only gaps like this one are trimmed: an unlisted call that overlaps the stall is ignored, and so goes uncounted.</para>
+    /// <para>A leader's calls to its peers also lose those from before its election, unless that would leave none.</para>
+    /// </remarks>
     /// <param name="calls">One or more calls of one node and one request type, in the order of sending.</param>
     public TracedCall[] LastSeries(TracedCall[] calls)
     {
         var last = calls[^1];
         var givenIds = calls.Select(call => call.Send.Id).ToHashSet();
         var routes = calls.Select(call => (call.Caller, call.Target, call.Send.Type)).ToHashSet();
-        var omitted = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !givenIds.Contains(call.Send.Id));
+        var unlisted = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !givenIds.Contains(call.Send.Id));
         // An ID of 0 means "none".
-        int omittedId = omitted.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
+        int lastGapId = unlisted.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
         int electionId = last.IsWithinGroup && ClaimsToLead(last.Caller) ? ElectionEventIdOf(last.Caller) : 0;
-        int boundaryId = electionId < last.Send.Id ? Math.Max(omittedId, electionId) : omittedId;
+        int boundaryId = electionId < last.Send.Id ? Math.Max(lastGapId, electionId) : lastGapId;
         return Array.FindAll(calls, call => call.Send.Id > boundaryId);
     }
 
-    /// <summary>Returns how long a wait lasted. A wait that never ended counts until the end of the run.</summary>
+    /// <summary>Returns how long a wait in a node's code lasted, counting until the failure if it never ended.</summary>
     public TimeSpan LengthOf(TraceEvent wait) => wait.Wait?.Lasted ?? End - wait.At;
 
     public TimeSpan EndOf(TraceEvent wait) => wait.At + LengthOf(wait);
 
-    /// <summary>Lists in order what the code of an event's activity did, in the same incarnation of its node.</summary>
-    /// <remarks>An <i>activity</i> is a logical thread, such as a request handler or a background loop. Events that happen to the code
-    /// rather than being done by it are left out: the arrival of a reply (<c>Answer</c>), a timeout, and events with incarnation 0, such as
-    /// the loss of a message.</remarks>
+    /// <summary>Lists in order everything that was done by an event's activity (its logical thread, such as a request handler).</summary>
+    /// <remarks>Events from before or after a restart of the node are left out. So is what merely happens to the code: a reply's arrival, a
+    /// timeout, or the loss of a message. The trace numbers a node's lives (incarnations) from 1, and uses 0 for an event such as that
+    /// loss, which is not the node's doing.</remarks>
     public IEnumerable<TraceEvent> ActivityEventsOf(TraceEvent happened) =>
         Index.ActivityEventsOf(happened.Activity, happened.Node).Where(other =>
             other is { Incarnation: > 0, Event: not (EventKind.Answer or EventKind.Timeout) } && other.Incarnation == happened.Incarnation);
@@ -103,6 +114,7 @@ internal sealed class StalledRun(RunIndex index)
         IsRunning(happened.Node) && happened.Id >= (FinalConditionOf(happened.Node)?.Start?.Id ?? 0);
 
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
+    /// <remarks>Looking at one node is enough, because its <c>CutOffFrom</c> lists a peer if either direction is cut.</remarks>
     public bool AreConnected(string one, string other) =>
         IsRunning(one) && IsRunning(other) && FinalConditionOf(one)?.CutOffFrom.Contains(other) != true;
 

@@ -2,43 +2,51 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Explains a run that made no progress (a <i>stall</i>) by building a wait-for chain: a late operation waits for its calls, a
-/// call for its handler, and a handler for a task, a lock or more calls.</summary>
+/// <summary>Explains why a test timed out, by starting at what was late and asking again and again what that was waiting for.</summary>
 /// <remarks>
-/// <para>Even healthy runs are full of oddities, so the chain starts at what was late, and each link looks only at what the previous link
-/// waits for. The links (<i>clues</i>) become rows of the failure report. Their order matters: <see cref="Ranking"/> takes the last clue of
-/// kind <see cref="FactKind.Wait"/> to be nearest to the bug. Mark a mere guess as a <see cref="FactKind.Circumstance"/>.</para>
-/// <para>This class chooses where the chain starts, mostly from <c>Run.ScenarioWait</c>, the event of the scenario's wait that timed out.
-/// That event's <c>Wait</c> is the suite's optional <i>hint</i>: <c>Nodes</c> names the lagging nodes, and <c>State</c> names the values
-/// that they lack. If a liveness property required one server to react to an event (a <i>demand</i>), <c>Event</c> is its ID.</para>
-/// <para>Each class named <c>...Clues</c> adds one kind of link. If a chain stops too early or goes astray, change that class, and add the
-/// bug to <c>StallTests</c>. A chain can't enter a method that merely changes state, because such a method records no events. Listing the
-/// code that a stalled server no longer reaches wouldn't help, because healthy code also skips most of its lines. To support a new way of
-/// waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
+/// <para>Each answer is a <i>clue</i>, and becomes a row of the failure report. For example:</para>
+/// <code>
+/// client 0: begins its operation on "k", which doesn't return in time
+/// client 0: sends Put(Number=7) to server 0, 6 times in all; no reply after 300 ms: the handler doesn't answer
+/// server 0: in its handler of Put, waits from now on for a lock
+/// server 0: takes the lock, and never releases it
+/// </code>
+/// <para>Even healthy runs are full of oddities, so each clue looks only at what the previous clue waits for. <see cref="Ranking"/> takes
+/// the last clue of kind <see cref="FactKind.Wait"/> to be nearest to the bug. A row appended to the example would thus displace the leaked
+/// lock, unless it is marked as a <see cref="FactKind.Circumstance"/>.</para>
+/// <para>This class only chooses where the chain starts, in <see cref="BuildClues"/>. The classes named <c>...Clues</c> continue it. If a
+/// chain stops too early or goes astray, change the class that wrote its last good row, and add the bug to <c>StallTests</c>. To support a
+/// new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
+/// <para>The chain sees only recorded events, such as messages and waits. It can't point into a method that only assigns fields.</para>
 /// </remarks>
 internal sealed class WaitChain
 {
     private readonly PhraseFormatter _words;
 
-    // The scenario's call into a node that never returned and that the failure is about, or null if there is none. Such a call is a Pending
-    // event, whereas Run.Calls holds the remote calls between nodes.
-    private readonly TraceEvent? _lateCall;
+    // The event in which the scenario invoked a node, such as a client's Put, and never got the result that it needed; null if there is
+    // none. An invocation is a local call. Run.Calls has only the remote calls between nodes.
+    private readonly TraceEvent? _lateInvocation;
 
     private WaitChain(StalledRun run, IReadOnlyList<FinalValue> finalValues)
     {
         Run = run;
         _words = new PhraseFormatter(run.Index);
+        // The test suite may attach a hint to its wait, to say what was still missing at the timeout:
+        // - Nodes: the nodes that were lagging.
+        // - State: the names of the values that they lacked, such as "term".
+        // - Event: the ID of an event to which the one node in Nodes had to react (a "demand"), or else 0.
         var hint = run.ScenarioWait?.Wait;
-        _lateCall = FindLateCall(hint);
-        var operation = _lateCall is null ? null : OperationOf(_lateCall);
+        _lateInvocation = FindLateInvocation(hint);
+        var operation = _lateInvocation is null ? null : OperationOf(_lateInvocation);
 
-        // If the open call has only just begun, it is not stuck. It is the latest of many calls that are too slow in total.
-        bool isOpenForLong = run.End - _lateCall?.At >= run.LongWaitThreshold;
+        // An invocation that has only just begun is not stuck. It is the latest of many that are too slow in total. Without any invocation,
+        // the comparison is false. So Operation is set only for a stuck operation, whereas 'operation' may also be such a recent one.
+        bool isOpenForLong = run.End - _lateInvocation?.At >= run.LongWaitThreshold;
         bool isAboutDemand = hint is { Event: > 0 };
         Operation = isOpenForLong && !isAboutDemand ? operation : null;
 
-        // Unless the hint names the values to compare between servers, compare what they store under the operation's key. Begin.Type holds
-        // that key, and a state value may be named after it with or without quotes.
+        // Unless the hint names the values to compare between servers, compare what they store under the operation's key, such as "k". An
+        // operation's first event has the key in its Type. A state value may be named after the key with or without quotes.
         string[] namesOfKey = operation?.Begin.Type is { } key ? [key, $"\"{key}\""] : [];
         State = new AwaitedState(run, finalValues, _words, hint?.State ?? namesOfKey, hint?.Nodes?.ElementAtOrDefault(0));
         // This must come last, because BuildClues reads the members above. A clue without a kind (Other) counts as a wait.
@@ -64,23 +72,24 @@ internal sealed class WaitChain
         return hasStalled ? new WaitChain(new StalledRun(RunIndex.Of(run)), run.FinalValues) : null;
     }
 
-    // The first situation that applies decides where the chain begins.
+    // The first situation that applies decides where the chain begins. Below, "lagging: []" means that no server is known to be behind.
     private IEnumerable<Evidence> BuildClues()
     {
-        // A liveness property obliged one server to react to an event, and the server didn't.
+        // The hint names a demand, and the server that didn't react. If the trace has dropped that event, the last case applies instead.
         if (Run is { DemandEvent: { } demand, ScenarioWait.Wait.Nodes: [var obliged] })
             return FromDemand(demand, obliged);
 
         // An operation doesn't return.
         if (Operation is not null)
-            return [.. new OperationClues(Run, _words).Explain(Operation, _lateCall!), .. OutOfReach(_lateCall!.Node)];
+            return [.. new OperationClues(Run, _words).Explain(Operation, _lateInvocation!), .. OutOfReach(_lateInvocation!.Node)];
 
         // A check failed while the scenario was not waiting for anything. There is no wait to follow, but an election may be the reason.
         if (Run.ScenarioWait is not { } timedOut)
             return new LeaderClues(Run, _words).DescribeLastChange();
 
-        // There is no hint. The scenario's calls do return, but too slowly, or not with the result that it needs.
-        if (timedOut.Wait is null && (_lateCall?.Node ?? LastActiveCaller()) is { } caller)
+        // There is no hint. The scenario's invocations do return, but too slowly, or not with the result that it needs. Describe the remote
+        // calls of the invoked node or, if it made none during the stall, the servers.
+        if (timedOut.Wait is null && (_lateInvocation?.Node ?? LastActiveCaller()) is { } caller)
             return [.. new SenderClues(Run, _words, lagging: []).DescribeAllCalls(caller) ?? FromServers(timedOut), .. OutOfReach(caller)];
 
         // Some servers lack the state that the scenario is waiting for.
@@ -89,26 +98,26 @@ internal sealed class WaitChain
 
     private IEnumerable<Evidence> FromServers(TraceEvent timedOut) => ServerClues.Explain(Run, _words, timedOut, State);
 
-    // If the hint says which state the servers lack, then that state is what is late, and no call is. If the hint only names nodes, only a
-    // call into one of those nodes counts.
-    private TraceEvent? FindLateCall(WaitDetail? hint)
+    // If the hint says which state the servers lack, then that state is what is late, and no invocation is. If the hint only names nodes,
+    // only an invocation of one of those nodes counts.
+    private TraceEvent? FindLateInvocation(WaitDetail? hint)
     {
-        if (hint?.State is not null || PickAwaitedCall() is not { } call)
+        if (hint?.State is not null || PickAwaitedInvocation() is not { } call)
             return null;
         return hint?.Nodes is null || hint.Nodes.Contains(call.Node) ? call : null;
     }
 
-    // Picks one of the unfinished calls that the scenario was waiting for (Awaited). Other unfinished calls may be blocked for good reason.
-    // In order of priority, prefers a call that has long been open, one that began during the stall, one whose node can reach a server, and
-    // the oldest. Here, a server is any other node that has been the target of a remote call.
-    private TraceEvent? PickAwaitedCall() => Run.Events
+    // Picks one of the unfinished invocations that the scenario was waiting for. Others may be blocked for good reason. In order of
+    // priority, prefers one that has long been open, one that began during the scenario's wait, one whose node can reach a server, and the
+    // oldest. Here, a server is any other node that has been the target of a remote call.
+    private TraceEvent? PickAwaitedInvocation() => Run.Events
         .Where(call => call is { Event: EventKind.Pending, Variant: EventVariant.Awaited } && Run.IsRunning(call.Node))
         .OrderByDescending(call => Run.End - call.At >= Run.LongWaitThreshold)
         .ThenByDescending(call => call.At >= Run.ScenarioWait?.At)
         .ThenByDescending(call => Run.Calls.Any(other => other.Target != call.Node && Run.AreConnected(call.Node, other.Target)))
         .FirstOrDefault();
 
-    // An operation has the same activity (logical thread) as its call. If the suite recorded no operation, the call stands in for one.
+    // Finds the client's operation that ran in the invocation's logical thread. If the suite recorded none, the invocation stands in.
     private TracedOperation OperationOf(TraceEvent call) =>
         Run.Index.Operations.FirstOrDefault(operation => operation.Activity == call.Activity) ?? new TracedOperation(call);
 
@@ -137,7 +146,8 @@ internal sealed class WaitChain
         if (text.Length == 0 || !Run.IsRunning(caller))
             return [];
         var row = new Evidence($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance };
-        // The row reveals only the suite's own faults, so it needn't be redacted to protect our solution of an earlier lab.
+        // Reports hide rows that could reveal our solution of an earlier lab. This row names only faults that the suite injected, so exempt
+        // it.
         return [row with { Origin = EvidenceOrigin.Suite }];
     }
 
@@ -159,25 +169,25 @@ internal sealed class WaitChain
             return WithCallsTo(obliged, row with { Source = null });
         }
 
-        // The obliged server created the demand itself. If it did so in a call from the scenario that never returned, follow that call.
-        if (Run.Index.CauseOf(origin) is not { Event: EventKind.Pending } openCall)
+        // The obliged server created the demand itself. If it did so in an invocation that never returned, describe what holds that up.
+        if (Run.Index.CauseOf(origin) is not { Event: EventKind.Pending } invocation)
             return [row];
-        return [row, .. new ActivityClues(Run, _words, lagging: []).Follow("", openCall)];
+        return [row, .. new ActivityClues(Run, _words, lagging: []).Follow(prefix: "", invocation)];
     }
 
-    // Follows the origin's row with the calls by which its node tried to reach the obliged server, if the last of them got no reply.
+    // Returns the origin's row. If the last call from the origin's node to the obliged server got no reply, adds rows about such calls.
     private IEnumerable<Evidence> WithCallsTo(string obliged, Evidence origin)
     {
         string sender = origin.Event.Node;
         var last = Run.Calls.LastOrDefault(call => call.Caller == sender && call.Target == obliged);
-        // In gossip, most pairs of servers never call each other. Say so in the origin's own row. A separate row would be dated at the
-        // sender's last change of status, usually its start, and the run's space-time diagram would open there instead of at the origin.
-        // GapCaveat qualifies "never" if the trace has dropped events.
+        // The sender never called that server, which is common in gossip. Extend the origin's row instead of adding one. The report's
+        // diagram would open at an added row, whose event would be the sender's last change of status, usually its start. GapCaveat
+        // qualifies "never" if the trace has dropped events.
         if (last is null)
             return [origin with { Text = $"{origin.Text}, and never sends a request to {_words.NameNode(obliged)}{_words.GapCaveat}" }];
         // If the last call got its reply, it was about something else, and explains nothing.
         return last.ReplyArrival is null
-            ? [origin, .. new SenderClues(Run, _words, lagging: []).DescribeCallsTo("", sender, [obliged])]
+            ? [origin, .. new SenderClues(Run, _words, lagging: []).DescribeCallsTo(prefix: "", sender, [obliged])]
             : [origin];
     }
 }

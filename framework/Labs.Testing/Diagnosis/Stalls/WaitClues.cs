@@ -3,26 +3,31 @@ using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
-/// <summary>Explains one long wait in a run that made no progress: says what the code is waiting for, as in "waits from now on for a lock",
-/// and then looks for whatever should have ended the wait.</summary>
+/// <summary>Explains, for the report of a test that timed out, why one <c>await</c> in a node's code took so long.</summary>
 /// <remarks>
-/// <para>A lock leads to its holder, a delay to the calls before it, and a task to the calls or other work that should complete it. A
-/// helper whose explanation doesn't apply returns null, so that the next explanation is tried.</para>
-/// <para>Throughout, <c>begin</c> is the event from which the waiting activity (logical thread) is being followed, and <c>calls</c> are
-/// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed. Its
-/// <c>Variant</c> says what it is for: <c>None</c> is an ordinary task, and <c>ForRoom</c> is room in a full channel.</para>
-/// <para><c>FindStallingException</c> returns the row of a swallowed exception that cut the work short, or null. <c>activities.Calls</c>
-/// sums calls up and follows them into their handlers, which can lead back here. Put the likeliest cause last, because the report takes the
-/// last row of kind <see cref="FactKind.Wait"/>, the default here, to be nearest to the bug.</para>
+/// <para>The rows name the wait, and whatever should have ended it. A lock leads to its holder, a delay to the calls that it retries, and a
+/// task to the work that should complete it. For example, a handler sends Push to two peers and awaits both, but one is down:</para>
+/// <code>
+/// server 0: in its handler of Put, waits from now on for Task.WhenAll
+/// server 0: sends Push(...) to servers 1 and 2; to server 1: gets Pushed(...); to server 2: no reply yet: the target is down
+/// </code>
+/// <para>A task can have several explanations. They are chained with <c>??</c>, and each returns null if it doesn't apply. Their order is a
+/// heuristic: signs of a definite fault come before calls that merely happened at the same time. Within an explanation, put the likeliest
+/// cause last, because the report ranks the last wait highest. After changing either order, run <c>StallTests</c>.</para>
+/// <para>An <i>activity</i> is a logical thread, such as a request handler. Explaining one activity's wait often leads to another's, and so
+/// back to this class. The recursion ends because <see cref="ActivityClues.Follow"/> visits each activity only once.</para>
 /// </remarks>
 internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityClues activities)
 {
     private readonly NodeClues _nodeClues = new(run, words);
 
+    /// <summary>Whether an event is a wait that had not ended when the run failed.</summary>
     public static bool IsOpenWait(TraceEvent happened) => happened is { Event: EventKind.Waits, Wait.Lasted: null };
 
     /// <summary>Describes a wait and the reason for it.</summary>
     /// <param name="prefix">Text to put before the first row's verb, such as "as leader, ".</param>
+    /// <param name="begin">Where the examined part of the waiting activity starts, such as the arrival of a handler's request.</param>
+    /// <param name="calls">The activity's remote calls that may explain the wait.</param>
     public IEnumerable<Evidence> Explain(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
     {
         var row = new Evidence(prefix + words.DescribeWait(wait), wait);
@@ -44,14 +49,16 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         // Everything that 'begin' led to on this node, in any activity. The remote calls of the other activities may be doing the work.
         var effects = run.EffectsAtNode(begin).ToList();
         var calls = run.CallsOf(effects.Where(effect => effect.Activity != begin.Activity && effect.At <= run.EndOf(wait)));
-        return ExceptionFinder.FindStallingException(effects) ?? ObstacleOrSuiteCall(begin, wait) ?? OngoingIfAny(calls) ?? [];
+        // The order is as in DescribeTaskWait, but this looks at the code that took over the work, instead of the code that waits.
+        return ExceptionFinder.FindStallingException(effects) ?? FindLocalCause(begin, wait) ?? DescribeCallsIfAny(calls) ?? [];
     }
 
     // Explains a wait for a lock in one of three ways: the holder never releases it, many holders take turns, or one holder is itself held
     // up, as in "while it holds the lock, waits from now on for a delay of 60 s".
     private IEnumerable<Evidence> DescribeLockHolder(TraceEvent wait)
     {
-        // detail.Event is the ID of the event that took the lock, and detail.Held is how much of this wait that holder accounts for.
+        // The lock may have had several holders, but the trace names one: the last holder if the wait never ended, and otherwise the holder
+        // at the start of the wait. 'taken' is the event in which that holder asked for the lock.
         if (wait.Wait is not { } detail || run.Index.Find(detail.Event) is not { } taken)
             return [];
         string handler = run.ActivityEventsOf(taken).First() is { Event: EventKind.Receive } receive
@@ -63,14 +70,15 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         // holder and don't hold it up.
         var holderEvents = holder.Events.Where(later => later.Id > taken.Id && !holder.QueuesAtBegin(later) && later != wait).ToList();
         // If the lock is still taken but its holder is not waiting for anything, the holder has leaked the lock.
-        if (IsOpen(wait) && !holderEvents.Exists(IsOpenWait))
+        if (HasNotEnded(wait) && !holderEvents.Exists(IsOpenWait))
             return [new($"{takes}, and never releases it", taken), .. ExceptionFinder.FindStallingException(holderEvents) ?? []];
+        // If this holder had the lock for less than half of the wait, blame the queue instead of the holder.
         bool isHeldMostlyByOthers = detail.Held * 2 < run.LengthOf(wait);
         if (isHeldMostlyByOthers)
             return [new("other callers hold the lock, one after the other", taken)];
-        // What the holder does after the wait has ended can't have prolonged it.
-        var until = IsOpen(wait) ? null : holderEvents.FindLast(later => later.At <= run.EndOf(wait)) ?? taken;
-        var whileHeld = activities.Follow("while it holds the lock, ", taken, until);
+        // Explain what delayed the holder, but only up to the end of the wait, or to the end of the run (null) if the wait never ended.
+        var lastRelevantEvent = HasNotEnded(wait) ? null : holderEvents.FindLast(later => later.At <= run.EndOf(wait)) ?? taken;
+        var whileHeld = activities.Follow("while it holds the lock, ", taken, lastRelevantEvent);
         // Taking the lock is harmless in itself, so only a verbose report shows that row (Aside).
         return whileHeld.Prepend(new Evidence(takes, taken) { Relevance = Relevance.Aside });
     }
@@ -82,8 +90,8 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         return earlier.Length == 0 ? null : [.. activities.Calls.DescribeFinished(prefix, earlier), new(words.DescribeWait(delay), delay)];
     }
 
-    // Explains a wait for any other task, such as a Task.WhenAll. Slow calls behind the task are the best explanation. Without those, tries
-    // the other reasons in turn.
+    // Explains a wait for any other task, such as a Task.WhenAll. The trace doesn't link such a task to its work, so this has to guess.
+    // Slow calls behind the task are the best explanation.
     private Evidence[] DescribeTaskWait(Evidence row, TraceEvent begin, TracedCall[] calls)
     {
         var wait = row.Event;
@@ -94,14 +102,18 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         if (slow.Length > 0)
             return [row, .. activities.Calls.DescribeAwaited(awaited, slow)];
 
-        // Next come an exception, an obstacle on this node, and calls sent during the wait. Then fall back on the awaited calls, however
-        // fast, or on work handed to other code.
+        // No call was slow, so try in turn:
+        // 1. A swallowed exception cut the waiting activity's work short.
+        // 2. The work got stuck inside this node, or was done without waking the waiter.
+        // 3. The activity went on sending calls during the wait.
+        // 4. The awaited calls were fast, but their replies may say why the wait went on. Passing them as 'slow' gets those described.
+        //    Without any awaited calls, the work must have been handed to other code.
         var duringWait = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < run.EndOf(wait));
         var reason = ExceptionFinder.FindStallingException(run.ActivityEventsOf(wait).Where(later => later.Id > wait.Id))
-            ?? ObstacleOrSuiteCall(begin, wait)
-            ?? OngoingIfAny(duringWait)
+            ?? FindLocalCause(begin, wait)
+            ?? DescribeCallsIfAny(duringWait)
             ?? (awaited.Length > 0 ? activities.Calls.DescribeAwaited(awaited, slow: awaited) : ExplainHandedOverWork(begin, wait));
-        return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
+        return [HasNotEnded(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
     }
 
     // Returns a clause to append to the row of an open wait. Timeout is the time from the wait's start until a delay or timeout that the
@@ -115,20 +127,20 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         _ => ", which no code completes in time",
     };
 
-    private IEnumerable<Evidence>? OngoingIfAny(TracedCall[] calls) => calls.Length == 0
+    private IEnumerable<Evidence>? DescribeCallsIfAny(TracedCall[] calls) => calls.Length == 0
         ? null
-        : activities.Calls.DescribeOngoing("", calls);
+        : activities.Calls.DescribeOngoing(prefix: "", calls);
 
     // An obstacle is a channel that lost an item, other code that is blocked, or a loop that handles only one item per delay.
-    private Evidence[]? ObstacleOrSuiteCall(TraceEvent begin, TraceEvent wait) =>
-        _nodeClues.FindObstacle(wait.Node, wait) ?? DescribeSuiteCall(begin, wait);
+    private Evidence[]? FindLocalCause(TraceEvent begin, TraceEvent wait) =>
+        _nodeClues.FindObstacle(wait.Node, wait) ?? DescribeMissedWakeUp(begin, wait);
 
     // EventKind.Call is a local call into the test suite, such as the delivery of a command. If the work got that far, all that is missing
     // is to wake the waiter: "calls Apply(...), but that doesn't end the wait".
-    private Evidence[]? DescribeSuiteCall(TraceEvent begin, TraceEvent wait)
+    private Evidence[]? DescribeMissedWakeUp(TraceEvent begin, TraceEvent wait)
     {
         var call = run.EffectsAtNode(begin).FirstOrDefault(effect => effect.Event == EventKind.Call);
-        if (call is null || !IsOpen(wait))
+        if (call is null || !HasNotEnded(wait))
             return null;
         // If the call came before a wait for an ordinary task began, the waiter may have missed its wake-up.
         bool isEarly = wait is { Event: EventKind.Waits, Variant: EventVariant.None } && call.Id < wait.Id;
@@ -136,5 +148,6 @@ internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityC
         return [new($"calls {FormatMessage(call)}, {remark}", call)];
     }
 
-    private static bool IsOpen(TraceEvent wait) => wait.Wait?.Lasted is null;
+    // Unlike IsOpenWait, this is also true of a 'begin' event that stands in for an unrecorded wait (see ExplainHandedOverWork).
+    private static bool HasNotEnded(TraceEvent wait) => wait.Wait?.Lasted is null;
 }

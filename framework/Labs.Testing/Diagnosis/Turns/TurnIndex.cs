@@ -2,18 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Reconstructs the <see cref="InputTurn"/> to which an event or a change of fields belongs, so that a failure report can say "on
-/// this input, the node changed these fields".</summary>
+/// <summary>Works out which message or call made a node change its fields, so that a failure report can say "on this request, the server
+/// changed these values".</summary>
 /// <remarks>
-/// <para>A run doesn't record turns. It records two separate lists:</para>
-/// <list type="bullet">
-/// <item>The trace of events, in <c>index</c>. IDs count up in the order of the trace, and an event can name an earlier one as its cause.
-/// A long trace drops events, so <c>index.Find</c> may return null.</item>
-/// <item>The <i>steps</i>, in <c>fields</c>. A step holds the field changes that a node made without pausing. Its
-/// <see cref="FieldStep.Event"/> is the ID of the first event after which the node has the new values.</item>
-/// </list>
-/// <para>This class finds the <i>input</i> that made the code of an event or a step run. A turn consists of the steps with the same node,
-/// virtual time and input. Code that a timer runs has no input.</para>
+/// <para>A run records two separate lists: the trace of events, and the <i>steps</i>, each with the field changes of one uninterrupted
+/// stretch of code. This class joins them. For example, a server does all this at one virtual instant:</para>
+/// <code>
+/// event 10: Receive Push       step 0: _highest 3 -> 7     recorded at event 10
+/// event 11: Send, cause 10     step 1: _sent 0 -> 1        recorded at event 11
+/// (a timer fires, no event)    step 2: _ticks 4 -> 5       only placed near event 11
+/// </code>
+/// <para>Following the causes back leads from steps 0 and 1 to event 10. That is their <i>input</i>: the event that made their code run.
+/// Steps with the same node, time and input form a <i>turn</i>. So steps 0 and 1 are one turn, and step 2 is another, without input.</para>
+/// <para><see cref="InputOfEvent"/> is the core, and its special cases rely on the order in which the simulator records events. A long
+/// trace drops events, so any <c>index.Find</c> may return null. Check a change with <c>TrueRowTests</c> and
+/// <c>QueuedMessageTests</c>.</para>
 /// </remarks>
 internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
 {
@@ -21,7 +24,7 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     private const int LookBackMax = 500;
 
     // Caches inputs by event ID.
-    private readonly Dictionary<int, TraceEvent?> _inputOfEvent = [];
+    private readonly Dictionary<int, TraceEvent?> _inputsByEventId = [];
 
     // Summary steps are left out. They lump together all changes after the recording has filled up, and so belong to no single turn.
     private readonly ILookup<(string Node, TimeSpan At), int> _stepIndexes = Enumerable.Range(0, fields.Steps.Count)
@@ -29,11 +32,12 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         .ToLookup(stepIndex => (fields.Steps[stepIndex].Node, fields.Steps[stepIndex].At));
 
     /// <summary>Returns the turn in which a node's event happened.</summary>
-    /// <remarks>Only this method corrects the input of queued requests, so <see cref="OfStep"/> may attribute the same work to another
-    /// input.</remarks>
+    /// <remarks>Use this to explain an action, such as a send, and <see cref="OfStep"/> to explain a change of fields. The two can disagree
+    /// if a loop handles several queued requests at once. This method then credits the last request before the action. <see cref="OfStep"/>
+    /// makes no such correction, and credits the request that woke the loop.</remarks>
     public InputTurn OfEvent(TraceEvent happened)
     {
-        var input = InputOf(happened);
+        var input = InputOfEvent(happened);
         return TurnOfQueuedRequest(input, happened) ?? Create(happened.Node, happened.At, input, happened);
     }
 
@@ -41,12 +45,14 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     public InputTurn OfStep(int stepIndex)
     {
         var step = fields.Steps[stepIndex];
-        // A turn must have an event. If the trace has dropped the step's event, the first event of the trace serves as a placeholder.
-        return Create(step.Node, step.At, InputOf(step), index.Find(step.Event) ?? index.Events[0]);
+        // A turn without input still needs an event. If the trace has dropped the step's event, use the first event of the trace. The turn
+        // keeps its own node and time, but whatever a report takes from its event, such as a place in the diagram, is then arbitrary.
+        return Create(step.Node, step.At, InputOfStep(step), index.Find(step.Event) ?? index.Events[0]);
     }
 
     /// <summary>Lists the last turns in which a node changed a field before the given event, the latest first.</summary>
-    /// <remarks>The list is empty if the recording of fields stopped before the end of the run.</remarks>
+    /// <remarks>A turn is repeated if its steps were recorded at different events. The list is empty if the recording of fields stopped
+    /// before the end of the run.</remarks>
     public IEnumerable<InputTurn> LastTurnsBefore(string node, TraceEvent happened)
     {
         if (!fields.IsRecordedToEnd)
@@ -58,12 +64,12 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     /// <summary>Whether a turn changed anything other than Booleans, times and tasks, which change all the time.</summary>
     public bool HasNotableChanges(InputTurn turn) => FieldChange.ListInTurn(turn, fields).Exists(change => !change.IsRoutine);
 
-    // Corrects the input for a server whose handlers only put requests into a queue:
-    // 1. Request A arrives, and its handler wakes the server's loop.
-    // 2. Request B, of the same type, arrives before the loop has run.
-    // 3. The loop handles both requests, and produces the event 'happened'.
-    // The event's causes lead to A ('first'). The corrected turn has the last such request, B, as its input, and all steps since A.
-    // Returns null if no correction is needed.
+    // Handles the one case in which a turn spans several inputs, that of a server whose handlers only put requests into a queue:
+    // 1. Vote A ('first') arrives, and its handler wakes the server's loop.
+    // 2. Vote B arrives before the loop has run.
+    // 3. The loop counts both votes, and announces that it has won ('happened').
+    // The causes lead to A, although it took B to win. So assume that the last request of the same type was decisive, and give its turn all
+    // steps since A. Returns null in any other situation.
     private InputTurn? TurnOfQueuedRequest(TraceEvent? first, TraceEvent happened)
     {
         // An activity is a logical thread. If the event has the request's activity, the handler itself produced it, and not a loop. The
@@ -79,21 +85,23 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         return new InputTurn(first.Node, first.At, Input: last, Event: last, [.. stepIndexes]);
     }
 
+    // Collects a turn's steps. A null input means a timer or an unknown input, so all such steps of a node at one instant share a turn.
     private InputTurn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent fallbackEvent)
     {
-        var stepIndexes = _stepIndexes[(node, at)].Where(stepIndex => InputOf(fields.Steps[stepIndex])?.Id == input?.Id);
+        var stepIndexes = _stepIndexes[(node, at)].Where(stepIndex => InputOfStep(fields.Steps[stepIndex])?.Id == input?.Id);
         return new InputTurn(node, at, input, input ?? fallbackEvent, [.. stepIndexes]);
     }
 
-    // A step normally has the input of its event. But code that records no event is only placed at a nearby one (IsOfEvent is false), so
-    // its input is unknown. And the node's start is the input only of the step that constructs the node (IsStart).
-    private TraceEvent? InputOf(FieldStep step)
+    // Returns the input of the event at which a step was recorded, or null if the step has no known input.
+    private TraceEvent? InputOfStep(FieldStep step)
     {
+        // Like step 2 in the example, a step may only have been placed near an unrelated event, whose input is not the step's.
         if (!step.IsOfEvent || index.Find(step.Event) is not { } happened)
             return null;
-        if (!_inputOfEvent.ContainsKey(step.Event))
-            _inputOfEvent[step.Event] = InputOf(happened);
-        var input = _inputOfEvent[step.Event];
+        if (!_inputsByEventId.ContainsKey(step.Event))
+            _inputsByEventId[step.Event] = InputOfEvent(happened);
+        var input = _inputsByEventId[step.Event];
+        // Only the step that constructs the node belongs to its start. This depends on the step, so it can't be cached by event.
         return input?.Event == EventKind.Start && !step.IsStart ? null : input;
     }
 
@@ -101,13 +109,13 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     // 1. the event itself, if it is an input;
     // 2. the call of the node's method that is running;
     // 3. the nearest input in the event's chain of causes, at the same node and instant.
-    private TraceEvent? InputOf(TraceEvent happened)
+    private TraceEvent? InputOfEvent(TraceEvent happened)
     {
         if (IsInput(happened))
             return happened;
         // The scenario's call returns (Returned) right after the node's method does (Exit), and belongs to that method's turn.
         if (happened.Event == EventKind.Returned && index.Find(happened.Id - 1) is { Event: EventKind.Exit } exit)
-            return InputOf(exit);
+            return InputOfEvent(exit);
         var causes = index.CausesOf(happened).Take(LookBackMax).TakeWhile(cause => cause.At == happened.At && cause.Node == happened.Node);
         var input = EntryOfRunningMethod(happened) ?? causes.FirstOrDefault(IsInput);
         // Tasks and timers that a constructor starts are separate activities, and are not part of the node's start.
@@ -120,7 +128,8 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Timeout or EventKind.Start or EventKind.Enter;
 
     // Returns the Enter event of the method that is running, or null. An Enter is not among the causes of its method's events, so scan
-    // backwards through the current iteration of the event loop for an Enter that has no Exit yet. Type is the method's name.
+    // backwards through the current iteration of the event loop for an Enter that has no Exit yet. Exits are matched only by the method's
+    // name (Type). So after a nested call of the same name has returned, even on another node, the outer call is missed.
     private TraceEvent? EntryOfRunningMethod(TraceEvent happened)
     {
         HashSet<string?> exitedMethods = [];

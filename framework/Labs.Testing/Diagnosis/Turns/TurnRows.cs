@@ -3,29 +3,31 @@ using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
-/// <summary>Builds a row of a failure report (an <see cref="Evidence"/>) that tells a student what made a node's code run, which fields it
-/// changed, and which source line changed them.</summary>
+/// <summary>Builds the rows of a failure report that tell a student what made a node's code run, and which fields it changed.</summary>
 /// <remarks>
-/// <para>For example, a row says <c>gets Push(Number=7) from server 1</c>, and lists the change <c>_highest: 3 -> 7</c> below that.</para>
-/// <para>A row describes either a whole turn or one step. A <i>turn</i> is all that a node's code does at one instant because of one input,
-/// such as a message. It consists of <i>steps</i>, each an uninterrupted stretch of code that changes fields. A <i>path</i> is a number
-/// that identifies one value in those fields, such as <c>_table["k"].Version</c>. Steps and paths are indexes into the lists of
-/// <see cref="FieldHistory"/>.</para>
-/// <para>Some properties of a row are never printed, but later stages rely on them. <see cref="RowMerge"/> joins the rows that have the
-/// same <see cref="Evidence.StepIndex"/> or, without one, the same node, time and <see cref="Evidence.Input"/>. It uses
-/// <see cref="Evidence.FieldPaths"/> to avoid describing a value twice.</para>
+/// <para>A <i>turn</i> is all that a node does at one instant because of one input, such as a message. Its row has three parts:</para>
+/// <code>
+/// server 0: gets Push(Number=7) from server 1     Text: the input
+///           _highest: 3 -> 7                      Changes: the most informative first
+///           Server.cs:42                          Source: the line that made the first change
+/// </code>
+/// <para>A turn consists of <i>steps</i>, each an uninterrupted stretch of code. <see cref="RowOfStep"/> singles out one of them.</para>
+/// <para>Take care with the properties that aren't printed. Several parts of the diagnosis may describe the same turn, and
+/// <see cref="RowMerge"/> joins their rows by node, time and <see cref="Evidence.Input"/>. If these differ, the report shows the turn
+/// twice. Check a change with <c>TrueRowTests</c> and <c>QueuedMessageTests</c>.</para>
 /// </remarks>
 internal sealed class TurnRows(FailureScene scene)
 {
-    // A turn can change very many values, but its row's FieldPaths has only the first few, which are the most informative.
+    // A row's FieldPaths identify the values that it is about, by their indexes in FieldHistory.Paths. A turn can change very many, so keep
+    // the first few. FieldChange.ListInTurn puts plain fields before collection items, and Booleans, times and tasks last.
     private const int PathsMax = 3;
 
-    // A command's row gets a remark about a late request if the request arrived less than RecentArrivalAge before the command ran, but was
-    // sent more than LateRequestAge before it ran. Both are rules of thumb, and affect nothing else.
+    // Two independent rules of thumb for the remark "just after a request that ... sent at ...". For a command that runs at 1000 ms, the
+    // request must have arrived after 940 ms (RecentArrivalAge), but have been sent before 940 ms (LateRequestAge).
     private static readonly TimeSpan RecentArrivalAge = TimeSpan.FromMilliseconds(60);
     private static readonly TimeSpan LateRequestAge = TimeSpan.FromMilliseconds(60);
 
-    private readonly RunIndex _trace = scene.Index;
+    private readonly RunIndex _index = scene.Index;
     private readonly FieldHistory _fields = scene.Fields;
 
     /// <summary>Describes a turn with those of its changes that are worth showing.</summary>
@@ -52,9 +54,10 @@ internal sealed class TurnRows(FailureScene scene)
         };
     }
 
-    /// <summary>Adds a turn's changes and their source line to a row that has <see cref="Evidence.DescribesTurn"/> set.</summary>
-    /// <remarks><see cref="WaitChain"/>, which explains why a run made no progress, builds its rows (<i>clues</i>) from events alone.
-    /// It sets that flag to ask for the changes. If the turn has no changes to show, the flag is cleared.</remarks>
+    /// <summary>Completes a row of a <see cref="WaitChain"/>, which is built from events alone, with the field changes of its
+    /// turn.</summary>
+    /// <remarks>Such a row asks for this by setting <see cref="Evidence.DescribesTurn"/>. The flag stays set only if there are changes to
+    /// show. Don't pass a row that this class has built: its flag is set too, so its changes would be replaced.</remarks>
     public Evidence WithChanges(Evidence clue)
     {
         if (!clue.DescribesTurn)
@@ -69,9 +72,11 @@ internal sealed class TurnRows(FailureScene scene)
     /// <remarks>In labs that build on a replicated log, such as Raft's, a node executes the log's entries as <i>commands</i>. If the step
     /// executed one, the row names that command, which says more than the message that happened to start the turn.</remarks>
     /// <param name="details">Lines to show in place of the step's changes.</param>
-    /// <param name="paths">The values that the row is about. They determine its source line.</param>
+    /// <param name="paths">The values that the row is about, as indexes into <see cref="FieldHistory.Paths"/>. They determine its source
+    /// line.</param>
     public Evidence RowOfStep(int stepIndex, IEnumerable<string> details, IReadOnlyList<int> paths)
     {
+        // The row keeps the turn's input and DescribesTurn, so unless it names a command, it merges with other rows about that turn.
         var turnWithOnlyThisStep = scene.Turns.OfStep(stepIndex) with { StepIndexes = [stepIndex] };
         var row = RowOf(turnWithOnlyThisStep, changes: []) with
         {
@@ -82,8 +87,8 @@ internal sealed class TurnRows(FailureScene scene)
         return ExecutesCommand(_fields.Steps[stepIndex]) ? AsRowOfCommand(row, stepIndex) : row;
     }
 
-    // Times, and things that code waits on (IsWait: tasks and channels), change constantly even in a healthy run. So times are never shown,
-    // and waits only if all of the turn's changes are routine. A routine change is that of a time, a wait or a Boolean.
+    // Some values change constantly even in a healthy run. So times are never shown. Tasks and channels (IsWait) are shown only if the turn
+    // has changed nothing else but Booleans.
     private List<FieldChange> ChangesWorthShowing(InputTurn turn)
     {
         var withoutTimes = FieldChange.ListInTurn(turn, _fields).FindAll(change => !_fields.Paths[change.Path].IsTime);
@@ -99,7 +104,7 @@ internal sealed class TurnRows(FailureScene scene)
             return ReplyCreatedAt(turn.At, arrival) is { } reply ? reply.Source : FirstLineOfSteps(turn);
 
         // If the input is a reply or a timeout, the last resort is the line that sent the request. Other inputs belong to no call.
-        var call = turn.Input is null ? null : _trace.CallOf(turn.Input);
+        var call = turn.Input is null ? null : _index.CallOf(turn.Input);
         return FirstLineOfSteps(turn) ?? call?.Send.Source;
     }
 
@@ -110,7 +115,7 @@ internal sealed class TurnRows(FailureScene scene)
     private TraceEvent? ReplyCreatedAt(TimeSpan time, TraceEvent arrival)
     {
         // A duplicated request is handled more than once. Each run of the handler is its own activity (a logical thread).
-        var eventsOfHandler = _trace.CallOf(arrival)?.Events.Where(happened => happened.Activity == arrival.Activity);
+        var eventsOfHandler = _index.CallOf(arrival)?.Events.Where(happened => happened.Activity == arrival.Activity);
         var reply = eventsOfHandler?.FirstOrDefault(happened => happened.Event == EventKind.Reply);
         if (reply is null || reply.At != time)
             return null;
@@ -119,19 +124,16 @@ internal sealed class TurnRows(FailureScene scene)
         return reply.Variant == EventVariant.MadeEarlier ? null : reply;
     }
 
-    // Whether a step executed the command at the log index step.Applied.
+    // Whether a step executed a command of the replicated log. step.Applied is the last log index that the node had been given.
     private bool ExecutesCommand(FieldStep step)
     {
-        // Method is the method of the lab's interfaces with which the step began, and a command always runs in such a method. Applied is
-        // the last log index that the node has been given, or 0 if there is none.
+        // A command runs only in a method of the lab's interfaces, such as Apply, and only after the node has been given a log entry.
         if (step.Method is null || step.Applied <= 0)
             return false;
 
-        // That is not enough, because Applied keeps its value in later calls, such as the submission of a new command. So one of two
-        // further signs is required:
-        // - The step's event is a Call, which is how the trace records the delivery of a log entry.
-        // - The step changes the replicated state machine. MainObjectOf returns the node's top-level object that contains a path.
-        bool isDelivery = _trace.Find(step.Event) is { Event: EventKind.Call };
+        // A later call, such as the submission of a new command, passes that test too. So also require that the step delivered a log entry
+        // (a local call, which the trace records as EventKind.Call), or changed a value inside the replicated state machine.
+        bool isDelivery = _index.Find(step.Event) is { Event: EventKind.Call };
         bool changesStateMachine = step.Changes.Keys.Any(path => _fields.MainObjectOf(path).IsMachine);
         return isDelivery || changesStateMachine;
     }
@@ -144,12 +146,12 @@ internal sealed class TurnRows(FailureScene scene)
         {
             Text = $"{TurnTriggerText.DescribeMethod(step)} at index {step.Applied}",
             // The trace of a long run may have dropped the step's event.
-            Event = _trace.Find(step.Event) ?? row.Event,
+            Event = _index.Find(step.Event) ?? row.Event,
             // One turn can execute several commands. Each needs its own row, so the row belongs to the step and not to the turn's input.
             StepIndex = stepIndex,
             Input = null,
-            // Reports can hide rows that would reveal our solution of an earlier lab. This text names only the student's method, so it may
-            // be shown even if our solution made the call.
+            // By default, a report hides a row whose event comes from our solution of an earlier lab. This row is safe to show: it names
+            // only the student's method and fields, and the remark below adds just a node and a time.
             Origin = EvidenceOrigin.TestedLab,
         };
         return DescribeLateRequest(step) is { } remark ? rowOfCommand.WithDetail(remark) : rowOfCommand;
@@ -158,7 +160,7 @@ internal sealed class TurnRows(FailureScene scene)
     // A request that was delayed may carry a stale command. Returns a remark if such a request led to the step, and otherwise null.
     private string? DescribeLateRequest(FieldStep step)
     {
-        if (RecentArrivalBehind(step) is not { } arrival || _trace.CallOf(arrival) is not { } call)
+        if (RecentArrivalBehind(step) is not { } arrival || _index.CallOf(arrival) is not { } call)
             return null;
         bool isLate = step.At - call.Send.At > LateRequestAge;
         return isLate ? $"just after a request that {scene.Formatter.NameNode(call.Caller)} sent at {FormatTime(call.Send)}" : null;
@@ -168,9 +170,9 @@ internal sealed class TurnRows(FailureScene scene)
     private TraceEvent? RecentArrivalBehind(FieldStep step)
     {
         // Code that records no event of its own is only placed at a nearby event (IsOfEvent is false), whose causes say nothing about it.
-        if (!step.IsOfEvent || _trace.Find(step.Event) is not { } eventOfStep)
+        if (!step.IsOfEvent || _index.Find(step.Event) is not { } eventOfStep)
             return null;
-        return _trace.CausesOf(eventOfStep).Prepend(eventOfStep)
+        return _index.CausesOf(eventOfStep).Prepend(eventOfStep)
             .TakeWhile(cause => step.At - cause.At < RecentArrivalAge)
             .FirstOrDefault(cause => cause.Event == EventKind.Receive && cause.Node == step.Node);
     }
