@@ -2,23 +2,37 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Works out what a failure is about (its events, operation, key and nodes), as the common starting point of all the
-/// <i>finders</i>, the classes that search the trace for facts to show in the failure report.</summary>
+/// <summary>Works out which moment, operation and nodes a failed run is about, so that all parts of the failure report start from the same
+/// facts.</summary>
 /// <remarks>
-/// <para>The moment at which a check fails is rarely the interesting one. For example, a client's get returns a stale value.
-/// <see cref="Operation"/> and <see cref="FollowedOperation"/> are that get. The server's <see cref="Reply"/> is the
-/// <see cref="FocusEvent"/>, at which finders inspect the fields. The get's return is the <see cref="FirstSymptom"/>. The check of the
-/// history, at the end of the run, is the <see cref="FailureEvent"/>.</para>
-/// <para>A <i>stall</i>, a failure for lack of progress, has no wrong event. Its focus is the failure event, and its
-/// <see cref="OffendingEvent"/>, <see cref="Reply"/> and <see cref="WorkerTask"/> are null. The late work,
-/// <see cref="WaitChain.Operation"/>, becomes the <see cref="FollowedOperation"/>. It is also the <see cref="Operation"/> if it is a
-/// client's operation, and not a direct call from the scenario.</para>
-/// <para>Events are numbered in order (<c>Id</c>), and most have a <i>cause</i>, the earlier event that led to them. <see cref="Index"/>
-/// answers questions about the events, and <see cref="Fields"/> about the student's fields.</para>
+/// <para>The moment at which a check fails is rarely the interesting one. For example, a client's get, the <see cref="Operation"/>, returns
+/// a stale value:</para>
+/// <code>
+/// 1.00 s  the server replies                Reply, and so FocusEvent, at which the nodes' fields are inspected
+/// 1.01 s  the get returns to the client     FirstSymptom, and here also OffendingEvent
+/// 9.00 s  the check of the history fails    FailureEvent
+/// </code>
+/// <para>Which properties are set depends on the <see cref="Shape"/> of the failure. A <i>stall</i> is a failure for lack of progress.
+/// These are the usual values, and each property says when it is null:</para>
+/// <code>
+/// Shape        Example                Operation        FollowedOperation        FocusEvent
+/// WrongResult  a stale get            the get          the get                  Reply, or else the get's return
+/// WrongState   two leaders            null             WorkerTask, if any       OffendingEvent
+/// Stall        a put never returns    the put          the put                  FailureEvent
+/// UnmetDemand  a value not delivered  as for Stall     as for Stall             FailureEvent
+/// OverBudget   too many messages      null             the work that sent them  FailureEvent
+/// FailedCode   an exception           null             a client's failed work   OffendingEvent
+/// </code>
+/// <para>This class mostly chooses among the results of three others. <see cref="FailureLocator"/> finds the events and the operation that
+/// a check objected to. <see cref="WaitChain"/> finds the work that is late in a stall. <see cref="OperationLocator"/> finds the work to
+/// follow if neither has any.</para>
+/// <para>The <i>finders</i>, which search the trace for the report's rows, all read these properties, so an edit can change any report. Run
+/// the tests in the folders <c>Reports</c>, <c>Stalls</c> and <c>States</c> of <c>Labs.Testing.Tests</c>.</para>
 /// </remarks>
 internal sealed class FailureScene
 {
-    // How many events of a chain of causes are searched for the reply and for the nodes involved.
+    // How far to follow an event's causes back, in search of the reply and the nodes involved. This is a heuristic: a lower limit may miss
+    // the reply, and a higher one takes in nodes that had little to do with the failure.
     private const int CausesSearchedMax = 12;
 
     private readonly FailureLocator _locator;
@@ -29,6 +43,8 @@ internal sealed class FailureScene
         Run = run;
         Chain = chain;
         Index = RunIndex.Of(run);
+        // If a limit on traffic was exceeded, the report has exact totals of messages, and the formatter avoids counts that contradict
+        // them.
         Formatter = new PhraseFormatter(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
@@ -37,6 +53,7 @@ internal sealed class FailureScene
         // IsStall, FailureEvent and ThrowEvent can be read from here on. Don't read Key or Past yet: they depend on what is set below.
         if (IsStall)
         {
+            // Only a client's operation begins with Invoke. A late call that the scenario made directly on a node is merely followed.
             Operation = chain?.Operation is { Begin.Event: EventKind.Invoke } ofClient ? ofClient : null;
             // If no operation is stuck, follow the one whose return led directly to the failed check, as after a test of speed.
             FollowedOperation = chain?.Operation ?? OperationLocator.AwaitedJustBefore(Index, FailureEvent);
@@ -76,9 +93,13 @@ internal sealed class FailureScene
     /// <summary>Which fields the student's code read, and when.</summary>
     public ReadIndex Reads => field ??= new ReadIndex(Index, Fields);
 
-    /// <summary>What the late work of a stall is waiting for, what that is waiting for, and so on; null for other runs.</summary>
+    /// <summary>What the overdue work of a stall is waiting for, what that is waiting for, and so on; null for other runs.</summary>
+    /// <remarks>Its <c>Run</c> is a <see cref="StalledRun"/>, a helper for questions about the stall, and not a second run.</remarks>
     public WaitChain? Chain { get; }
 
+    /// <summary>The way in which the run failed, which decides where the finders look for the cause.</summary>
+    /// <remarks>The order of the arms matters. A timeout satisfies both <see cref="IsStall"/> and <see cref="IsFailedCheck"/>, unless an
+    /// earlier wrong result or wrong state explains it. Only then does it reach the second arm.</remarks>
     public FailureShape Shape => Run.Failure?.Kind switch
     {
         _ when IsStall => DemandEvent is null ? FailureShape.Stall : FailureShape.UnmetDemand,
@@ -88,7 +109,8 @@ internal sealed class FailureScene
     };
 
     /// <summary>Whether the run failed for lack of progress, and no wrong result or wrong state explains that.</summary>
-    /// <remarks><c>Explanation</c> is a wrong state that was seen through a probe, the student's optional hook for showing state.</remarks>
+    /// <remarks>A wrong state is an <c>Explanation</c>, which comes from a probe, the student's optional hook for showing state. A wrong
+    /// result needs a <c>WrongOperation</c> that has returned, and so has an <c>End</c>.</remarks>
     public bool IsStall => Run is { Failure.Kind: FailureKind.Liveness, Explanation: null } && _locator.WrongOperation?.End is null;
 
     /// <summary>Whether a check rejected a result or a state, or timed out, as opposed to an exception or an exceeded limit.</summary>
@@ -146,16 +168,20 @@ internal sealed class FailureScene
         get
         {
             var wrong = FirstWrongEvent();
+            // If the wrong event is null, the comparison is false, and no phase matches.
             var phase = Run.Announcements.LastOrDefault(announcement => announcement.AfterEvent < wrong?.Id);
+            // A scenario ends a phase by announcing an empty text.
             return phase is { Text.Length: > 0 } ? phase : null;
         }
     }
 
     /// <summary>A note for each client that was so busy that a call of the scenario was still queued for it when the run failed.</summary>
+    /// <remarks>The simulator records these notes in response to the failure, so they follow the failure event.</remarks>
     public IReadOnlyList<TraceEvent> QueuedCalls =>
         field ??= [.. Index.Events.Where(note => note.Variant == EventVariant.QueuedCall && note.Id > FailureEvent.Id)];
 
-    /// <summary>Whether the run may have stalled only because a queued call never reached the submission.</summary>
+    /// <summary>Whether the scenario may be to blame for a stall, because its call was still queued and never reached the
+    /// submission.</summary>
     public bool MayBeFaultOfScenario => IsStall && QueuedCalls.Count > 0;
 
     /// <summary>Returns a node's fields at the focus event.</summary>
@@ -185,11 +211,15 @@ internal sealed class FailureScene
     private bool IsStillRunning(TracedOperation operation) => operation.End is null
         && !Index.ConditionsOf(operation.Begin.Node).Any(later => later.IsDown && later.Since.Id > operation.Begin.Id);
 
-    // The order is: the first node that the scenario waited for, the nodes in the chain of waits, the nodes at the other end of their
-    // messages, and the other awaited nodes. The chain's links (Clues) are read from its end, which is nearest to the cause. Links that are
-    // only context (Circumstance) come last.
+    // Lists the nodes in this order:
+    // 1. The first node that the scenario waited for.
+    // 2. The nodes in the chain of waits.
+    // 3. The nodes at the other end of their messages.
+    // 4. The other nodes that the scenario waited for.
     private List<string> NodesOfStall()
     {
+        // The chain's last link is nearest to the cause, so it comes first. The stable sort then moves links that are mere context to the
+        // end.
         var nearestFirst = (Chain?.Clues ?? []).Reverse().OrderBy(clue => clue.Kind == FactKind.Circumstance);
         var events = nearestFirst.Select(clue => clue.Event).Where(TracedEvents.IsAtNode).ToList();
         var peers = events.Select(happened => happened.Peer).OfType<string>();
@@ -207,6 +237,7 @@ internal sealed class FailureScene
         if (operation is not null)
         {
             causes.RemoveAll(cause => cause.Id < operation.Begin.Id);
+            // Only a node with recorded fields counts, which skips the replies of a service that the suite itself runs.
             reply = causes.Find(cause => cause.Event == EventKind.Reply && Fields.Nodes.Contains(cause.Node));
         }
 
@@ -232,9 +263,9 @@ internal sealed class FailureScene
             return FirstSymptom;
         if (Operation is { IsWrong: true })
             return Operation.End;
-        // A history of operations is checked for linearizability after the fact, so its failure event doesn't tell when things went wrong.
-        // Such a failure has the topic Order, or a Conflict event that marks a wrong result. If that result were known, we would have
-        // returned it above, but the check doesn't always mark one, and a long trace may have dropped it.
+        // The failure event is the last resort. It is no use if the check examined the whole history of operations afterwards, because the
+        // mistake can then be in any earlier phase. Such a check has the topic Order, or leaves a Conflict event on the wrong result. It
+        // gets here if it marked no result, or if a long trace has dropped the marked operation.
         bool isOfHistory = Run.Failure.Violation.Topic == ViolationTopic.Order || Index.Last(EventKind.Conflict) is not null;
         return isOfHistory ? null : FailureEvent;
     }

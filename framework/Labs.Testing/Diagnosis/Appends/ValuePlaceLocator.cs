@@ -1,17 +1,26 @@
 namespace Labs.Testing;
 
-/// <summary>Guesses which of the student's fields store the value that a wrong read returned, so that a diagnosis can watch those fields
-/// for the loss or duplication of an append.</summary>
+/// <summary>Guesses which of the student's fields store a key's value, so that a failure report can watch them for a lost or doubled
+/// append.</summary>
 /// <remarks>
-/// <para>An append's text passes through many fields, such as a queue of requests, a log, and a cache of replies. Correct code removes it
-/// from these all the time. The place that matters is one that agreed with the wrong answer when the server gave it.</para>
-/// <para>To test that, we count the copies of the wrong append and of two <i>witnesses</i>: the first and the last of the other writes that
-/// the answer contains. For example, if the answer "[1][3][4]" lacks "[2]", the place must have had "[1]" and "[4]" once each, and no
-/// "[2]".</para>
-/// <para>A <i>path</i> is a number that identifies a field or an item of a collection. A <i>holder</i> of a text is a path that has ever
-/// contained the text. A <i>place</i> consists of the strings under one path, its <i>root</i>. It can be restricted to the paths of one
-/// <i>shape</i>, which are those that differ only in their keys and indexes.</para>
+/// <para>An appended text also passes through queues, logs and caches, from which correct code removes it all the time. To tell the real
+/// store from these, we look for fields that agreed with the wrong answer when the server gave it. We compare the number of copies of the
+/// wrong append, and of up to two <i>witnesses</i>: the first and the last of the other writes in the answer.</para>
+/// <para>For example, a get of "k" returns "[1][3][4]", which lacks "[2]". The witnesses are "[1]" and "[4]". <see cref="Find"/> then works
+/// as follows:</para>
+/// <list type="number">
+/// <item>It lists the <i>holders</i>, the strings that have ever contained one of the three texts: say <c>_values["k"]</c>,
+/// <c>_log[0].Value</c>, <c>_log[1].Value</c>, <c>_log[3].Value</c> and <c>_replies[7].Value</c>.</item>
+/// <item>A value may be stored in pieces, so it widens each holder to a <i>root</i>, under which all copies are added up:
+/// <c>_values["k"]</c>, <c>_log</c> and <c>_replies</c>.</item>
+/// <item>It keeps the candidates that had "[1]" and "[4]" once each, and no "[2]". That rules out the log, which still has "[2]".</item>
+/// <item>It prefers <c>_values["k"]</c> to the cache of replies, because it is named after the key. Ties go to the candidate that looks
+/// least temporary.</item>
+/// </list>
+/// <para>Holders and roots are indexes into <see cref="FieldHistory.Paths"/>. A wrong guess makes the report point at correct code, so
+/// check an edit with <c>AppendFactTests</c>, which tries several designs of a store.</para>
 /// </remarks>
+/// <param name="append">The lost or doubled append. It comes from a client's read of a key, so <c>scene.Key</c> is not null.</param>
 /// <param name="answerer">The server that replied to the wrong read.</param>
 internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, string answerer)
 {
@@ -19,6 +28,8 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
     private readonly NodeState _atAnswer = scene.StateOf(answerer);
     private readonly Dictionary<string, List<int>> _holders = [];
 
+    // TextsIn lists the written texts that the answer contains, in the order of the writes. If only one other text is there, Union makes it
+    // the only witness.
     private List<string> Witnesses => field ??=
         append.Writes.TextsIn(append.ReadValue).FindAll(text => text != append.Text) is [_, ..] texts
             ? [.. texts.Take(1).Union(texts.TakeLast(1))]
@@ -28,8 +39,9 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
     public ValuePlace? Find()
     {
         var holders = Witnesses.Prepend(append.Text).SelectMany(HoldersOf).Distinct().ToList();
-        // Each holder's root is a candidate as a whole. But an entry may contain the value twice, as in (Committed, Tentative), so the root
-        // is also a candidate when restricted to the holder's own member.
+        // Each root is a candidate as a whole. But if _values["k"] has the value in both Committed and Tentative, every text counts twice
+        // there. So add a candidate that counts only the holder's member, such as Committed. ShapeOf names that member: it is the holder's
+        // path without its keys and indexes.
         var roots = holders.Select(holder => (Root: RootOf(holder), Shape: (string?)null));
         var members = holders.Select(holder => (Root: RootOf(holder), Shape: (string?)_fields.ShapeOf(holder)));
         return roots.Union(members)
@@ -45,7 +57,7 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
     /// fewer, a mere queue can agree with the answer, too.</remarks>
     public bool IsCertain(ValuePlace place) => place.IsEntryOfKey || Witnesses.Count > 1;
 
-    // Leaves out the holders inside the entry of another key or shard.
+    // Leaves out the holders that belong to another key or shard, such as _values["other"].
     private List<int> HoldersOf(string text)
     {
         if (!_holders.TryGetValue(text, out var holders))
@@ -55,17 +67,21 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
         bool IsInOtherEntry(int path) => _fields.AncestryOf(path).Any(scene.Key!.IsEntryOfOther);
     }
 
-    // Returns the key's entry that contains the holder, or else the outermost collection that does, or else the holder itself. The ancestry
-    // runs from the inside out.
+    // There are three cases:
+    // - A holder outside any collection, such as _value, is its own root.
+    // - _values["k"][2] has the root _values["k"], the outermost item that is named after the key (IsInItemName).
+    // - _log[3].Value has no such item, so its root is the outermost collection, _log. This is the default value below.
     private int RootOf(int holder)
     {
+        // The collection items that enclose the holder, from the inside out. So the last is the outermost.
         var items = _fields.AncestryOf(holder).Where(_fields.IsItem).ToList();
         return items.Count == 0 ? holder : items.LastOrDefault(scene.Key!.IsInItemName, defaultValue: _fields.Paths[items[^1]].Parent);
     }
 
     private bool AgreesWithAnswer(ValuePlace place)
     {
-        // A truncated place may have fewer copies than the answer, but it must show at least one witness, if there are any.
+        // The recorder of fields truncates large values, so a place may show fewer copies than it really has (IsPartlyUnknown). Such a
+        // place may fall short of the answer. It must still show a witness, if there are any, or else every truncated place would agree.
         bool hasWitness = Witnesses.Count == 0 || Witnesses.Exists(text => place.CountCopies(text, _atAnswer) > 0);
         return hasWitness && Witnesses.Prepend(append.Text).All(HasAsManyCopies);
 
@@ -76,9 +92,11 @@ internal sealed class ValuePlaceLocator(FailureScene scene, WrongAppend append, 
         }
     }
 
-    // Ranks how much a place looks like temporary storage; lower is better. The real store gets a text before a cache of replies does, and
-    // keeps it longer than a queue does. So prefer the place that has held the first witness for longest or, without witnesses, the place
-    // whose count of the wrong append changed last. ChangesOf lists the changes of a text's count, and a higher StepIndex is later.
+    // A heuristic for how temporary a place looks; lower is better. The real store gets a text before a cache of replies does, and keeps it
+    // longer than a queue does. A higher StepIndex is later, and a place that never held the text comes last in both cases:
+    // - With witnesses, the score is the last time that the first witness entered the place. The earliest wins: it has held it for longest.
+    // - Without, the score is the last change of the wrong append's count, negated. The latest wins: a queue drops the text when it is
+    //   executed, and the store loses it only afterwards.
     private int Transience(ValuePlace place) => Witnesses is [var first, ..]
         ? place.ChangesOf(first, answerer).FindLast(change => change.Before == 0)?.StepIndex ?? int.MaxValue
         : -(place.ChangesOf(append.Text, answerer).LastOrDefault()?.StepIndex ?? 0);

@@ -2,16 +2,25 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Extracts from a trace the calls and file accesses (the <i>actions</i>) of an operation or a request handler, and works out what
-/// became of each call, so that a failure report can list them.</summary>
+/// <summary>Turns the raw trace events of an operation or a request handler into the list of remote calls and file accesses that its code
+/// made, with the outcome of each call, for a failure report.</summary>
 /// <remarks>
-/// <para>An operation's events are those of its <i>activity</i>, the logical thread that runs its code and any code that it starts. Event
-/// IDs increase with time. A complete call has four events: <c>Send</c> at the caller, <c>Receive</c> and <c>Reply</c> at the target, and
-/// <c>ReplyArrival</c> back at the caller. Each is null if it didn't happen, and the code relies on <c>&lt;</c> and <c>&gt;</c> being false
-/// for null.</para>
-/// <para>The list should show what the student's code did. That code may call a method provided by the test suite, which resends its
-/// request until it gets a reply. These resends count as one call. Calls between peers (servers of one group) are left out if they come
-/// from a <i>lower lab</i>, one that the tested lab builds on, such as Raft under a key/value store.</para>
+/// <para>Each call or file access is an <i>action</i>, and a call's outcome is its <i>fate</i>. For example, a client's get gives two
+/// actions:</para>
+/// <code>
+///   0 ms  Send to server 0, Lost; Timeout at 100 ms          action 1: RequestLost, then a pause of 200 ms
+/// 300 ms  Send to server 1, Receive, Reply, ReplyArrival     action 2: Answered
+/// </code>
+/// <para>The list should show only what the student's code did, so <see cref="FromEvents"/> takes these steps:</para>
+/// <list type="number">
+/// <item>It makes an action of each send and file access.</item>
+/// <item>It merges the resends of a method that the test suite provides, because the student called that method only once.</item>
+/// <item>If asked to, it drops the calls to peers (servers of the same group). They may come from a <i>lower lab</i>, one that the tested
+/// lab builds on, such as Raft under a key/value store.</item>
+/// <item>It measures the pauses between the remaining calls.</item>
+/// </list>
+/// <para>Event IDs increase with time, and an event that didn't happen is null. Take care when you invert a comparison: the code relies on
+/// <c>&lt;</c> and <c>&gt;</c> both being false for null. Check an edit with <c>CallTreeTests</c> and <c>WrongAnswerTests</c>.</para>
 /// </remarks>
 internal sealed class ActionExtractor(RunIndex index)
 {
@@ -19,15 +28,18 @@ internal sealed class ActionExtractor(RunIndex index)
     public List<OperationAction> OfOperation(TracedOperation operation)
     {
         var events = EventsOf(operation);
-        // An operation that took no time can't have waited for its calls to peers, so those are left out, too. An Enter event is recorded
-        // when the suite or another lab calls a method. The first is the operation's own, so a second is a call into a lower lab.
+        // Two heuristics drop the calls to peers:
+        // - The operation took no time, so it can't have waited for them.
+        // - It called into a lower lab, which is assumed to have made them. Each call of a method by the suite or by another lab records an
+        //   Enter event. The first is that of the operation's own method, so it takes a second.
         bool hasTakenTime = operation.End?.At != operation.Begin.At;
         bool entersLowerLab = events.Count(happened => happened.Event == EventKind.Enter) > 1;
         var actions = FromEvents(events, operation.End, keepsCallsToPeers: hasTakenTime && !entersLowerLab);
         if (actions.Count > 0)
             return actions;
 
-        // The operation did nothing itself, but may have handed its work to a background loop of its node. Follow the causal links instead.
+        // The operation did nothing itself, but may have handed its work to a background loop of its node. So take the events that it
+        // caused on that node, directly or indirectly. These may include a lower lab's work, and no calls to peers are kept.
         var effects = index.EffectsOf(operation.Begin).TakeWhile(effect => operation.End is null || effect.Id < operation.End.Id);
         return FromEvents([.. effects.Where(effect => effect.Node == operation.Begin.Node)], operation.End, keepsCallsToPeers: false);
     }
@@ -37,7 +49,7 @@ internal sealed class ActionExtractor(RunIndex index)
     public IEnumerable<OperationAction> OfHandlers(TracedCall call) =>
         call.Events.Where(arrival => arrival.Event == EventKind.Receive).SelectMany(OfHandler);
 
-    /// <summary>Lists the events of an operation's own code, and of the code that it starts.</summary>
+    /// <summary>Lists the events of an operation's activity: the logical thread that runs its code, and any code that it starts.</summary>
     public List<TraceEvent> EventsOf(TracedOperation operation)
     {
         var (begin, end) = (operation.Begin, operation.End ?? index.Events[^1]);
@@ -48,16 +60,23 @@ internal sealed class ActionExtractor(RunIndex index)
     /// <summary>Converts a single call to an action, without the facts that depend on its context, such as the pause after it.</summary>
     public OperationAction OfCall(TracedCall call) => ActionOf(call.Send, end: null);
 
-    /// <summary>Returns the action that begins with a send event. Unlike <see cref="OfCall"/>, it includes the result of the suite's method
-    /// that sent the request, if there is one.</summary>
+    /// <summary>Returns the action that begins with a send event.</summary>
+    /// <remarks>Unlike <see cref="OfCall"/>, this reads on in the sender's events, to include the result of the suite's method that sent
+    /// the request, if any. The send is the first of these events, so its action is the first, too.</remarks>
     public OperationAction OfSend(TraceEvent send) =>
         FromEvents(index.ActivityEventsBetween(send, index.Events[^1]), end: null, keepsCallsToPeers: true)[0];
 
     private static bool IsAction(TraceEvent happened) =>
         happened.Event is EventKind.Send or EventKind.Read or EventKind.Write or EventKind.Rename;
 
-    // "end" is the event at which the operation or handler finished; null if it never did. A call that was still open then is NotAwaited,
-    // unless it was lost.
+    // "end" is the event at which the operation or handler finished; null if it never did. The first line that applies gives the fate:
+    //   the reply arrived after the end                        NotAwaited
+    //   the reply arrived                                      Answered
+    //   the request or the reply was lost                      see FateOfLost
+    //   there is an end, and no timeout came before it         NotAwaited
+    //   the target replied, but the caller timed out           Late
+    //   the request arrived, and the target hasn't replied     Unanswered
+    //   the request or the reply is still in flight            UnderWay
     private static CallFate FateOf(TracedCall call, TraceEvent? end)
     {
         if (call.ReplyArrival is { } arrival)
@@ -72,6 +91,8 @@ internal sealed class ActionExtractor(RunIndex index)
         return call.Receive is null ? CallFate.UnderWay : CallFate.Unanswered;
     }
 
+    // If the target has replied, the lost message is taken to be the reply, and otherwise the request. AtCut means that the link was cut.
+    // AtCrash means that the target was down when the request came, or crashed while handling it.
     private static CallFate FateOfLost(TracedCall call, EventVariant reason)
     {
         if (call.Reply is not null)
@@ -105,6 +126,7 @@ internal sealed class ActionExtractor(RunIndex index)
         var all = index.ActivityEventsBetween(arrival, index.Events[^1]);
         var reply = all.Find(happened => happened.Event == EventKind.Reply);
         var events = all.FindAll(happened => reply is null || happened.At <= reply.At);
+        // A handler begins with a Receive event, and has no Enter of its own. So here any Enter is taken for a call into a lower lab.
         bool entersLowerLab = events.Exists(happened => happened.Event == EventKind.Enter);
         return FromEvents(events, reply, keepsCallsToPeers: !entersLowerLab);
     }
@@ -139,8 +161,9 @@ internal sealed class ActionExtractor(RunIndex index)
         return isAnsweredBySuite && action.Event.At >= exit.At - exit.Wait?.Lasted;
     }
 
-    // A suite method resends its request until it gets a reply, but the student called the method only once. So merge the last actions,
-    // such as "lost, lost, answered", into one action with the time of the first and the reply of the last.
+    // Merges the resends at the end of the list, such as "lost, lost, answered", into one action, in place. A resend is an unanswered
+    // action with the same request text (Value). The merged action has the first attempt's Event, so the pause before it ends there. It has
+    // the last attempt's Call, so the pause after it begins with the reply.
     private static void ReplaceResendsByOneCall(List<OperationAction> actions, TraceEvent suiteResult)
     {
         var answered = actions[^1];
@@ -153,13 +176,14 @@ internal sealed class ActionExtractor(RunIndex index)
 
     private OperationAction ActionOf(TraceEvent happened, TraceEvent? end)
     {
-        // An event that belongs to no call is a file access.
+        // An event that belongs to no call is a file access. Its Writes are the file's history: any renames, and the write.
         if (index.CallOf(happened) is not { } call)
             return new OperationAction(happened) { Writes = [.. WritesOf(happened)] };
 
         // A duplicated request is handled twice. AsAnswered keeps only the Receive and Reply whose reply reached the caller.
         var answered = call.AsAnswered(index) ?? call;
-        // If the call read a value from a store of the suite, find the request that had written that value.
+        // Some suites run a storage server of their own, which links each read's arrival to that of the write it sees. If this call is such
+        // a read, Writes gets a single event: the sending of that write's request.
         var writeRequest = WritesOf(answered.Receive).Select(index.CallOf).OfType<TracedCall>().Select(write => write.Send).Take(1);
         return new OperationAction(happened) { Call = call, Fate = FateOf(call, end), Reply = answered.Reply, Writes = [.. writeRequest] };
     }

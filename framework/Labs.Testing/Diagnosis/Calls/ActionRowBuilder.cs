@@ -3,18 +3,27 @@ using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
-/// <summary>Words the rows of a failure report that describe an operation's calls and file accesses (its <i>actions</i>). One row covers a
-/// whole <see cref="ActionFold"/>, a run of repeated actions such as the retries of one request.</summary>
+/// <summary>Writes the sentences with which a failure report describes an operation's remote calls and file accesses.</summary>
 /// <remarks>
-/// <para>A row of calls gives the request, its targets, what became of it (its <see cref="CallFate"/>), any late arrival, and the pauses
-/// between the calls. For example: <c>sends Get(Key="k") to server 0, 5 times in all, until 1.200 s; no reply after 100 ms: the target is
-/// down; pauses 200 ms</c>. An optional clause comes with its leading punctuation, or else is an empty string.</para>
-/// <para>An action's <c>Event</c> is the sending of its request, or the file access, in which case its <c>Call</c> is null. If a long trace
-/// has dropped events, <c>FormatCount</c> gives only a lower bound, and <c>InAllSuffix</c> (" in all") is empty.</para>
+/// <para>Each call or file access is an <i>action</i>. <see cref="ActionFolder"/> has already merged repeated actions, such as the retries
+/// of one request, into a <i>fold</i>, and each fold gets one row. <see cref="LinesOf"/> joins the row's clauses in this order:</para>
+/// <code>
+/// sends Get(Key="k") to server 0                  DescribeAndRememberRequest, Targets
+/// , 5 times in all, until 1.200 s                 the count, UntilClause
+/// ; gets GetReply(Value="a")                      DescribeOutcome
+/// ; a copy arrives at 1.300 s                     LateArrivalClause
+/// ; pauses 200 ms                                 PausesClause
+/// </code>
+/// <para>An optional clause brings its own leading punctuation, or else is an empty string.</para>
+/// <para>Each list of actions that a helper gets is non-empty and in chronological order. Its actions are either all calls or all file
+/// accesses, so the first can speak for the others. Only <see cref="SummaryRow"/> takes a mixture. A file access has no <c>Call</c>, so a
+/// helper that writes <c>Call!</c> is for calls only.</para>
 /// <para>The class is stateful: a request that the previous row has spelled out is shortened to <c>the same Get</c>. So use one instance
-/// per list of actions, and ask for the rows in chronological order.</para>
+/// per list of actions, and ask for the rows in chronological order. <c>CallTreeTests</c> checks the exact wording.</para>
 /// </remarks>
-internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder folding)
+/// <param name="words">Formats names and counts. If a long trace has dropped events, it gives a count as a lower bound, and omits "in
+/// all".</param>
+internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder actionFolder)
 {
     // Calls with different outcomes get a line per outcome, up to this many. Each position of a cycle gets half as many.
     private const int OutcomesMax = 6;
@@ -40,11 +49,12 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         List<string> texts = fold.ActionsByPosition is [var only]
             ? LinesOf(only, UntilClause(only), OutcomesMax)
             : [$"repeats this round until {FormatTime(last.Event)}:",
-                .. fold.ActionsByPosition.SelectMany(line => LinesOf(line, until: "", OutcomesMax / 2))];
+                .. fold.ActionsByPosition.SelectMany(atPosition => LinesOf(atPosition, until: "", OutcomesMax / 2))];
         return new Evidence(texts[0], fold.Actions[0].Event)
         {
             Details = texts[1..],
             Source = last.Source,
+            // Two more lines of the call stack: the direct caller, and the call in the student's outermost class.
             Caller = last.Event.Caller,
             OuterCaller = last.Event.Outer,
         };
@@ -84,13 +94,15 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         string files = names.Count > FilesMax
             ? $"{names.Count} {FileNounOf(actions[0])}: {names[0]}, ..., {names[^1]}"
             : TraceText.List(names);
-        string times = names.Count == actions.Count ? "" : $", {words.FormatCount(actions.Count)}{words.InAllSuffix}";
+        string countClause = names.Count == actions.Count ? "" : $", {words.FormatCount(actions.Count)}{words.InAllSuffix}";
+        // A file is partial if it is read or renamed while its writer has stored only the first part of the text.
         string part = actions[0].UsesPartialFile ? ", with only a part of the text" : "";
-        return $"{actions[0].Event.Kind}s {files}{times}{part}";
+        return $"{actions[0].Event.Kind}s {files}{countClause}{part}";
     }
 
     // For example: "; pauses 200 ms", the caller's idle time between its calls. The test can also suspend a whole node, which would look
-    // like a delay in the student's code. DescribePause adds a remark if that happened during the longest pause.
+    // like a delay in the student's code. DescribePause adds a remark if the node was suspended in the longest idle time, which began at
+    // IdleFrom.
     private string PausesClause(List<OperationAction> actions)
     {
         List<TimeSpan> pauses = [.. actions.Select(action => action.Pause).OfType<TimeSpan>()];
@@ -111,14 +123,16 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     }
 
     // For example: "; a copy arrives at 1.200 s". A request that arrives twice, or after its call has ended, may be executed when the
-    // caller has already moved on. This mentions the last such arrival. Call.Receive is a request's first arrival.
+    // caller has already moved on. This mentions one such arrival: the last of the latest call that has any.
     private static string LateArrivalClause(List<OperationAction> actions)
     {
         var unusual =
             from action in actions
             from arrival in action.Call!.Events
             where arrival.Event == EventKind.Receive
+            // Receive is the request's first arrival.
             let isCopy = arrival != action.Call!.Receive
+            // End is the reply's arrival or the timeout. It is null for a call that is still open, which makes the comparison false.
             let isAfterCallsEnd = arrival.Variant == EventVariant.Delayed && arrival.Id > action.Call!.End?.Id
             where isCopy || isAfterCallsEnd
             select (Arrival: arrival, IsCopy: isCopy);
@@ -145,16 +159,18 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     {
         if (actions[0].Call is null)
             return [DescribeFileActions(actions)];
+        // One request to each of several servers gets no count, because a count would read as resends.
         bool isOncePerTarget = actions.Count == actions.DistinctBy(action => action.Event.Peer).Count();
-        string times = isOncePerTarget ? "" : $", {words.FormatCount(actions.Count)}{words.InAllSuffix}{until}";
+        string countClause = isOncePerTarget ? "" : $", {words.FormatCount(actions.Count)}{words.InAllSuffix}{until}";
         string request = DescribeAndRememberRequest(actions);
         string sent = actions[0].IsSentBySuite
-            ? $"calls {request} on {Targets(actions)}{times}"
-            : $"sends {request} to {Targets(actions)}{times}";
-        var byOutcome = actions.GroupBy(folding.OutcomeKeyOf, (_, alike) => alike.ToList()).ToList();
+            ? $"calls {request} on {Targets(actions)}{countClause}"
+            : $"sends {request} to {Targets(actions)}{countClause}";
+        var byOutcome = actions.GroupBy(actionFolder.OutcomeKeyOf, (_, alike) => alike.ToList()).ToList();
         if (byOutcome.Count == 1)
         {
-            // None means that a separate row describes the reply.
+            // A call has the fate None if its reply gets a row of its own. Such a call is never folded with calls of another fate, so None
+            // can't occur in the case of several outcomes below.
             string fate = actions[0].Fate == CallFate.None ? "" : $"; {DescribeOutcome(actions)}";
             return [$"{sent}{fate}{LateArrivalClause(actions)}{PausesClause(actions)}"];
         }
@@ -172,8 +188,8 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
     {
         // With several targets, a bare count could be misread as the count per target.
         string inAll = actions.Exists(action => action.Event.Peer != actions[0].Event.Peer) ? words.InAllSuffix : "";
-        string times = isOncePerTarget ? "" : $"{words.FormatCount(actions.Count)}{inAll} ";
-        return $"- {times}to {Targets(actions)}: {DescribeOutcome(actions)}{LateArrivalClause(actions)}";
+        string countClause = isOncePerTarget ? "" : $"{words.FormatCount(actions.Count)}{inAll} ";
+        return $"- {countClause}to {Targets(actions)}: {DescribeOutcome(actions)}{LateArrivalClause(actions)}";
     }
 
     // For example: "ConfirmTerm twice, AppendEntries twice", or "4 missing files, 4 files"
@@ -186,7 +202,8 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         return string.Join(", ", kinds.Select(alike => alike.Count() == 1 ? alike.First().Event.Text : $"{alike.Count()} {alike.Key}"));
     }
 
-    // Merges the replies into one text, which marks the members that vary, as in "Ack(Round=<0 to 47>)".
+    // Merges the replies into one text, which marks the members that vary, as in "Ack(Round=<0 to 47>)". Each call must have a Reply, the
+    // event that sent it. The fates Answered, ReplyLost, ReplyCut and Late imply that a reply was sent. With UnderWay, check first.
     private static string Replies(List<OperationAction> actions) => MessageSeries.Summarize(actions.Select(action => action.Reply!));
 
     // Has a side effect: it remembers the request, so that the next line can say "the same Get". Content is a hash of the request.
@@ -202,7 +219,8 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
 
     private string Targets(List<OperationAction> actions) => words.NameNodesInOrder(actions.Select(action => action.Event.Peer!));
 
-    // For example: "gets GetReply(...)", or "no reply after 100 ms: the target is down". The calls must all have the same outcome.
+    // For example: "gets GetReply(...)", or "no reply after 100 ms: the target is down". The calls must all have the same outcome, and
+    // their fate must not be None.
     private string DescribeOutcome(List<OperationAction> actions)
     {
         // If the student called a method of the suite, show what that method returned (Type is its name) instead of the reply.
@@ -224,6 +242,7 @@ internal sealed class ActionRowBuilder(PhraseFormatter words, ActionFolder foldi
         CallFate.Crashed => "the target crashes before it answers",
         CallFate.ReplyLost => $"{Replies(actions)} is lost",
         CallFate.ReplyCut => $"{Replies(actions)} is lost, because the link back is cut",
+        // Late means that the caller timed out first. The delay is known only if the trace has the reply's eventual arrival, LateReply.
         CallFate.Late when actions.TrueForAll(action => action.Call!.LateReply is not null) =>
             $"{Replies(actions)} arrives after {Durations(actions.ConvertAll(action => action.Call!.LateReply!.At - action.Event.At))}",
         CallFate.Late => $"{Replies(actions)} is too late",

@@ -2,18 +2,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Builds the part of a failure report that shows what an operation did: its calls and file accesses (its <i>actions</i>), what
-/// the handlers of those calls did in turn, and who wrote the data that it read.</summary>
+/// <summary>Condenses the remote calls and file accesses of an operation, of which there may be thousands, into a few rows of a failure
+/// report.</summary>
 /// <remarks>
-/// <para>An operation can make thousands of calls, so the list is condensed in two stages. First, <see cref="ActionFolder"/> merges
-/// repeated actions into <i>folds</i>, and <see cref="ActionRowBuilder"/> words each fold as one row. For example, 50 requests to a server
-/// that is down, followed by a request that is answered, give two rows.</para>
-/// <para>Second, a long run of folds in the middle of the list forms a <i>stretch</i>. Its rows share one summary row,
-/// <see cref="Evidence.SummaryRow"/>, which replaces them if the report would be too long. In the other direction,
-/// <see cref="Evidence.VerboseRows"/> holds the less condensed rows for a verbose report.</para>
-/// <para>A row's <c>Relevance</c> and <c>Kind</c> decide how the report treats it. <c>Background</c> rows are dropped if space is short. A
-/// <c>Loss</c> or a <c>LastWrite</c> can rank as a cause of the failure, and a <c>Circumstance</c> can't. The last fold is nearest to the
-/// failure, so the rows related to it count for more. The tests are in <c>CallTreeTests</c>.</para>
+/// <para>Each call or file access is an <i>action</i>. <see cref="Rows"/> takes three steps:</para>
+/// <list type="number">
+/// <item>It merges repeated actions, such as retries, into <i>folds</i>. Each fold gets one row.</item>
+/// <item>It groups a long run of folds in the middle of the list into a <i>stretch</i>. The rows of a stretch share one
+/// <see cref="Evidence.SummaryRow"/>, which replaces them if the report would be too long.</item>
+/// <item>For each fold outside a stretch, it adds rows for what the calls' handlers did, and for who wrote the data that was read. A
+/// handler has actions of its own, so this recurses, down to <see cref="HandlerDepthMax"/>.</item>
+/// </list>
+/// <para>Here are some abridged rows, each with the method that makes it and its <c>Kind</c>:</para>
+/// <code>
+/// client 1  sends Put to server 1; gets Ok                              StoreWriteRow  LastWrite
+///           client 0 finds this value at 5.020 s
+/// client 0  sends Get to server 0, 50 times in all; no reply            RowOfFold      Other
+/// client 0  sends the same Get to server 1; gets GetReply               RowOfFold      Other
+/// server 1    in its handler, sends Confirm to server 2; gets Ok        HandlerRows    Circumstance
+/// </code>
+/// <para>Two properties decide what becomes of a row. Its <c>Kind</c> says whether it can rank as a cause of the failure: a <c>Loss</c> or
+/// a <c>LastWrite</c> can, and the other kinds here can't. Its <c>Relevance</c> says whether it must be shown: a row stays unless it is
+/// made <c>Background</c>, which a long report drops. The last fold is nearest to the failure, so the handler and writer rows of earlier
+/// folds are mostly background. Check an edit with <c>CallTreeTests</c>.</para>
 /// </remarks>
 internal sealed class CallTree(RunIndex index, PhraseFormatter words)
 {
@@ -48,6 +59,8 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
     public List<Evidence> Rows(List<OperationAction> actions, int depth = 0)
     {
         var folds = FoldsOf(actions);
+        // The folds share one builder, so that a row can say "the same Get" for the request of the row before. A row outside this
+        // sequence needs a builder of its own.
         var rowBuilder = new ActionRowBuilder(words, _folder);
         List<Evidence> foldRows = [];
         List<Evidence> relatedRows = [];
@@ -56,22 +69,23 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
             if (group is [var fold])
             {
                 bool isLastFold = fold == folds[^1];
-                foldRows.Add(RowOf(fold));
+                foldRows.Add(RowOfFold(fold));
                 relatedRows.AddRange([.. HandlerRows(fold.Actions, depth + 1, isLastFold), .. WriterRows(fold.Actions, isLastFold)]);
                 continue;
             }
 
             var summary = Summary([.. group.SelectMany(member => member.Actions)], depth);
-            foldRows.AddRange(group.Select(member => RowOf(member) with { SummaryRow = summary }));
-            // The builder shortens a repeated request to "the same Get". The next row must not refer back like that, because the summary
-            // may replace this stretch.
+            foldRows.AddRange(group.Select(member => RowOfFold(member) with { SummaryRow = summary }));
+            // The summary may replace this stretch, so the next row must not refer back to it.
             rowBuilder.ForgetLastRequest();
         }
 
         foldRows.Reverse();
+        // Several folds may have read the same write, which needs only one row.
         return [.. foldRows, .. relatedRows.DistinctBy(row => row.Event.Id)];
 
-        Evidence RowOf(ActionFold fold) =>
+        // VerboseRows are the less condensed rows that a verbose report shows in place of this row.
+        Evidence RowOfFold(ActionFold fold) =>
             AtDepth(rowBuilder.RowOf(fold), depth) with { VerboseRows = VerboseRows(fold.Actions, depth) };
     }
 
@@ -140,8 +154,7 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
     private static Evidence AtDepth(Evidence row, int depth) =>
         depth == 0 ? row : row with { Text = $"in its handler, {row.Text}", Depth = depth, Kind = FactKind.Circumstance };
 
-    // Describes what the handlers of a fold's calls did, server by server. These rows are background unless this is the last fold, and the
-    // handler of its last delivered request made a call or accessed a file.
+    // Describes what the handlers of a fold's calls did, server by server.
     private IEnumerable<Evidence> HandlerRows(List<OperationAction> actions, int depth, bool isLastFold)
     {
         if (depth > HandlerDepthMax)
@@ -149,6 +162,7 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
         var calls = actions.Select(action => action.Call).OfType<TracedCall>().Where(call => !IsShownElsewhere(call)).ToList();
         var servers = calls.SelectMany(_extractor.OfHandlers).OrderBy(action => action.Event.Id).GroupBy(action => action.Event.Node);
         var rows = servers.SelectMany(server => RowsOfServer([.. server], depth));
+        // The rows must be shown only for the last fold, and only if the handler of its last delivered request has any actions.
         bool isRelevant = isLastFold && calls.FindLast(call => call.Receive is not null) is { } last && _extractor.OfHandlers(last).Any();
         return isRelevant ? rows : rows.Select(AsBackground);
     }
@@ -166,12 +180,16 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
     private Evidence Summary(List<OperationAction> actions, int depth) =>
         AtDepth(new ActionRowBuilder(words, _folder).SummaryRow(actions), depth) with { VerboseRows = VerboseRows(actions, depth) };
 
-    // Shows who wrote the data that a fold's actions read from other activities (logical threads). Only one read is explained: a use of a
-    // half-written file if there is any, and otherwise the read of the most recent write. An action's Writes are latest first: for a file,
-    // any renames and then the write; for a call, just the request that wrote the value.
+    // Shows who wrote the data that a fold has read. There are three cases:
+    // - A call read a value from a storage server that the suite runs. The row is the request that wrote the value.
+    // - A file was used while only half written. That is suspicious in any fold, so its write can rank as a cause.
+    // - A complete file was used. Its last write or rename is mere background, and only the last fold gets that row.
     private IEnumerable<Evidence> WriterRows(List<OperationAction> actions, bool isLastFold)
     {
+        // Writes lists the events that produced an action's data, latest first. Skip complete data that the reader's own logical thread
+        // (activity) produced.
         var reads = actions.Where(action => action.UsesPartialFile || action.Writes.Any(write => write.Activity != action.Event.Activity));
+        // Explain only one read: that of a half-written file if there is any, and otherwise that of the most recent write.
         if (reads.MaxBy(action => (action.UsesPartialFile, action.Writes[0].Id)) is not { } read)
             return [];
         if (read.Call is not null)
@@ -181,7 +199,7 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
         return isLastFold ? [AsBackground(FileRow(read.Writes[0]))] : [];
     }
 
-    // A call has read a value from a store that the test suite provides. This describes the request that wrote the value.
+    // Describes the request that wrote the value which a call has read. For a call, that request is the only element of Writes.
     private Evidence StoreWriteRow(OperationAction read, bool isLastFold)
     {
         var row = new ActionRowBuilder(words, _folder).RowOf(new ActionFold([[_extractor.OfSend(read.Writes[0])]])) with
@@ -199,5 +217,6 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
         return [FileRow(read.Writes[^1]) with { TextSuffix = suffix, Kind = FactKind.Loss }, .. renames.Select(FileRow)];
     }
 
+    // For example: "writes out-0". An event's Kind is a verb, here "write" or "rename".
     private static Evidence FileRow(TraceEvent writeOrRename) => new($"{writeOrRename.Kind}s {writeOrRename.Text}", writeOrRename);
 }
