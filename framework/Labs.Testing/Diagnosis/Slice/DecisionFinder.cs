@@ -2,14 +2,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Explains why a node replied, sent or returned what it did, by showing the fields that it read beforehand and the code that had
-/// set them.</summary>
+/// <summary>Tells a student why their code replied, sent or returned what it did, by adding to a failure report the values that the code
+/// read and the places that had set them.</summary>
 /// <remarks>
-/// <para>For example, if a server keeps rejecting a client, one row of the failure report says <c>for that reply, reads _isLeader =
-/// false</c>, and another row shows the <i>turn</i> (the handling of one message, call or timer) that set this field. Unlike
-/// <see cref="SliceFinder"/>, this class goes back only to the direct setters.</para>
-/// <para>A <i>path</i> is a number that identifies a field or anything nested in it. A <i>step</i> is a recorded set of changes within a
-/// turn.</para>
+/// <para>Suppose that a test times out because a server keeps rejecting a client. <see cref="FindForRefusal"/> adds rows like these:</para>
+/// <code>
+/// server 0  for that reply, reads _isLeader = false    (the decision)
+/// server 0  gets Vote(Term=3) from server 1            (a setter: the earlier code that changed a value in the first row)
+///           _isLeader: true -> false
+/// </code>
+/// <para><see cref="FindForCaller"/> does the same for the client's side. Each of the two only picks the events to explain, and returns
+/// nothing if it doesn't apply. <see cref="Explain"/> makes the rows.</para>
+/// <para>A <i>turn</i> is a node's handling of one message, call or timer. A <i>path</i> is a number that identifies a field or a part of
+/// it.</para>
+/// <para>Looser conditions add rows to the reports of all labs, so check a change with the grader's <c>TimelineTruthTests</c>.</para>
 /// </remarks>
 internal sealed class DecisionFinder(FailureScene scene)
 {
@@ -19,31 +25,33 @@ internal sealed class DecisionFinder(FailureScene scene)
     private readonly SliceRows _rows = new(scene);
 
     /// <summary>For an operation that never returns, explains the reply that holds it up, which is typically a rejection.</summary>
-    /// <remarks><c>scene.Chain</c> lists what the operation waits for, what that waits for, and so on, as <i>clues</i>. The reply in
-    /// question is the last clue in which a handler simply replied, without waiting for anything itself.</remarks>
     public IEnumerable<Evidence> FindForRefusal()
     {
+        // The chain lists what the operation waits for, what that waits for, and so on. Take its last link in which a handler simply
+        // replied, without waiting for anything itself.
         if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsReplyOnly) is not { } refusal)
             return [];
         return Explain(refusal.Event, "for that reply", _ => true);
     }
 
-    /// <summary>Explains the caller's side of a failed operation that called another group of nodes, as a client calls its
-    /// servers.</summary>
-    /// <remarks>It doesn't apply to the task of a MapReduce worker, or if the failure is an exception.</remarks>
+    /// <summary>Explains what a client sent and returned in the operation that failed.</summary>
+    /// <remarks>For example, a client's session must remember which writes it has seen, so that no server gives it an older value. If the
+    /// session forgets them, the rows show up to three things: the reset (<c>_seen[1]: 4 -> 0</c>), what the request was built from (<c>for
+    /// its Get, reads _seen[1] = 0</c>), and what the result was built from (<c>for its result, reads ...</c>).</remarks>
     public IEnumerable<Evidence> FindForCaller()
     {
-        if (scene.FollowedOperation is not { } work || scene.WorkerTask is not null || scene.ThrowEvent is not null)
+        // A MapReduce task and an exception are left to SliceFinder, which starts from the task's end or from the throw.
+        if (scene.FollowedOperation is not { } operation || scene.WorkerTask is not null || scene.ThrowEvent is not null)
             return [];
-        var events = new ActionExtractor(scene.Index).EventsOf(work);
+        var events = new ActionExtractor(scene.Index).EventsOf(operation);
         if (events.Find(IsRequestToOtherGroup) is not { } request)
             return [];
-        // An Exit without a variant is the return of a solution's method, as opposed to a method of the suite.
-        var lastExit = events.Where(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
-        var resultRows = lastExit.SelectMany(exit => Explain(exit, "for its result", _ => true));
+        // Exit is the return of a method. EventVariant.None restricts this to the solution's methods, as opposed to the suite's.
+        var lastReturn = events.Where(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None }).TakeLast(1);
+        var resultRows = lastReturn.SelectMany(exit => Explain(exit, "for its result", _ => true));
 
-        // The client of a store may keep a session, and send the session's version vector with its first request. That is possible only if
-        // the operation has a key and the store has no shards.
+        // Guess whether the client keeps a session, whose version vector goes out with the first request. The lab with sessions (eventual)
+        // has keys but no shards, so rule out an operation that has no key, or whose key is in a shard.
         bool mayHaveSession = scene.Key is { Shard: null };
         if (!mayHaveSession)
             return resultRows;
@@ -53,15 +61,17 @@ internal sealed class DecisionFinder(FailureScene scene)
     private bool IsRequestToOtherGroup(TraceEvent happened) =>
         happened.Event == EventKind.Send && scene.Index.CallOf(happened) is { IsWithinGroup: false };
 
-    // A session remembers what it has seen in a version vector, so accept any field that is a collection of nothing but numbers.
+    // Whether a read is from a field that looks like a version vector. Students name their own fields, so this goes by shape: the field
+    // must contain collection items, and all its leaves must be numbers, as in _seen = [4, 0, 2].
     private bool IsVersionVector(FieldRead read)
     {
-        var paths = _fields.TreeOf(_fields.FieldOf(read.Path)).ToList();
-        var values = paths.Where(path => read.State.Has(path) && !_fields.PartsOf(path).Any());
-        return paths.Exists(_fields.IsItem) && values.All(path => FieldChange.NumberIn(read.State, path) is not null);
+        var pathsInField = _fields.TreeOf(_fields.FieldOf(read.Path)).ToList();
+        var leaves = pathsInField.Where(path => read.State.Has(path) && !_fields.PartsOf(path).Any());
+        return pathsInField.Exists(_fields.IsItem) && leaves.All(path => FieldChange.NumberIn(read.State, path) is not null);
     }
 
-    // Shows the fields that the caller decreased or cleared in the same turn in which it sent the request.
+    // Reveals a session that forgets what it has seen: shows the fields that the client decreased or cleared in the turn that sent the
+    // request. Booleans, times and tasks (IsRoutine) are skipped, because correct code resets them all the time.
     private IEnumerable<Evidence> RollbackRows(TraceEvent request)
     {
         var turn = scene.Turns.OfEvent(request);
@@ -75,23 +85,32 @@ internal sealed class DecisionFinder(FailureScene scene)
     {
         var turn = scene.Turns.OfEvent(action);
         var reads = scene.Reads.BeforeEvent(action, turn).FindAll(read => !IsConfiguration(read) && isWanted(read));
-        // The empty row only collects the text of the reads (Reads) and the paths that this text shows (FieldPaths).
-        var row = _rows.WithReads(new Evidence("", action), turn, reads);
-        if (row.Reads is null)
+        // WithReads can only format reads into a row, so give it a blank one. It fills in Reads, such as "reads _term = 3", and FieldPaths,
+        // the values that made it into that text.
+        var formatted = _rows.WithReads(new Evidence("", action), turn, reads);
+        if (formatted.Reads is null)
             return [];
-        var decision = row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
-        // Keep the steps that directly set a shown value (distance 1), the most suspicious first. Ties follow the order of "reads", which
-        // begins with the last value read, because that value has usually decided.
+        // Move the reads into the row's text, and clear Reads so that they aren't printed twice. The row quotes no source line. It names
+        // only the student's own fields, and TestedLab says so, which keeps it from being hidden along with our secret solutions.
+        var decision =
+            formatted with { Text = $"{purpose}, {formatted.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
+        // A step is one recorded set of changes. Keep the steps that directly (distance 1) set a shown value or a part of it, in this
+        // order:
+        // 1. By Suspicion, which is declared from the strongest (a late message undid the value) to None.
+        // 2. By position in 'reads', which begins with the read that most likely decided. A step whose paths are not themselves in 'reads'
+        //    gets -1, and so comes first.
+        // A long report drops Background rows, so only the first setter is sure to be shown.
         var setters = new BackwardSlice(scene).FindStepsBehind([action])
-            .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(row.FieldPaths).Any())
+            .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(formatted.FieldPaths).Any())
             .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
             .Take(SettersMax)
             .Select((step, rank) => _rows.RowOf(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
         return setters.Prepend(decision);
     }
 
-    // A value that only constructors set is configuration, and explains nothing. A change in which the whole field first appears counts as
-    // construction, too. But a Boolean, 0 or null is never configuration, because the bug may be that the code forgot to change it.
+    // Whether a value is a fixed setting, such as a server's ID, and so explains nothing. Both of these must hold:
+    // - It is not a Boolean, 0 or null. With such a value, the bug may be that the code forgot to change it.
+    // - Every change of it happened at the node's start, or when the whole field first appeared.
     private bool IsConfiguration(FieldRead read) =>
         read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
         && _fields.StepsThatChange(read.State.Node, read.Path)

@@ -2,18 +2,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Traces a failure back through the student's data for the report: the code that failed, the values that it read, and the earlier
-/// code that set those values.</summary>
+/// <summary>Shows a student where a bad value came from, by adding to a failure report the code that failed, the values that it read, and
+/// the earlier code that set those values.</summary>
 /// <remarks>
-/// <para>A <i>turn</i> is a node's handling of one input, and a <i>step</i> is a recorded set of changes to fields within a turn. If a
-/// leader commits too early, one row shows that turn, with <c>reads _match[1] = 5</c>, and another row shows the step that set this number.
-/// Correct code resets votes, compacts logs and gets late messages all the time, so such a change is shown only if the failure depends on a
-/// value that it set.</para>
-/// <para><see cref="SliceStart"/> chooses the events (<i>actions</i>) to start from, and <see cref="BackwardSlice"/> follows their reads
-/// and messages. It returns steps, the most suspicious first. A step is <i>suspicious</i> if it lost a value in a restart, set a value
-/// back, or handled a late or duplicate message. This class chooses which steps become rows. A row's <see cref="FactKind"/> decides whether
-/// it may be marked as the cause, and a <c>Background</c> row is dropped from a long report.</para>
-/// <para><c>SliceTests</c> has the cases. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
+/// <para>A <i>turn</i> is a node's handling of one input, and a <i>step</i> is one recorded set of changes within a turn. Suppose that a
+/// delayed message overwrites a newer value, and the server later uses that value. The rows say roughly:</para>
+/// <code>
+/// > server 1  gets Tell(Level=1) from server 0, late    (a step row; ">" marks the likely cause)
+///             _level: 9 -> 1
+///   server 1  runs Ask(...)                             (the row of the failing turn)
+///             reads _level = 1
+/// </code>
+/// <para><see cref="SliceStart"/> chooses the events to start from, and <see cref="BackwardSlice"/> finds the steps on which they depend.
+/// This class keeps a few of those steps, and makes the rows. It prefers <i>suspicious</i> steps, which lost a value in a restart, set a
+/// value back, or handled a late or duplicate message.</para>
+/// <para>The risky edit is a change of a row's <see cref="FactKind"/>, because <see cref="Ranking"/> decides from it which row gets the
+/// mark:</para>
+/// <list type="bullet">
+/// <item><c>FailingTurn</c> can be marked after a wrong state, an exception or an exceeded limit, but not after a wrong result.</item>
+/// <item><c>LastSetter</c> outranks the failing turn after a wrong state, and so moves the mark to the earlier code.</item>
+/// <item><c>AnswerSetter</c> outranks the line that returned a wrong result, but is too unreliable to be marked itself.</item>
+/// <item><c>Undoing</c>, which <see cref="SliceRows"/> gives to the late message above, outranks all three.</item>
+/// </list>
+/// <para>Check a change with <c>SliceTests</c>. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
 /// <c>FieldUseTests</c>.</para>
 /// </remarks>
 internal sealed class SliceFinder(FailureScene scene)
@@ -39,6 +50,7 @@ internal sealed class SliceFinder(FailureScene scene)
             SliceGoal.Action => ForWrongAction(start.Actions, ChooseShown(steps)),
             SliceGoal.Guess => ForGuessedAction(start.Actions, ChooseShown(steps)),
             SliceGoal.Answer => ForWrongAnswer(start.Actions[0], ChooseShown(steps)),
+            // SliceGoal.Losses
             _ => ForLoss(steps),
         };
     }
@@ -57,23 +69,24 @@ internal sealed class SliceFinder(FailureScene scene)
     private List<Evidence> ForWrongAction(IReadOnlyList<TraceEvent> actions, List<SliceStep> shown)
     {
         var failing = actions[0];
-        var turnRow = TurnRow(failing, shown) with { Kind = FactKind.FailingTurn };
+        var turnRow = DescribeFailingTurn(failing, shown) with { Kind = FactKind.FailingTurn };
         // A turn without an input, such as a polling loop's, only acts on what an earlier turn decided. The setter is then the likelier
         // cause.
         bool onlyPolls = scene.Turns.OfEvent(failing).Input is null;
         return [.. ActionRows(actions, turnRow), .. SenderRow(failing), .. StepRows(shown, onlyPolls ? FactKind.LastSetter : null)];
     }
 
-    // For an action that is only a guess at what went wrong. Neither its turn nor its setter gets a kind that could be marked as the cause.
+    // For an action that is only a guess at what went wrong. Neither its turn nor its setter is given a kind, so that the guess isn't
+    // marked as the cause.
     private List<Evidence> ForGuessedAction(IReadOnlyList<TraceEvent> actions, List<SliceStep> shown) =>
-        [.. ActionRows(actions, TurnRow(actions[0], shown)), .. StepRows(shown, setterKind: null)];
+        [.. ActionRows(actions, DescribeFailingTurn(actions[0], shown)), .. StepRows(shown, setterKind: null)];
 
-    // For an operation's wrong result that can't be traced by its key, such as a view.
+    // For a wrong result that isn't stored under a key, such as a view service's answer about who is primary.
     private List<Evidence> ForWrongAnswer(TraceEvent answer, List<SliceStep> shown)
     {
-        var turnRow = TurnRow(answer, shown) with { Kind = FactKind.FailingTurn };
+        var turnRow = DescribeFailingTurn(answer, shown) with { Kind = FactKind.FailingTurn };
         var stepRows = StepRows(shown, IsPlainQuery(answer) ? FactKind.AnswerSetter : null);
-        // Another finder shows the answer itself, so its turn is worth a row only if it adds reads or changes.
+        // ResultOriginFinder shows the answer itself, so its turn is worth a row only if it adds reads or changes.
         return turnRow.DetailLines.Count > 0 ? [turnRow, .. stepRows] : [.. stepRows];
     }
 
@@ -89,7 +102,7 @@ internal sealed class SliceFinder(FailureScene scene)
     }
 
     // Describes the failing turn. The values that the shown steps set are listed first, so that the reader can connect the rows.
-    private Evidence TurnRow(TraceEvent failing, List<SliceStep> shown)
+    private Evidence DescribeFailingTurn(TraceEvent failing, List<SliceStep> shown)
     {
         var turn = scene.Turns.OfEvent(failing);
         var setByShown = shown.SelectMany(step => step.Paths).ToHashSet();
@@ -118,22 +131,24 @@ internal sealed class SliceFinder(FailureScene scene)
         action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.OfEvent(action) is { Input: null, StepIndexes: [] };
 
     // If the check rejected the arrival of a message whose handler neither read nor changed anything, only the message's content can be
-    // wrong. So show the sender's turn. Having no reads proves this only if the run recorded reads at all.
+    // wrong. So show the sender's turn.
     private IEnumerable<Evidence> SenderRow(TraceEvent failing)
     {
         var turn = scene.Turns.OfEvent(failing);
+        // In a run that recorded no reads at all, every handler would seem to have read nothing.
         bool isKnownToReadNothing = scene.Fields.Log.Reads.Count > 0 && scene.Reads.BeforeEvent(failing, turn).Count == 0;
-        bool onlyShowsMessage = failing == turn.Input && isKnownToReadNothing && !scene.Turns.HasNotableChanges(turn);
-        if (!onlyShowsMessage || turn.FindSendEvent(scene.Index) is not { } sending)
+        bool isMessageAtFault = failing == turn.Input && isKnownToReadNothing && !scene.Turns.HasNotableChanges(turn);
+        if (!isMessageAtFault || turn.FindSendEvent(scene.Index) is not { } sending)
             return [];
         var sender = scene.Turns.OfEvent(sending);
         var row = _sliceRows.WithReads(_turnRows.RowOf(sender), sender, scene.Reads.BeforeEvent(sending, sender));
         return [row with { Kind = FactKind.LastSetter }];
     }
 
-    // Makes a row for each step. The main step is the first suspicious step, or else the direct setter of a value that the failing turn
-    // read. Only the main step is shown with its own reads, and the others are background.
-    // setterKind is null unless the failing turn merely passed a value on. The direct setter then gets that kind, and is never background.
+    // Makes a row for each step. Up to two steps stand out, and the others are Background, which a long report drops:
+    // - The main step is shown with its own reads. It is the most suspicious step or, if none is suspicious, the direct setter.
+    // - The direct setter is an unsuspicious step that set a value which the failing turn itself read. It stands out only as the main step,
+    //   or if the caller passes a setterKind to rank it as a possible cause.
     private IEnumerable<Evidence> StepRows(List<SliceStep> shown, FactKind? setterKind)
     {
         var directSetter = shown.Find(step => step is { Suspicion: Suspicion.None, Distance: 1 });
@@ -150,13 +165,15 @@ internal sealed class SliceFinder(FailureScene scene)
 
     // Whether an answer only reports what an earlier turn decided, so that the setter is of interest. All of these must hold:
     // - The answering turn changed nothing but Booleans, times and tasks.
-    // - The operation is not a get, put or append. Those get here only if the key was never stored, so the last change was for another key.
+    // - The operation is not a get, put or append. SliceStart sends those to ForLoss if any table ever held their key. So here the key was
+    //   never stored, and the table's last setter wrote some other key.
     // - The operation made at most one call. Of several calls, any may be the wrong one.
     private bool IsPlainQuery(TraceEvent answer)
     {
+        // SliceStart chooses the goal Answer only if there is an operation.
         var operation = scene.Operation!;
-        bool isOfStore = operation.Begin.Operation?.Kind is not null;
-        return !scene.Turns.HasNotableChanges(scene.Turns.OfEvent(answer)) && !isOfStore
+        bool isGetPutOrAppend = operation.Begin.Operation?.Kind is not null;
+        return !scene.Turns.HasNotableChanges(scene.Turns.OfEvent(answer)) && !isGetPutOrAppend
             && new ActionExtractor(scene.Index).OfOperation(operation).Count <= 1;
     }
 }

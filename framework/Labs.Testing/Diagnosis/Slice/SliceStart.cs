@@ -2,36 +2,53 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Chooses, for each kind of failure, the events from which <see cref="SliceFinder"/> traces the failure back through the
-/// student's data, and what the report needs from that search.</summary>
-/// <remarks>The search follows the values that the code read before these events, so a good start is the moment at which a node acted on
-/// wrong data. A check often fails much later. <c>scene.FirstSymptom</c> is the first sign of trouble, and <c>scene.OffendingEvent</c> is
-/// the event on a node that led to that sign. <c>scene.Citations</c> are the events that the failed check pointed to.</remarks>
-/// <param name="Actions">The events, the most important first; empty if the failure has no event at a node.</param>
+/// <summary>Chooses the events from which a failure is traced back through the student's data, and how much of the result the report
+/// shows.</summary>
+/// <remarks>
+/// <para>The search (<see cref="SliceFinder"/>) follows the values that the code read before these events. A good start is therefore the
+/// moment at which a node acted on wrong data, which is often long before the test notices. For example:</para>
+/// <list type="number">
+/// <item>At 1 s, a server sets <c>_primary</c> wrongly.</item>
+/// <item>At 2 s, it reads <c>_primary</c> to answer a client's query. The client's wrong result is the <i>symptom</i>, the first sign of
+/// trouble.</item>
+/// <item>At 5 s, the test checks all results, and fails.</item>
+/// </list>
+/// <para>The start is the reply at 2 s, with the goal <see cref="SliceGoal.Answer"/>. The report then shows the read at 2 s and the change
+/// at 1 s. Starting at 5 s would find nothing, because the check reads none of the student's fields.</para>
+/// <para>Check a change with <c>SliceTests</c>.</para>
+/// </remarks>
+/// <param name="Actions">The events to start from, the most important first. If there are none, the search adds no rows.</param>
 internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal Goal)
 {
-    /// <summary>Chooses the start for a failure. Several cases may apply, and the first one wins.</summary>
+    /// <summary>Chooses the start for a failure.</summary>
+    /// <remarks>The cases overlap, and the first one wins. A wrong result and a rejected task also have an <c>OffendingEvent</c>, so a new
+    /// case for a particular kind of failed check belongs above the general case for that event.</remarks>
     public static SliceStart Of(FailureScene scene)
     {
+        // The test timed out. That is usually about something that didn't happen, which leaves no wrong read to show.
         if (scene.IsStall)
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
             return From(SliceGoal.Action, [scene.ThrowEvent]);
-        // An operation has a wrong result, so start from the server's reply or the operation's end (FocusEvent). But if a probe (the
-        // student's hook for showing state) saw a wrong state earlier, that Explanation event is a better start.
+        // A client's operation has a wrong result. Start from the server's reply or, without one, from the operation's end (FocusEvent).
+        // Skip this case if the symptom is a wrong state that the student's own code exposed earlier (Explanation), which is nearer to the
+        // bug.
         if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
         // The check rejected a MapReduce worker's task as a whole, so the mistake need not be at the task's end.
         if (scene.WorkerTask is { } task)
             return From(SliceGoal.Guess, [task.End]);
+        // The general case: some event on a node led to the symptom, such as a second server becoming leader. Also follow the other events
+        // that the failed check pointed to (Citations), such as the first server's election.
         if (scene.OffendingEvent is { } offending)
             return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. scene.Citations.Select(cited => cited.Event)]);
-        // A limit was exceeded, and the report has no operation whose calls it could list. If it is a limit on traffic, start from a
-        // typical one of the counted messages.
+        // A limit was exceeded, and no single operation is held responsible (FollowedOperation). For a limit on traffic, start from a
+        // typical one of the counted messages. For other limits, FindTypicalMessage finds no start.
         if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.FollowedOperation is null)
             return From(SliceGoal.Action, [TrafficFinder.FindTypicalMessage(scene.Run, scene.Index)]);
 
-        // The check named no event, so the best guess is the last call that a node made to the suite.
+        // If a check failed (Safety) without naming an event, guess that it objects to the last call that a node made to the suite, such as
+        // applying a command. Any other failure gets no start.
         return From(SliceGoal.Guess, [scene.Run.Failure?.Kind == FailureKind.Safety ? scene.Index.Last(EventKind.Call) : null]);
     }
 
@@ -45,9 +62,9 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         return cause is { Event: EventKind.Start, Incarnation: > 1 } && cause.At == offending.At ? cause : offending;
     }
 
-    // A check may cite the last message that a node received, although it objects to something that the node did later. So the arrival of a
-    // request (Receive) or a reply (Answer) is only a guess if it came before the symptom, and changed no state that the suite watches,
-    // such as the node's term.
+    // A check may point to the last message that a node received, although it objects to something that the node did later. Suppose that a
+    // request arrives at 1 s and changes nothing that the suite watches (State), such as the node's term. If the symptom appears only at 2
+    // s, the arrival may be innocent, so it is a Guess. EventKind.Answer is the arrival of a reply, and is unrelated to the goal.
     private static SliceGoal GoalFor(TraceEvent offending, FailureScene scene)
     {
         bool isPlainArrival = offending is { Event: EventKind.Receive or EventKind.Answer, State: null };
@@ -55,8 +72,8 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
     }
 
     // A stall (a timeout) has no wrong event, so start from two lists:
-    // - The clues of scene.Chain, which say what the late work waits for, what that waits for, and so on. They are reversed because the
-    //   last clue is nearest to the cause. Clues in the middle of a long list of calls have a SummaryRow, and are skipped.
+    // - The links of scene.Chain, which say what the late work waits for, what that waits for, and so on. They are reversed because the
+    //   last link is nearest to the cause. Links that a long report may fold into one SummaryRow, such as repeated calls, are skipped.
     // - The last output, such as a send, of each node involved. The calls of a stall repeat, so the last one has read the final values.
     private static IEnumerable<TraceEvent?> LastEventsOfStall(FailureScene scene)
     {
@@ -74,18 +91,22 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         scene.Index.EffectsOf(operation.Begin).FirstOrDefault(effect => effect.Event == EventKind.Send);
 }
 
-/// <summary>What a failure report needs from the backward slice.</summary>
+/// <summary>Selects the rows that <see cref="SliceFinder"/> makes from the search, and which of them may be blamed.</summary>
 internal enum SliceGoal
 {
-    /// <summary>A node did something wrong. Show the code that ran, the values that it read, and the code that had set them.</summary>
+    /// <summary>A node did something wrong: show the event, the code that ran with the values that it read, and the code that had set them,
+    /// and let the report mark the code that ran as the cause.</summary>
     Action,
 
-    /// <summary>Like <see cref="Action"/>, but the failure may not be about the chosen event.</summary>
+    /// <summary>The event may be innocent: show it with its reads and their setters, but blame at most a late message that undid a
+    /// value.</summary>
     Guess,
 
-    /// <summary>Like <see cref="Action"/>, for a wrong result that can't be traced by its key, such as a view.</summary>
+    /// <summary>An operation returned a wrong result: show the reads and their setters, but not the reply, which has a row
+    /// already.</summary>
     Answer,
 
-    /// <summary>Other finders explain the failure. Show only a value that a restart or an old message has destroyed.</summary>
+    /// <summary>Other classes explain the failure: add at most one row, for a value that a restart or an old message has
+    /// destroyed.</summary>
     Losses,
 }

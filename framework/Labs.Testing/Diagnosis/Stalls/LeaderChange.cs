@@ -2,22 +2,28 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The end of one leadership, reconstructed from a trace so that a failure report can say why a group lost its leader.</summary>
+/// <summary>The end of one leadership, reconstructed from a trace so that the report of a timed-out test can say why a group lost its
+/// leader.</summary>
 /// <remarks>
-/// <para>A leader usually steps down only in reaction to something else. For example, server 1 begins an election while server 0 leads, and
-/// server 0 steps down when it hears of it. So the trigger of the change is the candidacy of server 1, not the step-down.</para>
-/// <para>Changes that faults explain are ignored: a leader's crash, and a candidacy while the leader is paused or cut off from the
-/// candidate. So is a candidacy that is abandoned without deposing the leader.</para>
-/// <para>The trace describes all protocols alike. A node's role is <c>Follows</c>, <c>Stands</c> (candidate) or <c>Leads</c>, and its
-/// <i>epoch</i> is its term, view or ballot. An event's <c>State</c> lists only the values that the event changed. A node's
-/// <i>condition</i> is its whole status just after a given event: role, epoch, pause and cut links.</para>
+/// <para>A leader usually steps down only in reaction to an election that began earlier. The report should point to that election. In this
+/// example, an <i>epoch</i> is the protocol's term, view or ballot, and server 0 leads in epoch 1:</para>
+/// <list type="number">
+/// <item>Server 1 becomes a candidate in epoch 2. This is a <i>challenge</i>: a candidacy against a working leader within reach.</item>
+/// <item>Server 2 becomes a candidate in epoch 3, which is a second challenge.</item>
+/// <item>Server 1 becomes a follower in epoch 3.</item>
+/// <item>Server 0 hears of epoch 3, and steps down.</item>
+/// </list>
+/// <para>The result is one change, with step 1 as its <see cref="Trigger"/> and step 2 as its <see cref="LastTrigger"/>. Changes that the
+/// test's own faults explain are ignored: a leader's crash, and a candidacy while the leader is paused or cut off from the
+/// candidate.</para>
+/// <para>This code serves all protocols, so it must rely only on roles and epochs. <c>StallTests</c> has variants of the example.</para>
 /// </remarks>
-/// <param name="Trigger">The first candidacy against the leader or, if there was none, the leader's step-down.</param>
+/// <param name="Trigger">The first challenge that was not abandoned or, if there was none, the leader's step-down.</param>
 /// <param name="HasEnded">False if the election has begun but the leader is still in office. A check may fail that early.</param>
 internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasEnded)
 {
-    /// <summary>The last candidacy against the leader, or else the step-down. It differs from <see cref="Trigger"/> if more elections begin
-    /// before the leader hears of the first.</summary>
+    /// <summary>The last challenge, or else the step-down, which tells how recent the change is even if its first challenge is
+    /// old.</summary>
     public TraceEvent LastTrigger { get; private init; } = Trigger;
 
     /// <summary>Lists the changes in all groups whose servers call each other, oldest first.</summary>
@@ -36,9 +42,15 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
         .TakeWhile(cause => cause.At == change.At)
         .FirstOrDefault(cause => cause.Node == change.Node && cause.Event is EventKind.Receive or EventKind.Answer or EventKind.Start);
 
-    // Replays the role changes of one group. After each event, 'leader' is the last server to have become leader, or null if it has since
-    // crashed or stepped down. While there is a leader, 'challenges' holds the candidacies since its election that may still depose it,
-    // oldest first.
+    // Replays the role changes of one group. 'leader' is the current leader, if any, and 'challenges' holds the challenges that may still
+    // depose it, oldest first. For each event, the first case that applies wins:
+    // 1. A server becomes leader, possibly the same one again. The old leadership is reported only if it was challenged, since otherwise
+    //    there is no trigger to show.
+    // 2. There is no leader, so there is no leadership to end.
+    // 3. Another server challenges the leader, or does anything else: it crashes, changes its role, or begins a candidacy that a fault
+    //    excuses. Anything else withdraws its earlier challenges, unless StillDeposes.
+    // 4. The leader crashes. Nothing is reported.
+    // 5. The leader takes another role. This is reported.
     private static IEnumerable<LeaderChange> InGroup(StalledRun run, IEnumerable<TraceEvent> events)
     {
         string? leader = null;
@@ -48,7 +60,6 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
             var role = RoleIn(happened);
             if (role == StateRole.Leads)
             {
-                // A successor was elected before the old leader stepped down.
                 if (leader is not null && challenges.Count > 0)
                     yield return Of(challenges, leader, hasEnded: true);
                 leader = happened.Node;
@@ -60,7 +71,6 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
             }
             else if (happened.Node != leader)
             {
-                // Another server either challenges the leader, or may be giving up its earlier challenges.
                 if (isCandidacy && IsChallenge(run, happened, leader))
                     challenges.Add(happened);
                 else
@@ -72,7 +82,7 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
             }
             else if (role is not null)
             {
-                // The leader steps down. If nobody challenged it, the step-down itself is the trigger.
+                // If nobody challenged the leader, the step-down itself is the trigger.
                 yield return Of(challenges.Count > 0 ? challenges : [happened], leader, hasEnded: true);
                 leader = null;
             }
@@ -90,7 +100,8 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
             var role = RoleIn(happened);
             long epoch = run.Index.ConditionAfter(happened)?.EpochNumber ?? 0;
             // In Raft, the role "candidate" (Stands) is visible only if the student has written the optional probe that exposes it.
-            // Otherwise, a candidate is recognized by being the first to reach a new epoch, without having received it in a message.
+            // Otherwise, a candidate is recognized by being the first to reach a new epoch, without having received it in a message. A
+            // timer is the usual cause, but a restart counts too if the node comes back with an epoch that no server has shown before.
             bool isCandidacy = role == StateRole.Stands || (epoch > newestEpoch && InputOf(run, happened)?.Peer is null);
             newestEpoch = Math.Max(newestEpoch, epoch);
             if (role is not null || isCandidacy || happened.Event == EventKind.Crash)
@@ -101,14 +112,16 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
     private static LeaderChange Of(List<TraceEvent> triggers, string leader, bool hasEnded) =>
         new(triggers[0], leader, hasEnded) { LastTrigger = triggers[^1] };
 
-    // Whether a candidacy remains a threat to the leader after the candidate's next change, which usually abandons it. The exception is a
-    // candidate that becomes a follower, as when it yields to a later candidate. If its epoch is above the leader's both as candidate and
-    // as follower, that epoch will still depose the leader.
-    private static bool StillDeposes(StalledRun run, TraceEvent candidacy, TraceEvent change, string leader)
+    // Whether a challenge still counts after the candidate's next event. It does only if the candidate has become a follower, and two
+    // epochs are above the leader's:
+    // - Its epoch as a follower. In step 3 of the example, server 1 has epoch 3, so it has not gone back to following server 0.
+    // - Its epoch as a candidate. Had server 1 stood in epoch 1, it would have been no threat, and server 2 would be the trigger.
+    // If an epoch is unknown (null), the comparison is false, and the challenge is withdrawn.
+    private static bool StillDeposes(StalledRun run, TraceEvent candidacy, TraceEvent next, string leader)
     {
-        long? leaderEpoch = run.Index.ConditionAt(leader, change.Id)?.EpochNumber;
-        bool yields = RoleIn(change) == StateRole.Follows && run.Index.ConditionAfter(change)?.EpochNumber > leaderEpoch;
-        return yields && run.Index.ConditionAfter(candidacy)?.EpochNumber > leaderEpoch;
+        long? leaderEpoch = run.Index.ConditionAt(leader, next.Id)?.EpochNumber;
+        bool followsHigherEpoch = RoleIn(next) == StateRole.Follows && run.Index.ConditionAfter(next)?.EpochNumber > leaderEpoch;
+        return followsHigherEpoch && run.Index.ConditionAfter(candidacy)?.EpochNumber > leaderEpoch;
     }
 
     // Returns the role that a node takes on in an event, or null if the event doesn't change its role.

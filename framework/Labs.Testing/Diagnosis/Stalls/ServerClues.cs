@@ -2,18 +2,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Explains a scenario that timed out waiting for servers to reach some state, by finding out who should have brought the
-/// <i>lagging</i> servers up to date.</summary>
+/// <summary>Explains why a test timed out waiting for servers to reach some state, by finding out who should have brought them up to
+/// date.</summary>
 /// <remarks>
-/// <para>A server normally gets what it lacks from its leader. Without a leader, it either asks for it, or another server sends it.
-/// <see cref="Follow"/> has a strategy for each case and tries them in that order, after checking for repeated elections and for an
-/// obstacle in the server's own code. A strategy that doesn't apply returns null. Any other result ends the search, even an empty
-/// one.</para>
-/// <para>The results are report rows that lead towards the cause. A row marked as a circumstance is shown but not blamed.
-/// <see cref="SenderClues"/> describes the chosen node's calls, or why they have stopped.</para>
-/// <para><i>The stall</i> is the period in which progress was due. A node counts as still calling if it sent a request in the second half
-/// of the stall. Leaders and links are judged as of the failure, and <c>InLiveIncarnation</c> excludes events of stopped nodes and from
-/// before a restart. <c>HasPeers</c> says whether the nodes of a group, such as one Raft cluster, call each other.</para>
+/// <para>The servers that lack the state are <i>lagging</i>. Suppose that server 2 lags because it rejects its leader's updates. The report
+/// gets these rows:</para>
+/// <code>
+/// server 0  as leader, sends Push(Number=7) to server 2, 38 times in all; gets Pushed(Success=false)
+/// server 2  answers Push with Pushed(Success=false)
+/// </code>
+/// <para><see cref="FindExplanation"/> asks these questions in order. A helper returns null to pass on to the next question. Any other
+/// result ends the search, even an empty one.</para>
+/// <list type="number">
+/// <item>Does the group keep losing its leaders?</item>
+/// <item>If the servers don't call each other, is work stuck inside a lagging server?</item>
+/// <item>Is there a leader within reach? Then it should send the state, as in the example.</item>
+/// <item>Is a lagging server asking for the state?</item>
+/// <item>Is another node sending to a lagging server?</item>
+/// <item>Otherwise, what was the last request before the silence?</item>
+/// </list>
+/// <para>The <i>stall</i> lasts from the start of the test's wait to the timeout. A node counts as still calling if it sent a request in
+/// the second half of the stall. Leaders and links are judged as of the timeout.</para>
+/// <para>The report takes the last row that it may blame to be nearest to the bug, and never blames a row passed through
+/// <c>AsCircumstance</c>. After a change, run <c>StallTests</c>, whose <c>Chains.approved.txt</c> has complete examples.</para>
 /// </remarks>
 internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {
@@ -26,7 +37,7 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
     public static IEnumerable<Evidence> Explain(StalledRun run, PhraseFormatter words, TraceEvent expected, AwaitedState state)
     {
         string[] lagging = LaggingAmong(run, [.. (expected.Wait?.Nodes ?? []).Where(run.IsRunning)], state);
-        return lagging.Length == 0 ? [] : new ServerClues(run, words, lagging).Follow(expected);
+        return lagging.Length == 0 ? [] : new ServerClues(run, words, lagging).FindExplanation(expected);
     }
 
     // Usually the lagging servers are those that the test suite names. If the suite names no running node, any node may be lagging. If it
@@ -39,21 +50,23 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
         return isWholeGroup && run.LeaderOf(named[0]) is null ? state.GuessLagging(named) : named;
     }
 
-    private IEnumerable<Evidence> Follow(TraceEvent expected) => new LeaderClues(run, words).DescribeRepeatedChanges(lagging[0])
-        ?? ObstacleInModel(expected)
+    private IEnumerable<Evidence> FindExplanation(TraceEvent waitStart) =>
+        new LeaderClues(run, words).DescribeRepeatedChanges(lagging[0])
+        ?? ObstacleInsideServer(waitStart)
         ?? CallsOfLeader()
         ?? CallsOfLagging()
         ?? CallsToLagging()
-        ?? DescribeSilence(expected);
+        ?? DescribeSilence(waitStart);
 
-    // A lab may run on a model, the test suite's fake of a lower layer such as Raft. Its servers then send each other no messages, so the
-    // obstacle must be in their own code. Example: "TryWrite returns false: a channel is full or closed".
-    private Evidence[]? ObstacleInModel(TraceEvent expected) => lagging.Where(server => !run.Index.HasPeers(server))
-        .Select(server => new NodeClues(run, words).FindObstacle(server, expected))
+    // A lab may run on a model, the test suite's fake of a lower layer such as Raft. Its servers then don't call each other (HasPeers is
+    // false), so the obstacle must be in their own code. Example: "TryWrite returns false: a channel is full or closed". Returns null if no
+    // server shows an obstacle.
+    private Evidence[]? ObstacleInsideServer(TraceEvent waitStart) => lagging.Where(server => !run.Index.HasPeers(server))
+        .Select(server => new NodeClues(run, words).FindObstacle(server, waitStart))
         .FirstOrDefault(clues => clues is not null);
 
     // Describes how the most recently elected leader calls the lagging servers that it can reach. If the leader itself lags, describes its
-    // calls to the rest of its group instead. Example: "as leader, sends Push(...) to server 2, 38 times in all".
+    // calls to the rest of its group instead. DescribeCallsTo never returns null, so finding such a leader ends the search.
     private IEnumerable<Evidence>? CallsOfLeader()
     {
         var leaders = lagging.Where(run.Index.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
@@ -79,9 +92,11 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
             .LastOrDefault();
         if (callsOfFurthest?.Last() is not { } last)
             return null;
-        // If the activity (logical thread) behind the last call is in a long wait, report that. Otherwise take all the server's calls
-        // together, because it may start a new activity for each round.
-        return _senders.DescribeLongWait("", [.. callsOfFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
+        // If the logical thread behind the last call is in a long wait, report that. Otherwise take all the server's calls together,
+        // because it may start a new thread for each round. If this server has stopped calling, go on to the next question without trying
+        // the other lagging servers. That loses little: only recent calls count in the ranking, so none of the others has had a reply to
+        // one.
+        return _senders.DescribeLongWait(prefix: "", [.. callsOfFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
             ?? (run.InSecondHalf(last.Send) ? _senders.DescribeAllCalls(last.Caller) : null);
 
         int CountDistinctOutcomes(IEnumerable<TracedCall> calls) =>
@@ -92,57 +107,61 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
     // servers' own last call is shown first, as context.
     private IEnumerable<Evidence>? CallsToLagging()
     {
+        // Ignore senders that have since stopped or restarted (InLiveIncarnation).
         var incoming = run.Calls.LastOrDefault(call => ArrivesAtLagging(call) && run.InLiveIncarnation(call.Send));
         if (incoming is null || !run.Calls.Any(call => call.Caller == incoming.Caller && run.InSecondHalf(call.Send)))
             return null;
         var outgoing = run.Calls.LastOrDefault(call => lagging.Contains(call.Caller));
         Evidence[] laggingRows = outgoing is null ? [] : [_tree.Row([outgoing]).WithDetail("after that, it sends no request")];
-        var senderRows = _senders.DescribeCallsTo("", incoming.Caller, [incoming.Target]);
+        var senderRows = _senders.DescribeCallsTo(prefix: "", incoming.Caller, [incoming.Target]);
         // The scenario has cut this link itself, so the sender is not to blame.
         if (!run.AreConnected(incoming.Caller, incoming.Target))
             senderRows = senderRows.Select(StalledRun.AsCircumstance);
         return laggingRows.Select(StalledRun.AsCircumstance).Concat(senderRows);
     }
 
-    // The last resort, when nothing is under way for the lagging servers: show the last request sent in their groups, and say that none
-    // followed. Two cases narrow this down to the calls from and to the lagging servers.
-    private Evidence[] DescribeSilence(TraceEvent expected)
+    // The last resort, when nothing is under way for the lagging servers: show the last request, and say that none followed. That claim
+    // must be true, so it has three forms, shown below for a lagging server 1.
+    private Evidence[] DescribeSilence(TraceEvent waitStart)
     {
         var groups = lagging.Select(TracedEvents.GroupOf).ToHashSet();
         var callsOfGroups = run.Calls.Where(call => groups.Contains(TracedEvents.GroupOf(call.Caller))).ToList();
         var aboutLagging = callsOfGroups.FindAll(call => lagging.Contains(call.Caller) || ArrivesAtLagging(call));
-        // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
+        // "After that, no request is sent by server 1". Nodes that don't call each other, such as workers, don't depend on the rest of
+        // their group. So if others in the group have made calls, leave those out.
         if (!lagging.Any(run.Index.HasPeers) && callsOfGroups.Exists(call => !lagging.Contains(call.Caller)))
-            return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}", expected);
-        // Other servers are still calling, so a claim about the whole groups would be false.
+            return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}", waitStart);
+        // "After that, no request is sent by server 1, or arrives there". Other servers of the group are still calling.
         if (callsOfGroups.Exists(call => run.InSecondHalf(call.Send)))
-            return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}, or arrives there", expected);
-        return DescribeLastRequests(callsOfGroups, byWhom: "", expected);
+            return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}, or arrives there", waitStart);
+        // "After that, no request is sent". The whole group is silent.
+        return DescribeLastRequests(callsOfGroups, qualifier: "", waitStart);
     }
 
-    // Describes the last call, together with the rest of its broadcast, and then any exception or wait that followed. 'byWhom' qualifies
-    // the claim "after that, no request is sent", as in " by server 1". It is empty if the claim holds for the whole groups.
-    private Evidence[] DescribeLastRequests(List<TracedCall> calls, string byWhom, TraceEvent expected)
+    // Describes the last call, together with the rest of its broadcast, and then any exception or wait that followed. 'qualifier' completes
+    // the claim "no request is sent".
+    private Evidence[] DescribeLastRequests(List<TracedCall> calls, string qualifier, TraceEvent waitStart)
     {
         if (calls is not [.., var last])
-            return DescribeNoRequest(byWhom, expected);
+            return DescribeNoRequest(qualifier, waitStart);
         var broadcast =
             calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
-        var row = _tree.Row(broadcast).WithDetail($"after that, no request is sent{byWhom}");
+        var row = _tree.Row(broadcast).WithDetail($"after that, no request is sent{qualifier}");
         // Targets.Explain adds what the receivers did with the broadcast.
-        var lastCalls = _senders.Targets.Explain([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
-        return [.. lastCalls, .. broadcast.Select(_senders.ExplainSilenceAfter).FirstOrDefault(rows => rows.Length > 0) ?? []];
+        var contextRows = _senders.Targets.Explain([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
+        // Only the reason for the silence may be blamed. Take it from the first call of the broadcast that has one, if any does.
+        return [.. contextRows, .. broadcast.Select(_senders.ExplainSilenceAfter).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
 
-    private Evidence[] DescribeNoRequest(string byWhom, TraceEvent expected)
+    private Evidence[] DescribeNoRequest(string qualifier, TraceEvent waitStart)
     {
         var events = run.Events.Where(happened => lagging.Contains(happened.Node) && run.InLiveIncarnation(happened));
         // A swallowed exception that cut a server's work short may be why it never sent anything.
         var thrown = ExceptionFinder.FindStallingException(events) ?? [];
-        // Sending nothing is normal for a lone server, and for servers that run on a model. A real election takes calls, so a leader
-        // without any calls implies a model. GapCaveat qualifies the claim if the trace has dropped events.
+        // Sending nothing is normal for a lone server, and for servers that run on a model. The latter shows in a server that leads
+        // although no request was sent, because a real election takes requests. GapCaveat qualifies "ever" if the trace has dropped events.
         bool needsNoCalls = run.Index.Nodes.Count == 1 || lagging.SelectMany(run.NodesInGroupOf).Any(run.ClaimsToLead);
-        return needsNoCalls ? thrown : [new($"no request is ever sent{byWhom}{words.GapCaveat}", expected), .. thrown];
+        return needsNoCalls ? thrown : [new($"no request is ever sent{qualifier}{words.GapCaveat}", waitStart), .. thrown];
     }
 
     private bool ArrivesAtLagging(TracedCall call) => lagging.Contains(call.Target) && call.Receive is not null;
