@@ -3,17 +3,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Chooses when the faults of a search (a scenario with random steps) happen, and their kinds, victims and durations.</summary>
+/// <summary>Injects random faults into a randomized test, choosing when each happens, its kind, its victim and its duration.</summary>
 /// <remarks>
-/// <para>Faults happen between steps (<see cref="HarmNode"/>), or at a <i>point</i> within a step (<see cref="At"/>): just before a message
-/// arrives, or just after a node's action, such as a save. Bugs often need several related faults, so the choices are deliberately uneven.
-/// Each trial has a random <i>style</i>, as in swarm testing: some kinds of fault, some durations, and some kinds of point at which faults
-/// are likely. A lab can change the style at any time while it generates steps. The odds are in <see cref="FaultTuning"/>.</para>
-/// <para>To <i>draw</i> a fault is to choose it and inject it at once. A replay runs only the recorded steps (the <i>plan</i>), so this
-/// class must act only through the steps of <see cref="SearchFaults"/> and <see cref="SearchMessages"/>. A step does nothing if the lab's
-/// <i>fault model</i>, the faults that it allows each node, forbids it. A fault of a message counts as a fault of the node that made the
-/// call.</para>
-/// <para>Adding, removing or reordering a random choice changes the plan that a seed generates.</para>
+/// <para>Most bugs need several related faults at just the wrong moments, which evenly spread faults rarely produce. So each trial is
+/// biased in its own way, as in swarm testing. That bias is its <i>style</i> (<see cref="DrawStyle"/>). One style might say: only crashes
+/// and lost messages, all short, at most five, and mostly right after a save.</para>
+/// <para>The test calls <see cref="At"/> at each <i>point</i>: just before a message arrives, and just after a node has acted, as by
+/// saving. Start reading there. If a fault is due, this class calls a <i>step</i> of <see cref="SearchFaults"/> or
+/// <see cref="SearchMessages"/>, which injects the fault and records a line such as <c>after the 1st save of raft/1: crash raft/1 for 250
+/// ms</c>.</para>
+/// <para>A replay runs only those lines, so this class must change the simulation only through steps. You may add, remove or reorder random
+/// choices, but each stored seed then gives another trial. In that case, set <see cref="Release.SamePlansSince"/> and
+/// <see cref="Release.SameDeclaredPlansSince"/> to the coming release. Check with <c>PlanSearchTests</c> and
+/// <c>DrawnSituationTests</c>.</para>
 /// </remarks>
 public sealed class RandomFaults
 {
@@ -40,8 +42,8 @@ public sealed class RandomFaults
     // The link whose messages Ambush is holding; both null if there is none.
     private (SimulatedNode? From, SimulatedNode? To) _ambush;
 
-    // Once this is 0, the next message on the link is still held, but ends the ambush.
-    private int _ambushMessagesLeft;
+    // How many more messages the ambush holds before the last one, at which it gives up.
+    private int _holdsBeforeLastInAmbush;
 
     // Bugs hide in the recovery from a fault, so faults come in chains: at the next few points that involve the last victim, the chance of
     // another fault is at least _chainPercent.
@@ -53,7 +55,7 @@ public sealed class RandomFaults
         (_world, _dice, _faults, _messages, _time) = (world, dice, faults, messages, time);
 
     // A range of durations, from which DrawDuration picks. Moment is zero. Short, Timeout and Long are below, around and above the Timeout
-    // property. An UntilPoint fault is ended by a step at a later point, and its duration is only a fallback.
+    // property. An UntilPoint fault gets a planned end (see At), and its duration is only a fallback.
     private enum Length
     {
         Moment,
@@ -73,13 +75,15 @@ public sealed class RandomFaults
     /// <summary>The number of faults that may still be injected at points. An <see cref="Ambush"/> goes on even if it is 0.</summary>
     public int Left { get; set; }
 
-    /// <summary>The kinds of fault at points. One that is listed twice is twice as likely.</summary>
+    /// <summary>The kinds of fault (<see cref="Harm"/>) to inject at points. A kind that is listed twice is twice as likely.</summary>
     public IReadOnlyList<Harm> Harms { get; set; } = [];
 
     /// <summary>A node at whose points faults are three times as likely; <see langword="null"/> for none.</summary>
     public SimulatedNode? Pivot { get; set; }
 
-    /// <summary>Draws a new style, and lets faults happen at points from now on.</summary>
+    /// <summary>Picks a new random style, and lets faults happen at points from now on.</summary>
+    /// <remarks>A lab may override the style's properties at any time. A new style cancels the ambush. The chain and the planned ends,
+    /// which follow up on faults that were already injected, go on (see <see cref="At"/>).</remarks>
     public void DrawStyle()
     {
         Harm[] allowed = [.. Kinds.Where(harm => _faults.Allowed.HasFlag(harm))];
@@ -93,12 +97,24 @@ public sealed class RandomFaults
     }
 
     /// <summary>Decides whether a fault begins or ends at a point, and calls the steps for it.</summary>
+    /// <remarks>
+    /// <para>Three mechanisms run in this order, and all of them may act at the same point:</para>
+    /// <list type="number">
+    /// <item>The <see cref="Ambush"/>, if there is one, holds the point's message or releases those that it has held.</item>
+    /// <item>Some faults have a <i>planned end</i>, a countdown of points. The countdowns advance, and at most one fault ends.</item>
+    /// <item>A new fault may begin. Its chance depends on the kind of point, and is raised for the next few points of the last victim (the
+    /// <i>chain</i>). The new fault replaces the chain, and may start an ambush or get a planned end.</item>
+    /// </list>
+    /// <para>This method is reentrant: a step that delivers a message or ends a fault can reach further points before it returns. So any
+    /// field may change across such a step, and nested faults can take <see cref="Left"/> below 0.</para>
+    /// </remarks>
     public void At(SearchPoint point)
     {
         ArgumentNullException.ThrowIfNull(point);
         if (point.Message is { IsLostOrHeld: false } message && message.To == _ambush.To)
             ContinueAmbush(message, point.IsIdle);
         // An idle point belongs to a repeated message, such as a heartbeat. A fault there changes little, so most of them are skipped.
+        // Chance takes a percentage, so each FaultTuning value that is passed to it is one.
         if (point.IsIdle && !_dice.Chance(FaultTuning.AtIdlePoint))
             return;
         EndDueFault();
@@ -107,12 +123,12 @@ public sealed class RandomFaults
         int perMille = DrawPerMilleAt(point);
         if (_dice.Random.Next(1000) >= perMille)
             return;
-        bool isInjected = Inject(_dice.Pick(Harms), point);
+        bool isInjected = TryInject(_dice.Pick(Harms), point);
         if (isInjected)
             Left--;
     }
 
-    /// <summary>Draws a fault of a node, of its links or of its clock, as a separate step.</summary>
+    /// <summary>Injects a random fault of a node, of its links or of its clock, as a separate step and not at a point.</summary>
     /// <param name="node">The node; by default, any.</param>
     public void HarmNode(SimulatedNode? node = null)
     {
@@ -127,13 +143,23 @@ public sealed class RandomFaults
         else if (harm == Harm.Jump && _faults.Allows(harm, node))
             _faults.Jump(node, _dice.Pick(FaultTuning.JumpSeconds));
         else if (harm is Harm.Crash or Harm.Pause or Harm.Cut or Harm.Stop)
-            InjectAtNode(harm, node, message: null);
+            TryInjectAtNode(harm, node, message: null);
     }
 
     /// <summary>Makes messages reach a node while it is handling a request, to find state that changes during an <c>await</c>.</summary>
-    /// <remarks>The next messages on the given link are held. When a third node sends the receiver a request that is no mere repeat, that
-    /// request arrives, and the held messages follow at once. A new ambush replaces the previous one.</remarks>
-    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushMessagesLeft) = ((from, to), FaultTuning.AmbushedMax);
+    /// <remarks>
+    /// <para>For example, <c>Ambush(a, b)</c> stages this race:</para>
+    /// <list type="number">
+    /// <item>The next messages from a to b are held, each for <see cref="Timeout"/> at most.</item>
+    /// <item>A third node sends b a request that, unlike a heartbeat, doesn't repeat an earlier one. It arrives, and b begins to handle
+    /// it.</item>
+    /// <item>The held messages arrive at the same instant, and the ambush is over.</item>
+    /// </list>
+    /// <para>The ambush also ends if it has held too many messages, or another ambush replaces it. Each held message then arrives when its
+    /// own delay is over.</para>
+    /// </remarks>
+    public void Ambush(SimulatedNode from, SimulatedNode to) =>
+        (_ambush, _holdsBeforeLastInAmbush) = ((from, to), FaultTuning.AmbushedMax);
 
     /// <summary>Holds the reply at the current point and delivers its request again, so that the caller gets the reply to the duplicate
     /// first.</summary>
@@ -141,6 +167,7 @@ public sealed class RandomFaults
     public bool ReplyToCopy(SearchMessage reply)
     {
         ArgumentNullException.ThrowIfNull(reply);
+        // The lab declares which faults each node may suffer (its fault model). A fault of a message counts as one of the calling node.
         if (reply is not { IsReply: true, IsLostOrHeld: false } || !_faults.Allows(Harm.Duplicate, reply.Caller))
             return false;
 
@@ -227,13 +254,13 @@ public sealed class RandomFaults
         return Math.Max(perMille, PerMillePerPercent * _chainPercent);
     }
 
-    // Handles a message to the ambushed node. Messages on the ambush's link are held, until a new request from another node releases them.
+    // Handles a message to the ambushed node, in the stages that Ambush lists.
     private void ContinueAmbush(SearchMessage message, bool isIdle)
     {
         if (message.From == _ambush.From)
         {
-            if (_ambushMessagesLeft > 0)
-                _ambushMessagesLeft--;
+            if (_holdsBeforeLastInAmbush > 0)
+                _holdsBeforeLastInAmbush--;
             else
                 _ambush = default;
             _messages.Hold(Timeout);
@@ -247,21 +274,24 @@ public sealed class RandomFaults
             return;
         _ambush = default;
         // The request must arrive first, but messages that are delivered at its point would overtake it. So hold the request too, and
-        // deliver it ahead of them. If the fault model forbids holding the request, the ambushed messages stay held.
+        // deliver it ahead of them.
         _messages.Hold(Timeout);
+        // Hold does nothing if the fault model forbids it. The ambushed messages then stay held until their delays are over.
         if (message.IsHeld)
             ambushed.Prepend(message).ToList().ForEach(_messages.Deliver);
     }
 
     // Returns false if the fault doesn't fit the point, or the model forbids it.
-    private bool Inject(Harm harm, SearchPoint point)
+    private bool TryInject(Harm harm, SearchPoint point)
     {
         if (IsFaultOfNode(harm))
-            return InjectAtNode(harm, DrawVictim(point), point.Message);
+            return TryInjectAtNode(harm, DrawVictim(point), point.Message);
+        // A fault of a message needs a message that no step, such as the ambush's, has already lost or held.
         if (point.Message is not { IsLostOrHeld: false } message)
             return false;
         if (harm == Harm.Duplicate && message.IsReply)
             return ReplyToCopy(message);
+        // The pattern unpacks the result, and fails only for null, which means that the fault is forbidden.
         if (DrawAllowedDuration(harm, message.Caller) is not var (length, duration))
             return false;
 
@@ -286,11 +316,11 @@ public sealed class RandomFaults
         return point.Message is { } sent && _dice.Chance(FaultTuning.HitsSender) ? sent.From : point.Node;
     }
 
-    private bool InjectAtNode(Harm harm, SimulatedNode node, SearchMessage? message)
+    private bool TryInjectAtNode(Harm harm, SimulatedNode node, SearchMessage? message)
     {
         if (DrawAllowedDuration(harm, node) is not var (length, duration))
             return false;
-        // Only a cut needs the other node. But picking it inside that branch would change the plans that existing seeds generate.
+        // Only a cut needs the other node. But stored seeds depend on this random choice being made for the other faults too.
         var other = message is null ? _dice.Pick(_world.Nodes) : OtherEnd(message, node);
         if (harm == Harm.Stop)
             Stop(node);

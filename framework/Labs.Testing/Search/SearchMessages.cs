@@ -2,15 +2,25 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Defines the steps with which a search (a randomized test) loses, delays, duplicates and delivers single messages.</summary>
+/// <summary>Lets a randomized test (a <i>search</i>) lose, delay, duplicate and deliver single messages.</summary>
 /// <remarks>
-/// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. The delegates here are such steps. Plans are
-/// minimized and edited, so a step must do nothing if it doesn't apply, or if the lab's fault model forbids it. The model counts a fault of
-/// a request or of its reply as a fault of the node that made the call.</para>
-/// <para>The moment just before a message arrives is its <i>point</i>, where the search may insert steps. The message arrives when its
-/// point is over, unless one of these steps has lost or held it.</para>
-/// <para>Some searches stop all clocks, to control who hears from whom. A message then reaches its point only as part of an
-/// <see cref="Exchange"/>. Any other message is held until a step delivers it, and has no point.</para>
+/// <para>Each such action is a <i>step</i>: calling it also records a line of text, such as <c>lose it</c>, from which the run can be
+/// replayed. Just before a message arrives, the simulation stops at the message's <i>point</i>, where the test may call a step:</para>
+/// <code>
+/// step at the point  the message arrives           IsLostOrHeld  IsHeld
+/// none               when the point is over        false         false
+/// Lose               never                         true          false
+/// Hold(t)            after t                       true          true until it arrives
+/// Duplicate(t)       as usual, and again after t   false         true until the copy arrives
+/// </code>
+/// <para>So <c>IsLostOrHeld</c> means that the usual arrival is canceled, and <c>IsHeld</c> that a later arrival is pending. A hold or a
+/// duplicate is registered as a fault of the node that made the call, and the end of that fault delivers the message. <see cref="Deliver"/>
+/// ends the fault early.</para>
+/// <para>Some searches stop all clocks, to control who hears from whom. That adds a filter before the point: only the messages of the
+/// current <see cref="Exchange"/> pass. Any other message gets no point, and is held, without a fault or a deadline, until a step delivers
+/// it.</para>
+/// <para>Students save and edit the recorded lines. So a released step must keep its text and its effect (<c>SavedPlanTests</c>). It must
+/// also do nothing if it doesn't apply, or if the lab forbids the fault.</para>
 /// </remarks>
 public sealed class SearchMessages
 {
@@ -20,7 +30,7 @@ public sealed class SearchMessages
     private readonly SearchFaults _faults;
     private readonly List<SearchMessage> _all = [];
     private readonly HeldMessages _held;
-    private readonly Action<(PointName Name, int Step)> _deliver;
+    private readonly Action<(PointName Name, int Step)> _deliverStep;
 
     internal SearchMessages(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps, SearchFaults faults, SearchTime time)
     {
@@ -28,20 +38,21 @@ public sealed class SearchMessages
         _held = new HeldMessages(world);
         Exchanges = new StoppedClockExchange(world, run, time, _held);
         interceptor.TryAdmit = TryAdmit;
-        // Define returns the step's delegate. Each {} in its text stands for an argument, which a StepWord prints and parses. As and
-        // Passive only label a step for pictures and quizzes, and don't affect the run.
+        // Define returns the step's delegate. Each {} in its text stands for an argument, which a StepWord prints and parses.
+        // As and Passive only label a step for pictures and quizzes. The label Loss covers holding a message too.
         Lose = steps.As(StepRole.Loss).Define("lose it", DoLose);
         Hold = steps.As(StepRole.Loss).Define("hold it {}", StepWord.Duration, DoHold);
         Duplicate = steps.As(StepRole.Duplicate).Define("duplicate it and hold the copy {}", StepWord.Duration, DoDuplicate);
         // Restrict holds the current exchange's remaining messages, except those that satisfy the condition.
         HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => Exchanges.Restrict(_ => false));
         HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Exchanges.Restrict(message => !message.IsReply));
+        // The group is empty, so while the clocks are stopped, any message that the replies cause is held.
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
-            DeliverHeld(group: [], message => message.IsReply && message.To == node));
+            DeliverAllHeld(group: [], message => message.IsReply && message.To == node));
         DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>
-            DeliverHeld(group, message => message.IsWithin(group)));
+            DeliverAllHeld(group, message => message.IsWithin(group)));
         // The argument names an earlier message, as in 'the 1st Put from client/0 to server/0 of step 3'.
-        _deliver = steps.Passive.Define("deliver {}", MessageWord.For(world), at => DoDeliver(at.Name, at.Step));
+        _deliverStep = steps.Passive.Define("deliver {}", MessageWord.For(world), at => DeliverByName(at.Name, at.Step));
     }
 
     /// <summary>The step that loses the message of the current point. The call fails at once, unless the network is set to lose messages
@@ -86,6 +97,7 @@ public sealed class SearchMessages
     /// <summary>Whether a step at a point has lost or held a message since the last <see cref="Exchange"/> began.</summary>
     public bool WasCutShort => Exchanges.WasCutShort;
 
+    // Implements Exchange, and is the filter that holds messages back while the clocks are stopped.
     internal StoppedClockExchange Exchanges { get; }
 
     // The message of the current point; null if there is none, or if a step has already lost, held or duplicated it.
@@ -95,14 +107,15 @@ public sealed class SearchMessages
     public void Deliver(SearchMessage message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        _deliver((message.Name, message.Step));
+        _deliverStep((message.Name, message.Step));
     }
 
-    /// <summary>Runs an action, and lets the resulting messages within a group of nodes arrive until none is left. Call it inside a
-    /// step.</summary>
-    /// <param name="group">The nodes that may talk to each other. While the clocks are stopped, a message from or to any other node is
-    /// held.</param>
-    /// <param name="begin">The action that causes the first messages, for example by firing a timer.</param>
+    /// <summary>Runs an action, and lets the resulting messages within a group of nodes arrive until none is left.</summary>
+    /// <remarks>Call it inside a step. For example, with stopped clocks, fire A's timer in an exchange between A and B. A's request to B
+    /// and B's reply arrive, but A's request to C is held. While the clocks run, nothing is held: this only runs the action, and then
+    /// <see cref="SearchTime.Settle"/>.</remarks>
+    /// <param name="group">The nodes that may talk to each other while the clocks are stopped.</param>
+    /// <param name="begin">The action that causes the first messages.</param>
     /// <param name="until">While the clocks are stopped, a condition under which further messages are held even within the group.</param>
     public void Exchange(IReadOnlyList<SimulatedNode> group, Action begin, Func<bool>? until = null)
     {
@@ -131,12 +144,12 @@ public sealed class SearchMessages
     internal void LoseNow(SearchMessage message)
     {
         _world.Network.Lose(message.Transit);
-        DoInstantFault(Harm.Lose, message, atEnd: () => { });
+        BeginAndEndFault(Harm.Lose, message, atEnd: () => { });
     }
 
-    // SearchFaults tracks faults as intervals, so register a fault without a duration by beginning one and ending it at once. With Forever,
-    // no timer is set for the end. Ending the fault runs the action.
-    private void DoInstantFault(Harm harm, SearchMessage message, Action atEnd)
+    // Reports a fault that takes no time, such as a loss, and runs atEnd. SearchFaults knows only faults with a beginning and an end, so
+    // this ends the fault by hand. Forever just keeps SearchFaults from scheduling an end of its own.
+    private void BeginAndEndFault(Harm harm, SearchMessage message, Action atEnd)
     {
         var end = _faults.RegisterFault(harm, message.Caller, SearchFaults.Forever, end: atEnd);
         end();
@@ -151,6 +164,7 @@ public sealed class SearchMessages
 
     private void DoLose()
     {
+        // Unlike UntouchedMessage, this accepts a request that was just duplicated. Its usual arrival is lost, and the copy stays held.
         if (_run.Point?.Message is not { IsLostOrHeld: false } message || !_faults.Allows(Harm.Lose, message.Caller))
             return;
         // Take keeps the message from arriving when its point is over.
@@ -175,7 +189,8 @@ public sealed class SearchMessages
 
     private void Delay(SearchMessage message, Harm harm, TimeSpan duration)
     {
-        // The search mostly skips repeated messages, such as heartbeats. Make the caller's next messages, such as a retry, count as new.
+        // Messages that repeat earlier ones, such as heartbeats, rarely get random faults. The caller's retry would look like such a
+        // repeat, so make its next messages count as new.
         _interceptor.ResetRepeats(message.Caller);
         // The fault's end delivers the message, whether the duration is over, or a step ends the fault early through endFault.
         var endFault = _faults.RegisterFault(harm, message.Caller, duration, end: () => _held.Release(message));
@@ -188,10 +203,10 @@ public sealed class SearchMessages
 
     // Delivers the chosen held messages, except replies that nobody waits for (IsUsable). While the clocks are stopped, the messages that
     // they cause arrive only within the group, so an empty group holds them all.
-    private void DeliverHeld(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
+    private void DeliverAllHeld(IReadOnlyList<SimulatedNode> group, Predicate<SearchMessage> isChosen) =>
         Exchange(group, () => _held.FindAll(message => HeldMessages.IsUsable(message) && isChosen(message)).ForEach(DeliverOrDuplicate));
 
-    private void DoDeliver(PointName name, int step)
+    private void DeliverByName(PointName name, int step)
     {
         var message = _all.FindLast(seen => seen.Step == step && seen.IsNamed(name));
         if (message is null)
@@ -205,6 +220,6 @@ public sealed class SearchMessages
         if (message.IsHeld)
             _held.Deliver(message);
         else if (MayArriveLate(message, Harm.Duplicate, TimeSpan.Zero))
-            DoInstantFault(Harm.Duplicate, message, () => _world.Network.Deliver(message.Transit));
+            BeginAndEndFault(Harm.Duplicate, message, () => _world.Network.Deliver(message.Transit));
     }
 }

@@ -3,24 +3,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Lets virtual time pass during a search (a randomized test), for all nodes or for a single one.</summary>
+/// <summary>Lets virtual time pass during a randomized test, for all nodes or for a single one.</summary>
 /// <remarks>
-/// <para>A search records what it does as a replayable list of <i>steps</i>, its plan. Time may pass only inside a step, or a replay would
-/// differ. Some methods here are steps themselves, and the others are building blocks for a lab's steps.</para>
-/// <para><see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> run the simulation, and work in any search. Most other
-/// methods are for a search that has stopped the nodes' clocks. Virtual time still passes then, but a node's timers fire only when a step
-/// moves that node's clock. The exception is a <i>short wait</i>, a timer of up to 30 ms such as a disk's delay. It counts as part of the
-/// node's work, so <see cref="Settle"/> fires it automatically.</para>
-/// <para>One step can interrupt another at a <i>point</i>: just before a message arrives, or just after a node's <i>effect</i>, such as a
-/// send or a save. No time passes there. Before a message, these methods run only the events that are ready at that instant. After an
-/// effect, they run none.</para>
+/// <para>The test records its actions as <i>steps</i>, lines such as <c>wait 250 ms</c> from which the run can be replayed. So time may
+/// pass only inside a step, and a released step must keep its text and its effect. Every method that runs the simulation goes through
+/// <see cref="Pass"/>, which enforces the first rule. Check a change with <c>PlanSearchTests</c> and <c>SavedPlanTests</c>.</para>
+/// <para>Usually the nodes' clocks run, and <see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> are all that a test needs.
+/// But a test may stop the clocks, to choose whose timeout fires next. Messages still travel then. For example, to make A start an
+/// election:</para>
+/// <list type="number">
+/// <item><see cref="TimeOut"/> moves only A's clock, from timer to timer, until A sends its requests for votes.</item>
+/// <item><see cref="Settle"/> lets the requests travel. B's handler begins, and awaits a delay of 5 ms, say for its disk.</item>
+/// <item>B's clock is stopped, so B would hang. But a timer of up to 30 ms (<c>StoppedClock.ShortWaitTicksMax</c>) is a <i>short wait</i>,
+/// which counts as work and not as a timeout. So <see cref="Settle"/> moves B's clock past it, and B replies.</item>
+/// </list>
+/// <para>A step can also run in the middle of another, at a <i>point</i>, as when a fault strikes just before a message arrives. No time
+/// passes there.</para>
 /// </remarks>
 public sealed class SearchTime
 {
     // Bounds TimeOut for a node that keeps setting very short timers.
     private const int TimersMax = 2000;
 
-    // Each round of Settle lasts MessageDelayMax, so Settle's summary states the product of the two.
+    // Each round of Settle lasts MessageDelayMax. If you change either, update the 60 ms in Settle's summary.
     private const int SettleRoundsMax = 60;
 
     private const int SleepMinutesMax = 120;
@@ -28,8 +33,9 @@ public sealed class SearchTime
     // A node that polls is always in a short wait. So Settle stops ending short waits after this many rounds in a row without an effect.
     private const int QuietRoundsMax = 2;
 
-    // A long timeout that is nearly over looks like a short wait, so this many short waits don't yet show that a solution uses any.
-    private const int ShortWaitsByChance = 2;
+    // A solution without short waits can still seem to have a few, as when it sets a timer for the last milliseconds of a long timeout.
+    // This many are put down to that. The number is a heuristic.
+    private const int AccidentalShortWaitsMax = 2;
 
     // The longest time that a message takes on the reliable network.
     private static readonly TimeSpan MessageDelayMax = 1.Milliseconds();
@@ -39,7 +45,7 @@ public sealed class SearchTime
     private readonly SearchInterceptor _interceptor;
     private readonly StepKinds _steps;
 
-    // For each stalled node, the last step in which it is still stalled. Steps are counted by MainStepCount, which omits those at points.
+    // For each stalled node, the last step in which it is still stalled. Steps that run at a point, inside another step, aren't counted.
     private readonly Dictionary<SimulatedNode, int> _lastStalledStep = [];
 
     private readonly Action<TimeSpan> _wait;
@@ -53,7 +59,8 @@ public sealed class SearchTime
     internal SearchTime(World world, PlanRun run, SearchInterceptor interceptor, StepKinds steps)
     {
         (_world, _run, _interceptor, _steps) = (world, run, interceptor, steps);
-        // Define returns a delegate that records the step in the plan and runs it. A StepWord prints and parses the argument for each {}.
+        // Define returns a delegate that records the step and runs it. A StepWord prints and parses the argument for each {}.
+        // Passive only labels the step for pictures and quizzes. It doesn't affect the run.
         _wait = steps.Passive.Define("wait {}", StepWord.Time, time => Pass(time, isDone: null));
     }
 
@@ -61,14 +68,15 @@ public sealed class SearchTime
     public bool AreClocksStopped { get; private set; }
 
     /// <summary>Whether the solution seems to wait in the middle of its work, for up to 30 ms, while the clocks stand still.</summary>
-    public bool HasShortWaits => _shortWaitsEnded > ShortWaitsByChance;
+    public bool HasShortWaits => _shortWaitsEnded > AccidentalShortWaitsMax;
 
     /// <summary>Whether each wait ends as soon as any time has passed. <see cref="WorkCap"/> sets this when the trial has become too
     /// expensive to simulate.</summary>
     internal bool IsHurried { get; set; }
 
-    // At the point after an effect, the node's code is still on the stack, so no other event may run.
-    private bool IsAfterEffect => _run.Point is { Message: null };
+    // A point is either just before a message arrives, or just after a node's send, save or similar action. The second kind has no message.
+    // It interrupts the node's code, so no other event may run there.
+    private bool IsNodeCodeOnStack => _run.Point is { Message: null };
 
     /// <summary>Lets time pass. This is the step <c>wait TIME</c>.</summary>
     public void Wait(TimeSpan time) => _wait(time);
@@ -84,7 +92,7 @@ public sealed class SearchTime
         int quietRounds = 0;
         for (int round = 0; round < SettleRoundsMax && _run.Point is null; round++)
         {
-            // A round is quiet if no node has an effect. EffectCount leaves out the sends of repeated messages.
+            // A round is quiet if no node sends, saves or does anything else visible. Repeated messages, such as heartbeats, don't count.
             int effectsBefore = _interceptor.EffectCount;
             Pass(MessageDelayMax, isDone: null);
             quietRounds = _interceptor.EffectCount == effectsBefore ? quietRounds + 1 : 0;
@@ -99,6 +107,7 @@ public sealed class SearchTime
                 break;
         }
 
+        // Run the events that are due now, such as a timer that the last round has fired. At a point, the loop is skipped, so this is all.
         Pass(TimeSpan.Zero, isDone: null);
     }
 
@@ -115,7 +124,7 @@ public sealed class SearchTime
                 return;
             // This returns how far the clock has moved. It only queues the timer's event, which Pass then runs.
             ticksLeft -= clock.AdvanceToNextTimer(limit: ticksLeft);
-            if (IsAfterEffect)
+            if (IsNodeCodeOnStack)
                 return;
             Pass(TimeSpan.Zero, isDone: null);
         }
@@ -151,7 +160,8 @@ public sealed class SearchTime
     internal void StopClocks()
     {
         AreClocksStopped = true;
-        // Steps cause every message in this mode, so none may be dismissed as a mere repeat, as heartbeats are.
+        // Normally, a message that repeats an earlier one is taken for a heartbeat, and mostly ignored. With stopped clocks, a step has
+        // asked for each message, so all of them count.
         _interceptor.IsEveryMessageNew = true;
         _stall = _steps.Passive.Define("stall {}", StepWord.OneOf(_world.Nodes), node => _lastStalledStep[node] = _run.MainStepCount + 1);
         _sleep = _steps.Define("{} sleeps for {} minutes", StepWord.OneOf(_world.Nodes), StepWord.Number(1, SleepMinutesMax), DoSleep);
@@ -162,6 +172,7 @@ public sealed class SearchTime
     /// <summary>Lets stopped clocks run again, for the last phase of the trial.</summary>
     internal void ResumeClocks()
     {
+        // The filter acts as an 'if' around the loop: clocks that aren't stopped are left alone.
         foreach (var node in _world.Nodes.Where(_ => AreClocksStopped))
             node.Clock.Resume();
         AreClocksStopped = false;
@@ -190,6 +201,7 @@ public sealed class SearchTime
         for (int i = 0; AreClocksStopped && i < _world.Nodes.Count; i++)
         {
             var node = _world.Nodes[i];
+            // ShortWaitsLeft is a time, not a count: the ticks until the node's last short wait is over.
             if (node.Clock.StoppedClock is { ShortWaitsLeft: > 0 } clock && !IsStalled(node))
                 hasMovedClock |= clock.AdvanceToNextTimer(limit: clock.ShortWaitsLeft) > 0;
         }
@@ -198,18 +210,20 @@ public sealed class SearchTime
         return hasMovedClock;
     }
 
-    // Runs the simulation until the time is over or the condition (if any) holds. It ends earlier if IsHurried is set, or if the plan has
-    // used up its half of the trial's time limit, which PlanTime.Wait enforces.
+    // Runs the simulation until the time is over or the condition (if any) holds. With a time of zero, it runs only the events that are due
+    // now. It ends early if IsHurried is set.
     private void Pass(TimeSpan time, Func<bool>? isDone)
     {
         if (!_run.IsInStep)
             throw new InvalidOperationException("Time may pass only inside a step; otherwise the plan would not repeat the run.");
-        if (IsAfterEffect)
+        if (IsNodeCodeOnStack)
             return;
         var kernel = _world.Kernel;
         long start = kernel.Now;
+        // The upper bound keeps a practically infinite time from overflowing when it is added to the clock.
         long wantedTicks = _run.Point is null ? Math.Clamp(time.Ticks, 0, PlanTime.LongerThanAnyStep) : 0;
         bool isConditionMet = false;
+        // This also ends early once the steps have used half of the trial's time limit. The other half is kept for the final checks.
         PlanTime.Wait(kernel, wantedTicks, MayEnd);
         if (kernel.Now - start < wantedTicks && !isConditionMet)
             NoteCutShort();

@@ -2,60 +2,75 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Tells a generated scenario when to stop adding operations, so that the history stays cheap enough for the linearizability
-/// checker to reach a verdict.</summary>
+/// <summary>Tells a randomized test when to stop calling a service, so that the history of calls stays cheap enough to check for
+/// linearizability.</summary>
 /// <remarks>
-/// <para>The check has two costs. <i>Orders</i> counts the ways of ordering concurrent operations that the checker must try: three
-/// concurrent pushes can leave a queue in six states. <i>Letters</i> counts the characters that the checker must hash to compare states. It
-/// is a forecast, which assumes that the trial ends by emptying the service, such as by popping every item of a queue.</para>
-/// <para>Measuring these costs takes a search over the history (<see cref="SearchCost"/>), which is too slow to run before every call. So
-/// each call just multiplies the last measurement by a rough factor. There are two policies for measuring again:</para>
-/// <list type="bullet">
-/// <item><see cref="ShortHistory"/>, the usual case, measures when an estimate exceeds its limit.</item>
-/// <item><see cref="LongHistory"/> measures only before a <i>repetition</i>. A stress test (a <i>large trial</i>) repeats its last steps up
-/// to thousands of times, and asks before each repetition whether there is room.</item>
+/// <para>The checker gives up without a verdict if either of two costs gets too high. <i>Orders</i> counts the steps of its search through
+/// the possible orders of concurrent calls. <i>Letters</i> counts the characters that it hashes, because it compares states as text.
+/// Letters are a forecast for the end of the trial, which may empty the service: popping 100 items from a queue hashes the rest of the
+/// queue 100 times, for each order in which the items may have been pushed.</para>
+/// <para>Measuring these costs (<see cref="SearchCost"/>) is too slow to do before every call. So each call multiplies an estimate by a
+/// rough factor, and only a measurement can declare a short history full. For example:</para>
+/// <list type="number">
+/// <item>Three concurrent pushes multiply the estimated orders by 1, 2 and 3, which gives 6.</item>
+/// <item>Each pop after them doubles the estimate. After nine pops it is 3,072, which exceeds <see cref="OrdersMax"/>.</item>
+/// <item><see cref="HasRoomForOperation"/> therefore measures. The real cost is far lower, and replaces the estimate. The trial goes
+/// on.</item>
 /// </list>
+/// <para>A stress test also repeats its last steps up to thousands of times, and asks before each <i>repetition</i>. The limits are:</para>
+/// <code>
+/// room for                         decided by         limits
+/// an operation in a short history  OperationBudget    OrdersMax, LettersMax
+/// an operation in a long history   RepetitionBudget   SingleOperationLettersMax
+/// a repetition in any history      RepetitionBudget   MeasuredOrdersMax, LettersMax
+/// </code>
+/// <para>The limits and factors are heuristics, which trade longer histories against the risk of no verdict. Changing one alters what
+/// stored seeds generate, so set <see cref="Release.SameDeclaredPlansSince"/> to the coming release. The last row also decides where the
+/// repetitions of a saved test stop.</para>
 /// </remarks>
 /// <param name="calls">The trial's live list of calls, which keeps growing.</param>
 internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
 {
     /// <summary>The number of orders above which no further operation is generated.</summary>
-    /// <remarks>The final checks still add calls after that, so keep it far below the checker's limit of a million states.</remarks>
+    /// <remarks>The unit is that of the checker's <c>StatesMax</c>. The final checks still add calls, so keep this far below the checker's
+    /// limit of a million.</remarks>
     public const long OrdersMax = 3000;
 
     // Above this many letters, repetitions stop, and so do the operations of a short history. The checker can handle 50 million.
     private const long LettersMax = 5_000_000;
 
-    // Keep this well above GeneratorTuning.OperationsMax, so that only repetitions make a history long.
+    // A history is short up to this many calls. Keep it well above GeneratorTuning.OperationsMax, so that only repetitions make it long.
     private const int ShortHistoryMax = 200;
 
-    private readonly ShortHistory _short = new(model, calls);
-    private readonly LongHistory _long = new(model, calls);
+    private readonly OperationBudget _operationBudget = new(model, calls);
+    private readonly RepetitionBudget _repetitionBudget = new(model, calls);
 
     /// <summary>Raises the cost estimates for a call that is about to begin.</summary>
     /// <param name="openChanges">The number of earlier writes and updates that have not returned.</param>
     public void ChargeCall(OperationRole role, int openChanges)
     {
-        // The new operation can be ordered before, between or after the open changes. An update, which both changes the state and has a
-        // result, is assumed to have two possible outcomes. A read creates no new state, so it adds no letters.
+        // The new call can be ordered before, between or after the open changes, and each position is another order to try. An update,
+        // which both changes the state and has a result, is assumed to have two possible outcomes.
         int positions = 1 + openChanges;
         int ordersFactor = role == OperationRole.Update ? 2 * positions : positions;
+        // Each position of a change may leave a different state to hash. A read leaves the state as it is, wherever it is placed.
         int lettersFactor = role == OperationRole.Read ? 1 : positions;
-        _short.Grow(ordersFactor, lettersFactor);
-        _long.Grow(lettersFactor);
+        _operationBudget.Grow(ordersFactor, lettersFactor);
+        _repetitionBudget.Grow(lettersFactor);
     }
 
     /// <summary>Returns whether the history has room for another generated operation. This may trigger a measurement.</summary>
-    public bool HasRoomForOperation() => calls.Count <= ShortHistoryMax ? _short.CheckForOperation() : _long.AllowsOperation;
+    public bool HasRoomForOperation() =>
+        calls.Count <= ShortHistoryMax ? _operationBudget.CheckForOperation() : _repetitionBudget.AllowsOperation;
 
     /// <summary>Returns whether a large trial may repeat its last steps once more.</summary>
     /// <remarks>The replay of a saved plan calls this too, but does not call <see cref="HasRoomForOperation"/>. To make the replay stop at
     /// the same repetition, the result must not depend on anything that <see cref="HasRoomForOperation"/> has measured.</remarks>
     public bool HasRoomForRepetition()
     {
-        long letters = _long.BeginRepetition();
+        long letters = _repetitionBudget.BeginRepetition();
         // Share the measurement, because further operations may be generated while the history is still short.
-        _short.GoOnFrom(letters);
+        _operationBudget.GoOnFrom(letters);
         return letters <= LettersMax;
     }
 
@@ -63,9 +78,10 @@ internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<Servi
     private static long Multiply(long estimate, int factor) => Math.Min(estimate * factor, int.MaxValue);
 
     // Measures the costs as soon as an estimate exceeds its limit. If the measurement confirms that, the history is full for good.
-    private sealed class ShortHistory(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
+    private sealed class OperationBudget(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
     {
-        // Each estimate is the last measurement times the factors of the calls since then. So _letters stays 0 until the first measurement.
+        // Each estimate is the last measurement times the factors of the calls since then. So _letters stays 0, and limits nothing, until
+        // the orders or a repetition have caused a measurement. Until then, only the cap on generated operations bounds the letters.
         private long _orders = 1;
         private long _letters;
         private bool _isFull;
@@ -95,8 +111,9 @@ internal sealed class HistoryBudget(CustomSearchModel model, IReadOnlyList<Servi
         }
     }
 
-    // Measures only before a repetition, and only if the history has grown by a certain percentage since the last measurement.
-    private sealed class LongHistory(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
+    // Measures before the first repetition, and before a later one only if the history has grown by a certain percentage. Only repetitions
+    // make a history long, so there is a measurement by the time that AllowsOperation is asked.
+    private sealed class RepetitionBudget(CustomSearchModel model, IReadOnlyList<ServiceCall> calls)
     {
         // A measurement gives up after this many orders, which ends the repetitions.
         private const long MeasuredOrdersMax = 10_000;
