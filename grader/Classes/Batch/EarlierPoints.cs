@@ -3,37 +3,47 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which points apply to results that an earlier release of Labs has graded, so that an upgrade in mid-term changes no
-/// score.</summary>
+/// <summary>Decides whether a stored test result is scored with the points saved in it or with those in today's <c>lab.json</c>, so that
+/// upgrading the grader in mid-term changes no score.</summary>
 /// <remarks>
-/// <para>A stored result has each scenario's verdict, and the points that the scenario was worth at that time. A result of this release
-/// gets the points that <c>lab.json</c> has today, so the instructor can change points without regrading. A result of an earlier release
-/// usually keeps its stored points, because a new release may move points between scenarios.</para>
-/// <para>There is one exception. Suppose that release 1.10.0 graded a class, and the instructor then raised a scenario from 2 to 5 points,
-/// and resumed. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5. So such
-/// results get today's points, provided that they contain every scenario that has points today.</para>
-/// <para><see cref="ResultsFolder.SettingsHistory"/> reveals such an edit. It has an entry for each release and each version of the suite
-/// that has graded the class. An entry's <c>Suite</c> is a hash that includes the points, whereas <c>HasSameReleaseAndCode</c> ignores
-/// them. So if two entries pass that test but differ in <c>Suite</c>, only the points have changed. A result names the entry that graded it
-/// by <c>Framework</c> (the release) and <c>SuiteHash</c>.</para>
+/// <para>A result of the running release gets today's points, so the instructor can change points without regrading. A result of an earlier
+/// release normally keeps its stored points, because a new release may move points between scenarios.</para>
+/// <para>But the stored points can be stale. Suppose that release 1.10.0 graded a class, and the instructor then raised a scenario from 2
+/// to 5 points. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5.</para>
+/// <para>To detect such edits, this class reads <see cref="ResultsFolder.SettingsHistory"/>, which gets an entry whenever a new release or
+/// an edited suite grades the class. For a result of an earlier release, only that release's entries matter:</para>
+/// <code>
+/// Edit during that release          Points that apply   IsFromEarlierSuite
+/// none                              stored              no
+/// only of points                    today's             no, except as below
+/// of test code, before the result   stored              no
+/// of test code, after the result    today's             yes
+/// </code>
+/// <para>A result that lacks one of today's scored scenarios always keeps its stored points. It then counts as from an earlier suite after
+/// a later edit of either kind. A change to these rules can change published scores, so check it with <c>EarlierPointsTests</c>.</para>
 /// </remarks>
-/// <param name="scenarios">The scenarios that this release grades.</param>
+/// <param name="scenarios">The scenarios that the running release grades.</param>
 internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenario> scenarios)
 {
     /// <summary>Whether a result gets the points of today's <c>lab.json</c>, instead of its stored points.</summary>
+    /// <remarks>A result's <c>Framework</c> is the release that graded it.</remarks>
     public bool GetsTodaysPoints(LabResult result) =>
         result.Framework == Release.Current || (MayHaveOutdatedPoints(result) && HasTodaysScenarios(result));
 
-    /// <summary>Whether a result of an earlier release predates a change of the suite within that release.</summary>
-    /// <remarks>A mere change of points doesn't count if today's points can be applied to the result.</remarks>
+    /// <summary>Whether an earlier release graded this result, and later switched to a suite whose results aren't comparable with
+    /// it.</summary>
+    /// <remarks>This affects no score. It lets the notice about mixed results list such a result apart from the release's later
+    /// results.</remarks>
     public bool IsFromEarlierSuite(LabResult result)
     {
-        if (LastSettingsOf(result) is not { } last || last.Suite == result.SuiteHash)
+        if (LastEntryOfRelease(result) is not { } lastEntry || lastEntry.Suite == result.SuiteHash)
             return false;
 
-        bool hasSameCode =
-            results.SettingsHistory.Any(settings => settings.Suite == result.SuiteHash && settings.HasSameReleaseAndCode(last));
-        return !hasSameCode || !HasTodaysScenarios(result);
+        // Suite and SuiteHash are the same hash, which covers the test code and the points. HasSameReleaseAndCode ignores the points. If
+        // only the points differ, rescoring makes the result comparable, provided that it has the scenarios for that.
+        bool differsOnlyInPoints =
+            results.SettingsHistory.Any(settings => settings.Suite == result.SuiteHash && settings.HasSameReleaseAndCode(lastEntry));
+        return !differsOnlyInPoints || !HasTodaysScenarios(result);
     }
 
     /// <summary>Tells the instructor which points apply to the results whose stored points may be outdated, once for each
@@ -50,16 +60,18 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
                 + $"that they lack. If you had changed any points, set them again in {ResultsLayout.Adjustments}, or pass --regrade.";
     }
 
-    // Whether the instructor may have changed the points after an earlier release had stored this result.
+    // Whether the instructor may have changed the points after an earlier release had stored this result. A later edit of the test code
+    // counts too, because the hashes can't show whether the points changed along with the code.
     private bool MayHaveOutdatedPoints(LabResult result)
     {
-        if (LastSettingsOf(result) is not { } last)
+        if (LastEntryOfRelease(result) is not { } lastEntry)
             return false;
 
-        // Even a result with the last entry's hash may be outdated. Each version of the suite is listed only once, so if the instructor
-        // changed the points from A to B and back to A, the last entry is still B. Any change of points is therefore a reason for doubt.
-        bool hadOtherPoints = results.SettingsHistory.Any(settings => settings.Suite != last.Suite && settings.HasSameReleaseAndCode(last));
-        return last.Suite != result.SuiteHash || hadOtherPoints;
+        // Even a result with the last entry's hash may be outdated, because the history lists each hash only once. If the points went from
+        // A to B and back to A, the last entry is still B. So an edit of only the points casts doubt on that entry's results too.
+        bool hadOtherPoints =
+            results.SettingsHistory.Any(settings => settings.Suite != lastEntry.Suite && settings.HasSameReleaseAndCode(lastEntry));
+        return lastEntry.Suite != result.SuiteHash || hadOtherPoints;
     }
 
     // Whether a result has every scenario that is worth points today, under its current or a former name. If points have moved to a
@@ -67,8 +79,8 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
     private bool HasTodaysScenarios(LabResult result) =>
         scenarios.All(scenario => scenario.Points == 0 || result.Tests.Any(test => scenario.Names.Contains(test.Name)));
 
-    // Finds the last entry of the release that graded a result. Returns null if that is this release, or if it has no entry.
-    private BatchSettings? LastSettingsOf(LabResult result) =>
+    // Finds the last history entry of the release that graded a result. Returns null for the running release, or if there is no entry.
+    private BatchSettings? LastEntryOfRelease(LabResult result) =>
         result.Framework == Release.Current
             ? null
             : results.SettingsHistory.LastOrDefault(settings => settings.Release == result.Framework);

@@ -3,22 +3,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the rows of <c>decisions.csv</c> that have no effect, so that the instructor doesn't rely on a decision that was never
-/// applied.</summary>
+/// <summary>Finds the manual corrections in <c>decisions.csv</c> that have no effect, so that the instructor doesn't rely on a correction
+/// that was never applied.</summary>
 /// <remarks>
-/// <para>The instructor answers the grader's questions in that file, and each row becomes a <see cref="Decision"/>. The column
-/// <c>submission</c> names some work: a submission (<c>ana</c>), an upload (<c>lab.zip</c>), an upload with particular sources
-/// (<c>lab.zip~3f2a91c</c>), or a commit (<c>ana~3f2a91c</c>). Uploads and commits are the submission's <i>versions</i>. <c>student</c> has
-/// the authors, or 'counts' to choose that version, or 'ignore'. <c>submitted</c> (<c>At</c>) overrides the submission time.</para>
-/// <para>This class applies no decision. It infers their effect from what the import of the <i>download</i>, the class's work as exported
-/// from the learning platform, has made of them.</para>
-/// <para>A name that no download has ever had normally stops the batch (<see cref="UnknownNames"/>). It is probably a typo or a login, and
-/// the student would keep a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, such as a newer
-/// upload, and gets only a warning.</para>
+/// <para>Each row names some student work. It then gives the work's authors, or its submission time, or says 'counts' or 'ignore'. By the
+/// time this class runs, the rows have been applied to the <i>download</i>, the class's work as exported from the learning platform. This
+/// class only inspects the outcome. So if you change how rows are applied, mirror that here, or the warnings will be wrong.</para>
+/// <para><see cref="UnknownNames"/> finds names that no download has ever had, such as 'anna' for 'ana'. These stop the grading, because
+/// Ana might otherwise keep a late penalty that the instructor has forgiven.</para>
+/// <para><see cref="Warnings"/> finds rows that may just have been overtaken by events, such as a newer upload. The first match
+/// decides:</para>
+/// <code>
+/// The row names                                   Warning
+/// the subject of an open question                 yes, unless the question is being asked again
+/// an upload that a newer one has replaced         no
+/// a downloaded upload by hash (lab.zip~3f2a91c)   for 'ignore'
+/// a commit (ana~3f2a91c)                          for 'ignore'
+/// work that this run grades (ana, lab.zip)        for 'ignore', or if its time or authors were not used
+/// work that another run with --shard grades       no
+/// other work in the download                      unless it says 'ignore'
+/// anything else                                   unless it ignores a submission of an earlier download
+/// </code>
+/// <para><c>MatchingTests</c> expects some of these warnings, and <c>NewDownloadTests</c> checks against false alarms.</para>
 /// </remarks>
 /// <param name="stored">The work that earlier runs have recorded; null only in tests.</param>
 /// <param name="rows">The submissions that this run grades (not the rows of the file).</param>
-/// <param name="questions">The questions that are still open. Their <c>DecisionRowNames</c> are the names that need an answer.</param>
+/// <param name="questions">The grader's open questions, which the instructor answers by adding rows.</param>
 internal sealed class IneffectiveDecisions(
     ClassImport import, WorkArchive? stored, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<OpenQuestion> questions)
 {
@@ -39,12 +49,14 @@ internal sealed class IneffectiveDecisions(
         let fix = intended is null ? $"write a name from {MatchingTable.FileName}, or delete the row" : $"write '{PlainText.Line(intended)}' if you mean that, or delete the row"
         select $"{decision.Place}: no submission or version is called '{PlainText.Line(decision.Submission)}'; {fix}";
 
-    private static bool NamesAnyOf(Decision decision, IEnumerable<string> names) => names.Any(name => name.Trim() == decision.Submission);
+    // Despite its name, Decision.Submission may also be the name of an upload, a folder or a commit.
+    private static bool RefersTo(Decision decision, IEnumerable<string> names) => names.Any(name => name.Trim() == decision.Submission);
 
+    // Whether the name means anything, now or in an earlier run. A row with a known name can still have no effect.
     private bool IsKnown(Decision decision) =>
-        NamesAnyOf(decision, NamesInDownload()) || NamesDownloadedAttemptByHash(decision) || NamesCommit(decision)
-        || NamesAnyOf(decision, questions.SelectMany(question => question.DecisionRowNames)) || NamesReplacedUpload(decision)
-        || NamesAnyOf(decision, stored?.NamesOfAll() ?? []);
+        RefersTo(decision, NamesInDownload()) || RefersToUploadByHash(decision) || RefersToCommit(decision)
+        || RefersTo(decision, questions.SelectMany(question => question.DecisionRowNames)) || RefersToReplacedUpload(decision)
+        || RefersTo(decision, stored?.NamesOfAll() ?? []);
 
     // If the name identifies a student, returns that student's submission. Otherwise returns a similarly spelled name, or null.
     private string? GuessIntendedName(string name)
@@ -55,44 +67,43 @@ internal sealed class IneffectiveDecisions(
         return ofStudent?.Name ?? Spelling.FindNearest(name, [.. NamesInDownload()]);
     }
 
-    // All names in the current download, including those of work that is left out or ignored. Listing has all that was found, and
-    // import.Submissions only what is to be graded. Labels name single versions, as in lab.zip/old.
+    // The names of all submissions, files and folders (such as lab.zip/old) in the download, whether or not they are graded.
     private IEnumerable<string> NamesInDownload() => import.Listing.Submissions.Concat(import.Submissions)
         .SelectMany(submission => submission.Names.Concat(submission.Labels))
         .Concat(import.Listing.LeftOut.Select(leftOut => leftOut.Name))
         .Concat(import.Listing.IgnoredNames);
 
-    // Says why a row has no effect, or returns null if the row is fine. A name may fit several of these cases, and the first one decides.
+    // Says why a row has no effect, or returns null if the row is fine.
     private string? ProblemOf(Decision decision)
     {
         // If a question about this name is still open, the row has failed to answer it. But don't blame the row if the question is being
         // asked again (IsRepeated), for example because of newer work, and so needs a new row.
-        if (questions.FirstOrDefault(question => NamesAnyOf(decision, question.DecisionRowNames)) is { } open)
+        if (questions.FirstOrDefault(question => RefersTo(decision, question.DecisionRowNames)) is { } open)
             return open.IsRepeated ? null : $"doesn't answer the question about {PlainText.Line(decision.Submission)}; {open.Fix}";
 
-        if (NamesReplacedUpload(decision))
+        // A replaced upload is restored from the results folder, so a row can still choose it, ignore it or set its time.
+        if (RefersToReplacedUpload(decision))
             return null;
 
-        if (NamesDownloadedAttemptByHash(decision))
+        if (RefersToUploadByHash(decision))
             return decision.Ignores ? "has no effect while the download has this attempt; write 'ignore' beside its file" : null;
 
-        if (NamesCommit(decision))
+        if (RefersToCommit(decision))
             return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
 
-        return rows.FirstOrDefault(one => NamesAnyOf(decision, one.Submission.Names)) is { } graded
+        return rows.FirstOrDefault(one => RefersTo(decision, one.Submission.Names)) is { } graded
             ? ProblemWithGraded(decision, graded.Submission)
             : ProblemWithUngraded(decision);
     }
 
-    // Whether the row names an upload that an earlier run saw, but that is no longer in the download.
-    private bool NamesReplacedUpload(Decision decision) => NamesAnyOf(decision, rows.SelectMany(one => one.Replaced));
+    private bool RefersToReplacedUpload(Decision decision) => RefersTo(decision, rows.SelectMany(one => one.Replaced));
 
     // Whether the row has a name such as lab.zip~3f2a91c for an upload (an attempt) that is still in the download.
-    private bool NamesDownloadedAttemptByHash(Decision decision) =>
-        NamesAnyOf(decision, import.Submissions.SelectMany(submission => submission.Versions).Select(version => version.LabelWithHash));
+    private bool RefersToUploadByHash(Decision decision) =>
+        RefersTo(decision, import.Submissions.SelectMany(submission => submission.Versions).Select(version => version.LabelWithHash));
 
     // Whether the row has a name such as ana~3f2a91c that was matched with a commit of that submission's Git clone.
-    private bool NamesCommit(Decision decision) => import.Submissions
+    private bool RefersToCommit(Decision decision) => import.Submissions
         .Where(submission => decision.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal))
         .SelectMany(submission => submission.Versions)
         .Any(version => version.Git?.Value.Commits?.Decisions.Contains(decision) == true);
@@ -103,11 +114,12 @@ internal sealed class IneffectiveDecisions(
         if (decision.Ignores)
             return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {submission.Name}";
 
-        // Collect the entered times that the import has assigned to the versions that may count. OfReplaced is a time that is meant for an
-        // upload that the download no longer has.
-        var assignedTimes = submission.Candidates
+        // A time was used if some version that may count carries it. For example, if the rows for ana and lab.zip give one upload different
+        // times, OfUpload returns only the time that won. A time is also in use if it went to an upload that has since been replaced, in
+        // which case OfReplaced has it.
+        var usedTimes = submission.Candidates
             .SelectMany(version => new[] { TimeOverride.OfUpload(version), version.OverrideRows.OfReplaced });
-        bool isTimeUnused = decision.At is not null && !assignedTimes.Contains(decision.At);
+        bool isTimeUnused = decision.At is not null && !usedTimes.Contains(decision.At);
         // Several rows may name the submission's authors. AboutStudentsOf returns the row that was applied.
         bool areStudentsUnused = decision.NamesStudents
             && import.Settings.Decisions.AboutStudentsOf(submission)?.StudentCell != decision.StudentCell;
@@ -118,12 +130,12 @@ internal sealed class IneffectiveDecisions(
     // submission that only an earlier download had.
     private string? ProblemWithUngraded(Decision decision)
     {
-        bool isInAnotherShard = NamesAnyOf(decision, import.Submissions.SelectMany(submission => submission.Names));
-        if (isInAnotherShard || (decision.Ignores && NamesAnyOf(decision, stored?.NamesOfRemoved() ?? [])))
+        bool isInAnotherShard = RefersTo(decision, import.Submissions.SelectMany(submission => submission.Names));
+        if (isInAnotherShard || (decision.Ignores && RefersTo(decision, stored?.NamesOfRemoved() ?? [])))
             return null;
 
         string shown = PlainText.Line(decision.Submission);
-        if (!NamesAnyOf(decision, NamesInDownload()))
+        if (!RefersTo(decision, NamesInDownload()))
             return $"has no effect: the download has no '{shown}'";
 
         return decision.Ignores ? null : $"has no effect: {shown} is not graded";

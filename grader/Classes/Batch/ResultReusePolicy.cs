@@ -4,21 +4,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which stored results are still valid when the grading of a class is resumed, so that their trials needn't run
+/// <summary>Decides which stored test results are still valid when a class is graded again, so that their trials needn't run
 /// again.</summary>
 /// <remarks>
-/// <para>A submission may have several <i>versions</i> (uploads or commits), each with its own result. A result is <i>current</i> if this
-/// release of Labs has graded it with this suite's code, even if the scenarios were then worth other points. A current result is reused if
-/// it has all scenarios and trials. A result that is not current is reused unless the instructor passes <c>--regrade</c>, so that an
-/// upgrade changes no score.</para>
-/// <para><see cref="ResultsFolder.SettingsHistory"/> has an entry for each release and each state of the suite that has graded into the
-/// folder. A result names the entry that graded it by <c>Framework</c> (the release) and <c>SuiteHash</c>.</para>
+/// <para>Between runs, the instructor may upgrade the grader, edit the tests, or change their points. A result is <i>current</i> if it is
+/// from this run's release and test code. Points don't matter, because a result can be rescored. Other results are normally reused too, so
+/// that an upgrade changes no score. For example, suppose that a class is graded four times:</para>
+/// <code>
+/// Run             Release   Test code       Its results   Age   CanReuse
+/// 1               1.18.0    A               not current   3     unless --regrade
+/// 2               1.19.0    A               not current   2     unless --regrade
+/// 3               1.19.0    B               current       0     if complete
+/// 4 (this run)    1.19.0    B, new points   current       0     if complete
+/// </code>
+/// <para>A student's uploads or commits, called <i>versions</i>, each have their own result, and may compete for the score. So there are
+/// two further checks against comparing results of different tests. If the result that counts is from run 3,
+/// <see cref="IsLeftOverFromRegrade"/> has a version from run 2 graded again. If a version can't be graded again, <see cref="LatestOf"/>
+/// tells whether its result is still comparable.</para>
+/// <para>A stricter rule can change published scores, and a looser rule can keep wrong ones. Check either with <c>KeptResultsTests</c> and
+/// <c>StoredAttemptsTests</c>, which use results folders of earlier releases.</para>
 /// </remarks>
 internal sealed class ResultReusePolicy(BatchOptions options, ResultsFolder results)
 {
     private readonly BatchSettings _currentSettings = options.Settings();
 
-    // The oldest first. This run's settings must come last, so they are appended even if the history already lists them.
+    // One entry for each release and each edit of the suite that has graded the class, the oldest first. This run's settings must come
+    // last, so they are appended even if the history already lists them.
     private IEnumerable<BatchSettings> AllSettings => results.SettingsHistory.Append(_currentSettings);
 
     /// <summary>Whether a stored result can be used for a version, instead of grading that version again.</summary>
@@ -27,7 +38,8 @@ internal sealed class ResultReusePolicy(BatchOptions options, ResultsFolder resu
         if (result.Lab != _currentSettings.Lab || result.BaseSeed != options.BaseSeed || !version.IsSourceOf(result))
             return false;
 
-        // An older result can't be checked for completeness against today's scenarios. It must just come from a run in this folder.
+        // An older result can't be checked for completeness against today's scenarios. It must just come from a run in this folder. Even
+        // the result of an unreadable version is kept, like any other older result.
         if (!IsCurrent(result))
             return !options.Regrade && results.SettingsHistory.Any(settings => WasGradedWith(result, settings));
 
@@ -36,44 +48,47 @@ internal sealed class ResultReusePolicy(BatchOptions options, ResultsFolder resu
     }
 
     /// <summary>Whether a result was graded by this release, with this suite's code.</summary>
-    public bool IsCurrent(LabResult result) => HasReleaseAndCodeOf(result, _currentSettings);
+    public bool IsCurrent(LabResult result) => WasGradedWithIgnoringPoints(result, _currentSettings);
 
-    /// <summary>Whether a version's result predates a change of the suite within this release, although the submission has since been
-    /// regraded.</summary>
-    /// <remarks>A regrade skips the versions that can't beat the best one, so their old results remain. If such a version matters later, it
-    /// must be graded again.</remarks>
-    /// <param name="counted">The result of the version that counted in the last run; null if there is none.</param>
+    /// <summary>Whether a result of this release is from earlier test code, although the submission has since been regraded.</summary>
+    /// <remarks>For example, the instructor fixes a test and passes <c>--regrade</c>. That regrades Ana's best commit, but skips a late
+    /// commit that can't beat it. An extension then makes the late commit matter. Its result predates the fix, and must not be
+    /// reused.</remarks>
+    /// <param name="counted">The result that gave the submission its score in the last run; null if there is none.</param>
     public bool IsLeftOverFromRegrade(LabResult result, LabResult? counted) =>
         result.Framework == Release.Current && !IsCurrent(result) && counted is not null && IsCurrent(counted);
 
-    /// <summary>Reads the latest result of each version of a submission.</summary>
-    /// <remarks>A result is marked as outdated if a later release or suite has graded another version of the submission. With
-    /// <c>--regrade</c>, every result that is not current is outdated. The mark matters for a version whose sources are lost, since its
-    /// points then count as unknown.</remarks>
+    /// <summary>Reads the latest result of each version of a submission, and marks those that aren't comparable with the newest as
+    /// outdated.</summary>
+    /// <remarks>The mark matters if a student has replaced an upload, and the results folder has no copy to grade again. An outdated result
+    /// of such an upload counts only if the instructor chooses it.</remarks>
     public List<EarlierResult> LatestOf(string submission)
     {
+        // The hash of the sources identifies a version, so a result without a hash can't be assigned to any.
         var latestFirst = new SubmissionFolder(results, submission).ReadAllResults()
             .Where(result => result.SubmissionHash.Length > 0)
             .OrderBy(AgeOf)
             .DistinctBy(result => result.SubmissionHash)
             .ToList();
-        int maxAge = options.Regrade || latestFirst.Count == 0 ? 0 : AgeOf(latestFirst[0]);
-        return [.. latestFirst.Select(result => new EarlierResult(result, IsOutdated: AgeOf(result) > maxAge))];
+        // --regrade is about to produce current results, so the newest age is 0 even if no such result exists yet.
+        int newestAge = options.Regrade || latestFirst.Count == 0 ? 0 : AgeOf(latestFirst[0]);
+        return [.. latestFirst.Select(result => new EarlierResult(result, IsOutdated: AgeOf(result) > newestAge))];
     }
 
     /// <summary>Reads each submission's <c>result.json</c>, if it exists, which is the result of the version that counted.</summary>
     public IEnumerable<LabResult> AllCounted() => options.Submissions.Select(one => results.FolderOf(one).ReadResult()).OfType<LabResult>();
 
+    // Whether these are the very settings that produced the result. Framework is the release, and Suite is a hash of test code and points.
     private static bool WasGradedWith(LabResult result, BatchSettings settings) =>
         result.Framework == settings.Release && result.SuiteHash == settings.Suite;
 
-    // A result has only the hash of the whole suite, including its points. To compare just the code, first find the settings with which the
-    // result was graded, because they also have a hash without the points.
-    private bool HasReleaseAndCodeOf(LabResult result, BatchSettings settings) =>
+    // Like WasGradedWith, but ignores the points. A result has no hash of the test code alone, so this looks up the entry that produced it.
+    private bool WasGradedWithIgnoringPoints(LabResult result, BatchSettings settings) =>
         AllSettings.Any(gradedWith => WasGradedWith(result, gradedWith) && gradedWith.HasSameReleaseAndCode(settings));
 
-    // Counts the entries that follow the last entry with the result's release and suite code. A current result has the age 0.
-    private int AgeOf(LabResult result) => AllSettings.Reverse().TakeWhile(later => !HasReleaseAndCodeOf(result, later)).Count();
+    // Counts the entries after the last one with the result's release and test code. A result that fits no entry is the oldest of all.
+    private int AgeOf(LabResult result) =>
+        AllSettings.Reverse().TakeWhile(later => !WasGradedWithIgnoringPoints(result, later)).Count();
 
     private bool IsComplete(LabResult result)
     {

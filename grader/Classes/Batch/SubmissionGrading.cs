@@ -3,12 +3,20 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Grades one submission of a class, and writes its result, report and log into the results folder.</summary>
+/// <summary>Grades one student's submission, reusing whatever earlier runs have finished, and writes its result, report and log.</summary>
 /// <remarks>
-/// <para>A submission may have several <i>versions</i>, such as uploads or Git commits. <see cref="CourseRules"/> chooses the one that
-/// counts, and asks a <see cref="ResultCache"/> for just the results that it needs for that choice.</para>
-/// <para>The batch may be killed at any moment. The submission's <i>journal</i> keeps the finished trials for a resumed run, so it must be
-/// deleted only after the result has been written.</para>
+/// <para>A submission may have several <i>versions</i>, such as uploads or Git commits, of which one counts. Suppose that Ana's first
+/// upload was graded yesterday, and she has since uploaded again. <see cref="Run"/> then does this:</para>
+/// <list type="number">
+/// <item><see cref="CourseRules"/> chooses between the uploads, and asks a <see cref="ResultCache"/> for the results that it needs.</item>
+/// <item>The cache returns yesterday's result for the first upload, and has <paramref name="grader"/> run the trials of the second. The
+/// grader appends each finished trial to the <i>journal</i>, a file from which an interrupted run resumes.</item>
+/// <item>If the second upload counts, its report, log and <c>result.json</c> are written. Otherwise yesterday's files stay.</item>
+/// <item>The journal is deleted.</item>
+/// </list>
+/// <para>The process may be killed at any moment, so keep this order: the other files, then <c>result.json</c>, then the deletion.</para>
+/// <para>A replaced upload can't be graded again if the results folder has no copy of it, and releases before 1.14.0 made none. Only a
+/// version with such <i>lost</i> sources has a <see cref="SubmittedVersion.StandInResult"/>, the old result that it competes with.</para>
 /// </remarks>
 internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, IVersionGrader grader)
 {
@@ -21,28 +29,32 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         string journal = folder.PrepareJournalPath();
         var cache = new ResultCache(submission, folder, request, grader, cancel);
 
-        var counted = GradeAndChoose(submission, cache);
+        var chosen = ChooseVersion(submission, cache);
 
-        // A version whose sources are lost can't be graded, and competes with its old result (StandInResult). That result becomes outdated
-        // if the first pass has saved results of a newer release or suite for other versions, so choose again.
-        if (counted.StandInResult is not null) counted = GradeAndChoose(submission, cache);
+        // A lost version may have won unfairly. Each call reads the stored results anew, so a second call corrects that:
+        // 1. The first call finds only results of an old release, and so accepts the lost version's result.
+        // 2. It grades a new upload with this release, and the cache saves that result. The old result wins, but came from other tests.
+        // 3. The second call finds the newer result on disk, and so treats the lost version's points as unknown.
+        // No result can be newer than this run's, so a third call would learn nothing more.
+        if (chosen.StandInResult is not null) chosen = ChooseVersion(submission, cache);
 
         // This runs trials only if the choice above didn't already need this version's result.
-        var (graded, origin) = cache.GetOrGrade(counted);
+        var (outcome, origin) = cache.GetOrGrade(chosen);
         wasReused = origin == ResultOrigin.CountedInLastRun;
-        if (counted.IsCommitNotCheckedOut) WriteSourcesOfCommit(counted);
-        if (!wasReused) WriteFiles(submission, counted, graded, cancel);
+        if (chosen.IsCommitNotCheckedOut) WriteSourcesOfCommit(chosen);
+        if (!wasReused) WriteFiles(submission, chosen, outcome, cancel);
 
         File.Delete(journal);
-        return graded.Result;
+        return outcome.Result;
     }
 
-    /// <summary>Runs a few trials of each scenario, for an early result. The trials stay in the journal, and the full grading reuses
-    /// them.</summary>
-    /// <returns>The preliminary result of the version that would count if none had a result, or its final result if that exists.</returns>
+    /// <summary>Runs a few trials of each scenario on one version, for an early result.</summary>
+    /// <remarks>This bypasses the cache, which would run all trials. The finished trials stay in the journal for <see cref="Run"/> to
+    /// reuse.</remarks>
+    /// <returns>The version's stored result if that is usable, and otherwise a preliminary result.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
-        // A callback that supplies no results makes the rules choose without running trials.
+        // Pick the version without running trials, by supplying no results. The full grading may later choose another version.
         var version = request.Rules.GradeAndChoose(submission, grade: _ => null).Counted.LoadSources();
         if (results.FolderOf(submission).ReadResult() is { } stored && request.ReusePolicy.CanReuse(stored, version))
             return stored;
@@ -58,9 +70,10 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         Notes = version.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
-    // Returns the time from the learning platform's download (version.At) or, if there is none, the date of the commit. Later runs rely on
-    // the stored time, so it must never change. A time without a zone is therefore not stored, since its meaning depends on the deadline's
-    // zone. A time that the instructor has entered in decisions.csv is not stored either.
+    // Returns the time from the learning platform's download (version.At) or, if there is none, the date of the commit.
+    // Later runs read the stored time back as evidence of when these sources were handed in, so it must not depend on anything that the
+    // instructor can edit. That rules out a time without a zone, whose meaning depends on the deadline's zone. It also rules out a time
+    // from decisions.csv, which neither of the two properties includes.
     private static DateTimeOffset? TimeToStore(SubmittedVersion version) => version.At switch
     {
         { Zone: { } zone } at => at.ToInstant(zone),
@@ -73,32 +86,32 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     private static void WriteSourcesOfCommit(SubmittedVersion version) =>
         OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
-    private SubmittedVersion GradeAndChoose(ClassSubmission submission, ResultCache cache) =>
+    private SubmittedVersion ChooseVersion(ClassSubmission submission, ResultCache cache) =>
         request.Rules.GradeAndChoose(submission, version => cache.GetOrGrade(version).Graded.Result, cache.LastResult)
             .Counted.LoadSources();
 
-    private void WriteFiles(ClassSubmission submission, SubmittedVersion counted, GradingOutcome graded, CancellationToken cancel)
+    private void WriteFiles(ClassSubmission submission, SubmittedVersion chosen, GradingOutcome outcome, CancellationToken cancel)
     {
         var folder = results.FolderOf(submission);
-        graded = graded with { Result = WithCommitAndTime(graded.Result, counted) };
+        outcome = outcome with { Result = WithCommitAndTime(outcome.Result, chosen) };
 
         // Explain replays the failures, and writes their pictures (HTML diagrams). That is impossible if the sources are lost. Writing no
         // pictures then deletes those of any other version.
-        if (counted.StandInResult is null)
-            graded = grader.Explain(submission, counted, graded, cancel);
+        if (chosen.StandInResult is null)
+            outcome = grader.Explain(submission, chosen, outcome, cancel);
         else
             folder.WritePictures(new Dictionary<string, byte[]>());
 
-        var log = Log(request.Rules.PathOf(submission, counted), graded);
-        var report = request.BuildReport(request.Rules.ComputeGrades(submission, graded.Result, storedResultOf: folder.ReadResult));
+        var log = Log(request.Rules.PathOf(submission, chosen), outcome);
+        var report = request.BuildReport(request.Rules.ComputeGrades(submission, outcome.Result, storedResultOf: folder.ReadResult));
         // This writes result.json last, because a resumed run takes that file as proof that the others exist.
-        folder.Write(graded.Result, report, log);
+        folder.Write(outcome.Result, report, log);
     }
 
     // The lines of log.txt, which is for the instructor. "compiled" is null if this run didn't compile the version.
-    private IEnumerable<string> Log(UserPath sources, GradingOutcome graded)
+    private IEnumerable<string> Log(UserPath sources, GradingOutcome outcome)
     {
-        var (result, compiled) = graded;
+        var (result, compiled) = outcome;
         yield return $"submission: {PlainText.Line(Path.GetFileName(sources))}";
         yield return $"graded as: {request.Settings()}";
         if (compiled is not null) yield return $"sources: {compiled.Submission.FileCount} files, hash {compiled.Submission.SourceHash}";

@@ -5,13 +5,29 @@ namespace Labs.Grader.Classes;
 /// <summary>Checks each student's lab scores against the entries in the learning platform (LMS), so that the course totals don't overlook a
 /// change that was made only there.</summary>
 /// <remarks>
-/// <para>After a lab's scores were uploaded, an assistant may excuse a student in the LMS, or enter another score. An excuse is normally
-/// accepted. But if two scores differ, only the instructor knows which is right. The score is then withheld, by emptying
-/// <see cref="LabScore.Scores"/>, so the student gets no total until both agree.</para>
-/// <para>A cell in a lab's column may hold a number, an excuse such as EX, or N/A (<see cref="GradeSheet.IsUnassigned"/>). Canvas writes
-/// N/A if an assignment is not assigned to the student. That may be an excuse, but the student may also have another section's copy of the
-/// assignment.</para>
-/// <para><see cref="Apply"/> collects its findings as a side effect, so call <see cref="Notes"/> after all students are done.</para>
+/// <para>For example, the grader gave Ana 24 points, and an assistant later entered 27 in the LMS. Only the instructor knows which is
+/// right. So the score is <i>withheld</i>: Ana gets no course total until both agree. The student's cell in the lab's column
+/// decides:</para>
+/// <code>
+/// Cell                    Outcome
+/// empty                   The score stays.
+/// a number                The score stays if it agrees, and is otherwise withheld.
+/// an excuse, such as EX   The student is excused, unless the instructor has set the score by hand.
+/// N/A, nothing handed in  As for an excuse.
+/// N/A, work handed in     The score stays, and the instructor is told.
+/// </code>
+/// <para>Canvas writes N/A if an assignment is not assigned to the student. That may be an excuse, but the student may also have another
+/// section's copy of the assignment.</para>
+/// <para>A <see cref="LabScore"/> has no field for its state, so take care when replacing its <c>Note</c> or <c>Scores</c>:</para>
+/// <code>
+/// State                      Scores                                    Note
+/// graded                     the score, then the alternatives with     empty
+///                            1, 2, ... late days forgiven
+/// nothing handed in          just 0                                    GradeState.NoSubmission
+/// excused                    empty                                     GradeState.Excused
+/// withheld, or not final     empty                                     any other text, shown to the instructor
+/// </code>
+/// <para>Call <see cref="Notes"/> only after <see cref="Apply"/> has seen all students. <c>CourseTests</c> checks the outcomes.</para>
 /// </remarks>
 /// <param name="file">The table of scores exported from the LMS.</param>
 /// <param name="labs">The labs of the course. Those without a <see cref="CourseLab.Column"/> in the file are not checked.</param>
@@ -35,7 +51,8 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     /// <param name="scores">The student's score in each lab, in the order of the labs.</param>
     public LabScore[] Apply(Person student, string name, LabScore[] scores)
     {
-        // If the match is not certain, these rows may belong to another student.
+        // If the match is not certain, these rows may belong to another student. They then can't excuse this student, but can still
+        // withhold the score, which makes the instructor look.
         var (rows, isCertain) = file.RowsOf(student);
         return [.. labs.Zip(scores, Compare)];
 
@@ -43,34 +60,34 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
         {
             if (lab.Column is not { } column) return score;
             string[] cells = [.. rows.Select(row => PlainText.Line(row[column.Index]).Trim())];
-            if (isCertain && cells.Any(cell => Excuses(cell, score))) return Excuse(lab, score, name);
 
-            // Before release 1.19.0, a gradebook took N/A for an excuse even if the student had handed in work (HasWorkDespiteMark). Such a
-            // gradebook must be rewritten. IsExcused is derived from the note, so replacing the note ends the excuse, and leaves the
-            // student without a total.
+            // 1. Apply an excuse. This comes first, so an excused student's other cells are not compared.
+            if (isCertain && cells.Any(cell => IsExcuseFor(cell, score))) return ApplyExcuse(lab, score, name);
+
+            // 2. Undo a wrong excuse. Releases before 1.19.0 took N/A for an excuse even if the student had handed in work, and so stored
+            //    no final score. Withhold the score until the instructor resumes the lab's grading, which computes it.
             if (score.HasWorkDespiteMark && cells.Any(GradeSheet.IsUnassigned))
             {
                 _findings.Add(($"No total until you run \"{lab.ResumeCommand}\", because N/A doesn't excuse a student with work", name));
                 return score with { Note = "work despite N/A" };
             }
 
-            // There is nothing to compare if the lab has no final score yet, or if its column is about to be overwritten with the totals
-            // (file.Heading).
+            // 3. Stop if there is nothing to compare: the course totals are about to overwrite this column, or the score isn't final.
             bool isTotalsColumn = PlainText.Line(column.Heading) == file.Heading;
-            bool isSettled = score.Scores.Count > 0 || score.IsExcused;
-            if (isTotalsColumn || !isSettled) return score;
+            bool isFinal = score.Scores.Count > 0 || score.IsExcused;
+            if (isTotalsColumn || !isFinal) return score;
             if (cells.Any(GradeSheet.IsUnassigned) && !score.IsExcused)
                 _findings.Add(($"The column '{HeadingOf(lab)}' has N/A for these students, but their work for {lab.Name} counts", name));
 
-            // A cell contradicts the score in two cases:
-            // - Its number matches none of the labs that use this column. A lab that is graded week by week counts as several labs, which
-            //   may share a column.
-            // - It has an excuse that was not applied above, because the row may be another student's. That doesn't matter if the student
-            //   is excused anyway, or if the instructor has set the score by hand (IsSet).
-            var labsInColumn = labs.Zip(scores).Where(other => other.First.Column == column);
+            // 4. Look for a cell that contradicts the score. There are two kinds:
+            // - A number that matches none of the labs in this column. A lab that is graded week by week counts as several labs, which may
+            //   share a column.
+            // - An excuse that step 1 skipped, because the row may be another student's. That doesn't matter if the student is excused
+            //   anyway, or if the instructor has set the score by hand (IsSet).
+            var labsInColumn = labs.Zip(scores).Where(labAndScore => labAndScore.First.Column == column);
             string? contradictingCell = cells.FirstOrDefault(cell => cell.Any(char.IsDigit)
-                ? !labsInColumn.Any(other => Agrees(cell, other.First, other.Second))
-                : Excuses(cell, score) && score is { IsExcused: false, IsSet: false });
+                ? !labsInColumn.Any(labAndScore => Agrees(cell, labAndScore.First, labAndScore.Second))
+                : IsExcuseFor(cell, score) && score is { IsExcused: false, IsSet: false });
             return contradictingCell is null ? score : Withhold(lab, score, contradictingCell, name);
         }
     }
@@ -78,7 +95,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     private static string HeadingOf(CourseLab lab) => PlainText.Line(lab.Column!.Heading);
 
     // Whether a cell excuses the student. N/A does so only if the student certainly handed in nothing. The other marks always do.
-    private static bool Excuses(string cell, LabScore score) =>
+    private static bool IsExcuseFor(string cell, LabScore score) =>
         GradeSheet.IsUnassigned(cell) ? score.Note == GradeState.NoSubmission : GradeSheet.IsExcused(cell);
 
     // The number of LMS points per point of the lab. As when scores are uploaded, nothing is scaled if either maximum is unknown.
@@ -88,9 +105,8 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     // A row without a final score, such as "no submission", has the maximum 0.
     private static decimal MaxOf(CourseLab lab, LabScore score) => score.MaxScore > 0 ? score.MaxScore : lab.MaxScore;
 
-    // Compares the cell with the first of the Scores, which is the score without free late days, and the one that was uploaded. Both
-    // numbers have two decimals, and either may have been calculated from the other. So allow one rounding error, just over 0.005, on the
-    // coarser of the two scales.
+    // Compares the cell with the first of the Scores, which is the one that was uploaded to the LMS. Both numbers have two decimals, and
+    // either may have been calculated from the other. So allow one rounding error, just over 0.005, on the coarser of the two scales.
     private static bool Agrees(string cell, CourseLab lab, LabScore score)
     {
         decimal scale = ScaleOf(lab, score);
@@ -99,13 +115,14 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     }
 
     // Applies an excuse from the LMS, unless the instructor has set the score by hand.
-    private LabScore Excuse(CourseLab lab, LabScore score, string name)
+    private LabScore ApplyExcuse(CourseLab lab, LabScore score, string name)
     {
         string topic = $"Excused from {lab.Name} by the column '{HeadingOf(lab)}'";
         _findings.Add((score.IsSet ? $"{topic}, but the score that you have set counts" : topic, name));
         return score.IsSet ? score : new(score.Member, Scores: [], MaxScore: 0, GradeState.Excused);
     }
 
+    // The score must be final. It then has a Note or a first score, one of which the message quotes.
     private LabScore Withhold(CourseLab lab, LabScore score, string cell, string name)
     {
         string max = PointsText.Format(MaxOf(lab, score));

@@ -1,24 +1,36 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Reduces the commits of a student's Git clone to the distinct states of the graded files, so that the grader can date the work
-/// and find other versions that may count.</summary>
+/// <summary>Works out from a student's Git history when each state of the graded files first appeared, and which other states may be worth
+/// grading.</summary>
 /// <remarks>
-/// <para>Commits with the same graded files (the <i>sources</i>) have the same fingerprint, and form one <see cref="Snapshot"/>, which has
-/// the date of the earliest of them. For example, Ana commits her solution on Monday, and starts the next lab on Tuesday. On Wednesday she
-/// changes the solution, and on Thursday she undoes that. These four commits are two snapshots, and the checked-out one is from
-/// Monday.</para>
-/// <para>The <i>checked-out history</i> is HEAD and its ancestors. Other branches are included, too. They may have later work, or an
-/// earlier date for sources that were then squash-merged.</para>
-/// <para>A commit <i>has the lab</i> (<see cref="GitCommit.HasLab"/>) if it has C# files in the lab's folder. A commit without the lab has
-/// a unique fingerprint, and so a snapshot of its own. <see cref="GitCommit.At"/> is the committer date, and
-/// <see cref="GitCommit.WrittenAt"/> is the author date, which survives an amend or a rebase.</para>
+/// <para>Editing a README after the deadline must not make a solution late. So commits with identical graded files (<i>sources</i>) form
+/// one <see cref="Snapshot"/>, which has the date of the earliest of them. Below, letters are commits in order of time, numbers are their
+/// snapshots, and the deadline falls between C and D:</para>
+/// <code>
+/// A:1 --- B:2 --- C:2 --- D:3           HEAD
+///                    \
+///                     ---------- E:4    an unmerged branch
+///
+/// Query                Returns   Purpose
+/// Head                 3         dates the checked-out work
+/// LastOfEachPeriod     2, 4      finds commits that may beat HEAD; 2 is on time, with B's date
+/// SnapshotsBefore(3)   2         steps back from a commit to the previous state
+/// LaterWork            E         warns of newer work on any branch
+/// HasOtherWork(E)      true      finds an upstream branch that was fetched but not pulled
+/// OnlyOn(E's branch)   4         lists the work on that branch
+/// </code>
+/// <para>The <i>checked-out history</i> is HEAD and its ancestors, here A to D. A snapshot is in it if any of its commits is. So after a
+/// squash merge, a branch's commit is outside it while that commit's snapshot is inside.</para>
+/// <para>A commit without C# files in the lab's folder (<see cref="GitCommit.HasLab"/> is false) always has a snapshot of its own.</para>
+/// <para>The dates decide late penalties, so check any change with <c>CloneTests</c> and <c>LaterBranchTests</c>.</para>
 /// </remarks>
 internal sealed class CloneHistory
 {
     // The code relies on this order:
     // 1. HEAD and its ancestors, each commit before its parents.
     // 2. The commits of other branches, again each before its parents.
-    // 3. GitCommit.Missing, if the history is cut off. This placeholder is the parent of the commits at the cut (IsCut).
+    // 3. GitCommit.Missing, if the history is cut off. This placeholder is the parent of the commits at the cut (IsCut). It is dated 1970,
+    //    has no files, and counts as part of the checked-out history.
     // Every parent of a commit is in the list.
     private readonly List<GitCommit> _commits;
     private readonly Dictionary<string, GitCommit> _byId;
@@ -68,11 +80,10 @@ internal sealed class CloneHistory
     public IEnumerable<Snapshot> SnapshotsBefore(Snapshot later) => _byFingerprint[later.Fingerprint]
         .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
-    /// <summary>Lists the last snapshot of each period, and the snapshot at the tip of each unmerged branch.</summary>
-    /// <remarks>The search for the best commit starts from these snapshots. A period is a span with the same late penalty, such as one late
-    /// day, or all time before the deadline. A commit is the last of its period if one of its children is in another period. So of two
-    /// commits before the deadline and one after it, the second is listed. A child on an unmerged branch doesn't end the period of a parent
-    /// in the checked-out history.</remarks>
+    /// <summary>Lists the snapshots after which the late penalty changes, and the snapshot at the tip of each unmerged branch.</summary>
+    /// <remarks>A period is a span with the same late penalty, such as one late day, or all time before the deadline. A commit ends its
+    /// period if one of its children is in another period. So the HEAD commit ends none, and the caller must consider it separately. Merges
+    /// and rebases can give a period several ends.</remarks>
     /// <param name="periodOf">Returns the period that a time falls into.</param>
     /// <param name="timeOf">Returns the submission time that counts for a snapshot, which the instructor may have overridden.</param>
     public IEnumerable<Snapshot> LastOfEachPeriod<TPeriod>(Func<DateTimeOffset, TPeriod> periodOf, Func<Snapshot, DateTimeOffset> timeOf)
@@ -81,8 +92,9 @@ internal sealed class CloneHistory
         var periodEnds =
             from child in _commits
             from parent in ParentsOf(child)
-            let areBothMergedOrUnmerged = child.IsInHeadHistory == parent.IsInHeadHistory
-            where areBothMergedOrUnmerged && !periodsById[child.Id].Equals(periodsById[parent.Id])
+            // Branching off after the deadline doesn't end a period of the checked-out history.
+            let isNoFork = child.IsInHeadHistory == parent.IsInHeadHistory
+            where isNoFork && !periodsById[child.Id].Equals(periodsById[parent.Id])
             select parent;
         return periodEnds.Select(SnapshotOf).Union(UnmergedTips);
 
@@ -92,8 +104,8 @@ internal sealed class CloneHistory
             (periodOf(commit.At), periodOf(commit.WrittenAt), periodOf(timeOf(SnapshotOf(commit))));
     }
 
-    /// <summary>Lists the commits on unmerged branches that change the lab and are not older than the checked-out sources, the latest
-    /// first.</summary>
+    /// <summary>Lists the commits on unmerged branches that change the lab and are not older than the checked-out sources, each before its
+    /// parents.</summary>
     public IEnumerable<GitCommit> LaterWork()
     {
         // A squash-merged branch still looks unmerged to Git, so skip the commit whose sources were merged, and all its ancestors. A commit
@@ -113,7 +125,8 @@ internal sealed class CloneHistory
     public bool HasOtherWork(string id) =>
         _byId.GetValueOrDefault(id) is { IsInHeadHistory: false, HasLab: true } commit && SnapshotOf(commit) != Head;
 
-    /// <summary>Lists the snapshots that merging a branch would bring in, the latest first. A snapshot may occur more than once.</summary>
+    /// <summary>Lists the snapshots that merging a branch would bring in, from its tip backwards and possibly with repeats.</summary>
+    /// <remarks>Unlike <see cref="LaterWork"/>, this ignores dates.</remarks>
     public IEnumerable<Snapshot> OnlyOn(Branch branch)
     {
         HashSet<string> reached = [branch.Tip];
@@ -129,7 +142,7 @@ internal sealed class CloneHistory
 
     // A snapshot is dated by its earliest commit, but Git's dates can be wrong. Returns another plausible time for the snapshot, or null if
     // there is no reason for doubt. 'latestChange' is the date of the latest change to the lab in that commit or its ancestors.
-    private static OtherTime? DoubtAbout(GitCommit earliest, DateTimeOffset latestChange)
+    private static OtherTime? AlternativeTimeOf(GitCommit earliest, DateTimeOffset latestChange)
     {
         // The sources may already have been in the missing commits, so they could be of any age.
         if (earliest.IsCut)
@@ -156,9 +169,11 @@ internal sealed class CloneHistory
     private bool ChangesLab(GitCommit commit) => commit.HasLab && IntroducesSources(commit);
 
     // Whether a branch's commit seems to have been squash-merged: HEAD has its sources, or a later commit of the checked-out history does.
-    // The second case matters after a revert. Suppose HEAD has sources from Monday, a branch changes them on Tuesday, and the student
-    // squashes the branch on Wednesday and then reverts that. HEAD's snapshot is from Monday again, so the branch would wrongly look like
-    // later work.
+    // The second case matters after a revert:
+    // 1. Monday: main has the sources X.
+    // 2. Tuesday: a branch changes them to Y.
+    // 3. Wednesday: the student squashes Y into main, and then reverts to X.
+    // HEAD's snapshot is now from Monday again, so IsAbandoned would not filter out Tuesday's commit.
     private bool IsSquashMerged(GitCommit branchCommit) =>
         SnapshotOf(branchCommit) == Head
         || _byFingerprint[branchCommit.Fingerprint].Any(commit => commit.IsInHeadHistory && commit.At > branchCommit.At);
@@ -171,7 +186,8 @@ internal sealed class CloneHistory
         // Some commit always introduces the sources, unless the history is damaged and has a cycle.
         var earliest = withSameSources.Where(IntroducesSources).MinBy(commit => commit.At) ?? withSameSources[^1];
         bool isInHeadHistory = withSameSources.Exists(commit => commit.IsInHeadHistory);
-        return new Snapshot(earliest, DoubtAbout(earliest, latestChanges[earliest.Id]), Branch: isInHeadHistory ? null : earliest.Branch);
+        return new Snapshot(
+            earliest, AlternativeTimeOf(earliest, latestChanges[earliest.Id]), Branch: isInHeadHistory ? null : earliest.Branch);
     }
 
     // Maps each commit's id to the latest date on which that commit or one of its ancestors changed the lab.

@@ -15,10 +15,18 @@ namespace Labs.Grader.Classes;
 /// from the versions found so far becomes another version.</item>
 /// </list>
 /// <para>A broken upload must not stop the grading of the class. So whatever can't be read is returned as a version, too, with the reason
-/// in its <see cref="InspectedSources.Refusal"/>.</para>
+/// in its <see cref="InspectedSources.Refusal"/>. The list begins with the outcome of the first search:</para>
+/// <code>
+/// The locator finds   The list begins with
+/// one set             that set, with IsDefault
+/// several sets        all of them, each with IsTied
+/// nothing             a placeholder with a Refusal, and with IsEmpty if the upload certainly has no work
+/// </code>
+/// <para>Any set may also be the untouched skeleton (<c>IsUnchanged</c>), or have a refusal because a lab that it builds on is
+/// missing.</para>
 /// </remarks>
-/// <param name="withReference">The labs that the graded lab builds on, but for which the reference solution or a model (a fake in the
-/// suite) replaces the student's code. The student's code for any other such lab is part of each version.</param>
+/// <param name="withReference">The earlier labs for which the course supplies the code. For example, a key-value store builds on Raft, so
+/// each version includes the student's Raft unless Raft is listed here.</param>
 /// <param name="recordedHashes">The source hashes that earlier runs recorded in the results folder; null for none.</param>
 internal sealed class SourceInspector(
     LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference, IReadOnlyCollection<string>? recordedHashes = null)
@@ -31,8 +39,9 @@ internal sealed class SourceInspector(
     /// <summary>The files of the lab's skeleton.</summary>
     public IReadOnlyList<SourceFile> Skeleton => _reader.Skeleton;
 
-    /// <summary>Returns an inspector that recognizes sources with these recorded hashes, even if an older release of the grader decoded
-    /// their file names differently.</summary>
+    /// <summary>Returns an inspector that keeps these hashes of earlier runs valid.</summary>
+    /// <remarks>A hash covers file names, and older releases decoded some names in zip archives differently. If an old decoding reproduces
+    /// one of the hashes, the inspector uses it, so that old work doesn't look like a new upload.</remarks>
     public SourceInspector WithRecordedHashes(IReadOnlyCollection<string> hashes) => new(catalog, lab, withReference, hashes);
 
     /// <summary>Lists the distinct versions: first the default sources, then other folders, and last the parts that can't be
@@ -45,6 +54,8 @@ internal sealed class SourceInspector(
         try
         {
             using var files = open();
+            // If the upload is a Git clone, only commits that touch a version's own files may affect its submission time. Record which
+            // paths those are, based on where the files were found (Origins).
             string[] paths = [.. files.Sources.Select(file => file.Path)];
             return [.. FindVersions(name, files).Select(version => version with { Paths = GradedPaths.Of(version.Origins, paths) })];
         }
@@ -63,12 +74,12 @@ internal sealed class SourceInspector(
            select new SourceVersion(file.Path) { Refusal = description },
     ];
 
-    // Maps the path of each file that was read to its content key. FormerSkeletons.KeyOf works for any file: two keys are equal if the
-    // files have the same name and content, apart from line endings.
-    // A version's LabFiles are the files of the graded lab. They are sorted by path, like the folder's Files, so Zip pairs them up. A
-    // folder that couldn't be read has no LabFiles, and adds nothing.
+    // Maps each file's path in the upload to a key of its name and content. FormerSkeletons.KeyOf works for any file, despite its name.
     private static Dictionary<string, string> ContentKeysByPath(
         IReadOnlyList<SourceFolder> folders, List<SourceVersion> folderVersions) =>
+        // A folder knows where its files are, and its version has their contents under new paths: final/Raft.cs becomes raft/src/Raft.cs.
+        // So they are paired by position, which works only because both lists of files are sorted by path. Zip stops at the shorter list,
+        // so folders beyond FoldersReadMax add nothing, and neither do folders that couldn't be read.
         folders.Zip(folderVersions, (folder, version) => folder.Files.Zip(version.LabFiles))
             .SelectMany(pairs => pairs)
             .ToDictionary(pair => pair.First.Path, pair => FormerSkeletons.KeyOf(pair.Second));
@@ -76,55 +87,63 @@ internal sealed class SourceInspector(
     private List<SourceVersion> FindVersions(string name, HandedInFiles files)
     {
         var located = new SubmissionLocator(catalog, lab, _reader.LabNames).Find(files);
-        var defaults = FindDefaults(located, name, files);
+        var locatedVersions = ReadLocated(located, name, files);
         // FlatSources lists all C# files and treats nested archives as folders, which gives paths such as 'old.zip/src/Raft.cs'.
-        var flat = new FlatSources(files);
+        var allCSharp = new FlatSources(files);
 
-        // Usually there is one default version, which differs from the skeleton. Return it at once if the upload has no other C# files. The
-        // files are only counted, not compared.
-        var soleDefault = defaults is [{ IsUnchanged: false } only] && flat.UnreadableArchives.Count == 0 ? only : null;
-        bool hasNoOtherFile = flat.Files.Count == soleDefault?.LabFiles.Count && flat.AreInOneFolder;
+        // Two shortcuts avoid reading the files again in the usual upload, which has one solution and no other work. They must apply only
+        // if Merge would add nothing: no further version, no second folder and no ungraded file.
+        // First shortcut: the upload has no other C# files. The default's files are among those of the upload, so equal counts mean the
+        // same files. An upload with subfolders doesn't qualify, because a subfolder may be a backup copy.
+        var soleDefault = locatedVersions is [{ IsUnchanged: false } only] && allCSharp.UnreadableArchives.Count == 0 ? only : null;
+        bool hasNoOtherFile = allCSharp.Files.Count == soleDefault?.LabFiles.Count && allCSharp.AreInOneFolder;
         if (soleDefault is not null && hasNoOtherFile) return [soleDefault];
 
-        // Also return it at once if the other C# files can't be work. FindFolders leaves those out, for example the course's tests.
-        var folders = FindFolders(flat);
+        // Second shortcut: the other C# files can't be work, like the course's tests, which FindFolders leaves out. A sole folder with as
+        // many files as the default is assumed to be the default.
+        var folders = FindFolders(allCSharp);
         bool hasNoOtherWork = folders is [var soleFolder] && soleFolder.Files.Count == soleDefault?.LabFiles.Count;
         if (soleDefault is not null && hasNoOtherWork) return [soleDefault];
 
         // IsEmpty means that there is certainly no work, so it is set only if the locator has skipped nothing, such as a damaged archive.
-        if (defaults.Count == 0 && folders.Count == 0)
+        if (locatedVersions.Count == 0 && folders.Count == 0)
             return [NotFound() with { IsEmpty = located.UnreadReasons.Count == 0 }];
 
         // Files in unsupported formats are worth reporting only if the default sources are missing or are still the skeleton.
-        var unsupported = defaults.TrueForAll(version => version.IsUnchanged) ? UnsupportedFilesIn(files) : [];
-        var folderVersions = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, flat)).ToList();
-        return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, folderVersions, [.. flat.UnreadableArchives, .. unsupported]);
+        var unsupported = locatedVersions.TrueForAll(version => version.IsUnchanged) ? UnsupportedFilesIn(files) : [];
+        var folderVersions = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, allCSharp)).ToList();
+        return Merge(
+            locatedVersions.Count > 0 ? locatedVersions : [NotFound()],
+            folders,
+            folderVersions,
+            [.. allCSharp.UnreadableArchives, .. unsupported]);
 
         SourceVersion NotFound() => new(Place: "") { Refusal = located.ExplainNotFound(name) };
     }
 
     // Makes versions of what the locator has found. Several different sets of sources are all marked as tied, and none as the default,
     // because a command that is given such an upload refuses to pick one.
-    private List<SourceVersion> FindDefaults(LocatedSources located, string name, HandedInFiles files)
+    private List<SourceVersion> ReadLocated(LocatedSources located, string name, HandedInFiles files)
     {
         var found = located.Distinct();
         var versions = found.Select(sources => _reader.Read(sources, name, files)).DistinctBy(version => version.Hash).ToList();
         return versions is [var only] ? [only with { IsDefault = true }] : versions.ConvertAll(tied => tied with { IsTied = true });
     }
 
-    private IReadOnlyList<SourceFolder> FindFolders(FlatSources flat) =>
-        new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).GroupFiles(flat.Files);
+    private IReadOnlyList<SourceFolder> FindFolders(FlatSources allCSharp) =>
+        new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))])
+            .GroupFiles(allCSharp.Files);
 
     // Combines the results of both searches. The folder search usually finds the default sources again. DistinctBy keeps the first of equal
-    // versions, so the defaults must come first. An unreadable version has no hash, so its message identifies it.
+    // versions, so the locator's must come first. An unreadable version has no hash, so its message identifies it.
     private List<SourceVersion> Merge(
-        List<SourceVersion> defaults,
+        List<SourceVersion> locatedVersions,
         IReadOnlyList<SourceFolder> folders,
         List<SourceVersion> folderVersions,
         List<SourceVersion> unreadable)
     {
         var keysByPath = ContentKeysByPath(folders, folderVersions);
-        var all = defaults.Concat(folderVersions.Where(version => !version.IsUnchanged)).Concat(unreadable);
+        var all = locatedVersions.Concat(folderVersions.Where(version => !version.IsUnchanged)).Concat(unreadable);
         return
         [
             .. all.DistinctBy(version => version.Refusal ?? version.Hash).Select(version => version with

@@ -2,22 +2,27 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Lets a submission count for its authors' teammates too, so that only one member of a team needs to submit.</summary>
 /// <remarks>
-/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student (its <c>Member</c>). The students whom a submission
-/// itself names have <i>direct</i> claims, and this class adds claims for the other members of their groups on the roster. A <i>group</i>
-/// may be a <i>team</i>, which submits together, or a tutorial, whose members work alone.</para>
-/// <para>For example, Bo submits, and the roster has Bo and Cleo in 'Team 7'. Cleo's claim on Bo's submission is of one of these
-/// kinds:</para>
-/// <list type="bullet">
-/// <item><c>Teammate</c> normally, or <c>Decided</c> if the instructor has written 'counts' beside the submission. Both can give
-/// points.</item>
-/// <item><c>DoubtfulTeammate</c> if the group may not be a team, or <c>Guess</c> if Bo is only guessed to be the author. Both can only
-/// raise a question for the instructor.</item>
-/// </list>
-/// <para>With <c>--teams no</c>, Cleo gets no claim.</para>
+/// <para>A group on the roster may be a team, which submits together, or a tutorial, whose members work alone. So this class gives no
+/// points. It only adds <see cref="Claim"/>s, each a reason why a submission may count for a student. The students whom the submission
+/// itself names, or to whom the instructor has assigned it, already have <i>direct</i> claims. <see cref="ClaimContest"/> later picks each
+/// student's strongest claim.</para>
+/// <para>For example, Bo submits, and the roster has Bo and Cleo in 'Team 7'. These are the kinds of claims, the strongest first:</para>
+/// <code>
+/// Kind                 Cleo gets it if                                       Effect
+/// Decided              the instructor wrote 'counts' beside Bo's submission  gives points
+/// SoleAuthor, Shared   (only direct claims, such as Bo's)                    gives points
+/// Teammate             none of the other rows applies                        gives points
+/// DoubtfulTeammate     the group may not be a team                           only raises a question
+/// Guess                Bo is only guessed to be the author                   only raises a question
+/// </code>
+/// <para>Now suppose that Cleo also submits, with different sources. By strength alone, each would be scored on their own work.
+/// <see cref="Claim.HasOneScore"/> prevents that: both submissions compete, and the instructor is asked which counts for the team.</para>
+/// <para>A claim that is too strong gives a student someone else's points without a question. Check changes with <c>UnresolvedTests</c> and
+/// <c>TruthTests</c>.</para>
 /// </remarks>
 /// <param name="directClaimsBySubmission">The direct claims, by the submission's name.</param>
-/// <param name="hasTeams">The value of <c>--teams</c>, or null if it isn't given. With null, groups count as teams here, but <c>labs
-/// batch</c> refuses to grade if any group has several students.</param>
+/// <param name="hasTeams">The value of <c>--teams</c>. With false, teammates get no claims. Null, for a missing option, acts like true,
+/// except that a roster without teams is not suspicious. <c>labs batch</c> grades with null only if no group has several students.</param>
 internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBySubmission, bool? hasTeams)
 {
     /// <summary>Tells the instructor what to do if it is unclear whether a group is a team.</summary>
@@ -31,9 +36,10 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
     private IEnumerable<Claim> DirectClaims => directClaimsBySubmission.SelectMany(claims => claims);
 
-    /// <summary>Returns a key that is equal for two submissions only if they are known to have the same sources.</summary>
+    /// <summary>Returns a key for recognizing that several teammates have handed in the same sources, so that there is nothing to
+    /// choose.</summary>
     /// <remarks>The key is the hash of the sources. If several versions could count, or the sources were not read, it is the submission's
-    /// name instead, with a slash that keeps it apart from any hash.</remarks>
+    /// name instead, which equals no other key. The slash keeps it apart from any hash.</remarks>
     public static string WorkKeyOf(ClassSubmission submission) =>
         submission.Candidates is [{ Hash.Length: > 0 } only] ? only.Hash : $"/{submission.Name}";
 
@@ -61,8 +67,9 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
             Members: withoutGroup);
     }
 
-    // If the instructor has assigned a submission to several students, which gives each a direct Decided claim, that list of authors is
-    // taken to be complete. The other members of a doubtful group then get no claim, and so raise no question.
+    // If the instructor has named or confirmed several authors, each has a direct Decided claim, and that list is taken to be the whole
+    // team. The other members of a doubtful group then get no claim, and so raise no question. A single name isn't enough, because it may
+    // only say who uploaded the team's work.
     private IEnumerable<Claim> ClaimsOfSubmission(IEnumerable<Claim> directClaims)
     {
         bool areAllAuthorsDecided = directClaims.Count(claim => claim.Kind == ClaimKind.Decided) > 1;
@@ -78,8 +85,8 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         if (claim.IsOfNamedGroup) return [WeakenIfGroupIsNoTeam(claim)];
         if (group.Count < 2 || hasTeams == false) return [claim];
 
-        // The group includes the author, who deliberately gets a teammate's claim too. A student's own submission normally beats a
-        // teammate's. But that claim's HasOneScore says that the team needs a single score, so the members' submissions all compete.
+        // The group includes the author, who deliberately gets a teammate's claim too. It never outranks the author's direct claim, but it
+        // carries HasOneScore, which marks the author as a member of the team even if nobody else has submitted.
         string? doubtAboutGroup = _judge.DoubtAbout(claim.Member.Group);
         return group.Select(mate => ClaimOfTeammate(mate, claim, doubtAboutGroup)).Prepend(claim);
     }
@@ -92,6 +99,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         if (direct.Kind == ClaimKind.Guess)
             return new(submission, mate, ClaimKind.Guess) { Doubt = direct.Doubt };
 
+        // The group may be a tutorial, so HasOneScore stays false: a member who has submitted is scored on that work.
         if (doubtAboutGroup is not null)
             return new(submission, mate, ClaimKind.DoubtfulTeammate) { Doubt = $"{UnclearTeam(author.Group)}: {doubtAboutGroup}" };
 
@@ -122,7 +130,8 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
     }
 
     // A submission that is named after a group, such as 'raft-team-7', normally counts for all members. A member's claim becomes uncertain
-    // if the lab is not done in teams, or if several sections have a team of that name.
+    // if the lab is not done in teams, or if several sections have a team of that name. In both cases the group is not one team, so
+    // HasOneScore stays false.
     private Claim WeakenIfGroupIsNoTeam(Claim claim)
     {
         string name = claim.Member.Group;
@@ -139,7 +148,8 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
     // Lists the submissions that have a single author without a group, but may still be a team's work. There are two signs of that:
     // - The lab is done in teams, but the roster lists none at all.
     // - The submission has a name such as 'team_2', and the author's login doesn't.
-    // Authors with an id from the learning platform Moodle are exempt, because Moodle repeats a group's files for each member.
+    // Authors with an id from the learning platform Moodle are exempt, because Moodle repeats a group's files for each member. The id
+    // is in claim.Author, the person as the download names them, whereas claim.Member is the row of the roster.
     private IEnumerable<string> SubmissionsOfUnlistedTeams()
     {
         if (hasTeams == false) return [];
