@@ -2,15 +2,27 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Recovers the work that earlier runs recorded in the results folder, so that a student doesn't lose points for work that is
-/// missing from the current download of the class.</summary>
+/// <summary>Recovers a student's earlier work from the results folder, so that no points are lost when a new download of the class no
+/// longer has that work.</summary>
 /// <remarks>
 /// <para>For example, Moodle keeps only a student's latest upload. If Ana's on-time upload got 30 points, and she replaces it with a late
-/// one, only the results folder still knows the better work. The folder has three records of that work: an entry in the
-/// <see cref="AttemptLog"/>, a grading result, and a copy of the sources (<see cref="AttemptCopies"/>). This class joins the first two into
-/// a <see cref="PastAttempt"/> by the hash of the sources, finds the sources, and returns a <see cref="SubmittedVersion"/>.</para>
-/// <para>Any of the three records may be missing. A commit that was never checked out has only a result, a dry run stores no result, and
-/// earlier releases of the grader kept no copies.</para>
+/// one, only the results folder still knows the better work. It has up to three records, linked by the hash of the sources: a log entry
+/// with the upload's time, a grading result, and a copy of the sources. Any of them may be missing. A commit that was never checked out has
+/// only a result, a dry run stores no result, and earlier releases of the grader kept no copies.</para>
+/// <para><see cref="Read"/> joins each log entry and its result into a <see cref="PastAttempt"/>. It then turns that into a
+/// <see cref="SubmittedVersion"/>, the same type that downloaded work has. The first matching line says how:</para>
+/// <code>
+/// the work is                                    Read returns
+/// still in the download                          the downloaded version, with the stored result attached
+/// worth no points, like the starter code         nothing
+/// from a submission that doesn't count           a rebuilt version that doesn't compete
+/// an earlier state of a Git clone                the same; the clone's history supplies that commit anyway
+/// gone from a folder, or with its submission     a rebuilt version that counts only if the instructor chooses it
+/// replaced by a later upload on the platform     a rebuilt version that competes with the downloaded ones
+/// </code>
+/// <para>In the last case, <see cref="MissingVersionBuilder"/> still requires the instructor's choice if the time or the points are
+/// unknown. Check changes with <c>KeptAttemptTests</c>, <c>MissingWorkTests</c> and, for old results folders,
+/// <c>StoredAttemptsTests</c>.</para>
 /// </remarks>
 /// <param name="import">The current download: its submissions, their authors, and the instructor's decisions.</param>
 /// <param name="resultsOf">Given a submission's name, reads the latest result of each of its versions.</param>
@@ -45,10 +57,8 @@ internal sealed class WorkArchive(
     }
 
     /// <summary>Reads the recorded work of some students, as versions whose <see cref="SubmittedVersion.PastRecord"/> is set.</summary>
-    /// <remarks>If the download still has the recorded work, the downloaded version is returned. Otherwise a version is built from the
-    /// records. Missing work is left out if it can't be worth any points, like the unchanged starter code.</remarks>
-    /// <param name="counting">The names of the submissions that count for the students, or that would count if the instructor answered an
-    /// open question accordingly.</param>
+    /// <param name="counting">The names of the submissions that count for the students. While the instructor has yet to decide between
+    /// several submissions, each of them is included.</param>
     public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
         // Also look at the students' other submissions in the download, which were superseded or have several authors. Work that is gone
@@ -59,10 +69,11 @@ internal sealed class WorkArchive(
         var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name])
             .SelectMany(submission => submission.Versions).ToList();
         var versions = PastWorkOf([.. counting.Union(notCounting).Union(removed)])
-            .Select(past => VersionOf(past, downloaded, isOfCountingSubmission: !notCounting.Contains(past.Submission)))
+            .Select(past => VersionOf(past, downloaded, submissionMayCount: !notCounting.Contains(past.Submission)))
             .OfType<SubmittedVersion>();
 
-        // A label is a version's name, such as lab.zip. If several versions have the same label, prefer one that has a result.
+        // Keep one version for each label, preferably one with a result. This loses no sources that could count: a rebuilt version's label
+        // includes its hash, as in lab.zip~3f2a91c, and a downloaded version competes whether or not it is returned here.
         return [.. versions.OrderBy(version => version.PastRecord?.LatestResult is null).DistinctBy(version => version.Label)];
     }
 
@@ -84,9 +95,10 @@ internal sealed class WorkArchive(
             .OrderBy(owned => owned.Earlier.IsOutdated).ToLookup(owned => owned.Owner, owned => owned.Earlier);
         return submissions.SelectMany(name => PastAttempt.Join(name, [.. log.BySubmission[name]], [.. results[name]]));
 
-        // A team's submission can be renamed between downloads, so an attempt may be logged under the old name, but graded under the new
-        // name. Only the log entry is sure to have the attempt's own time, so a result goes to the submission that logged its sources. A
-        // commit's result stays where it was graded.
+        // Returns the submission under which a result is looked up. Suppose that a dry run logs an upload under "ana", and the next
+        // download calls the same team "ben", under which the upload is graded. Only the log entry is sure to have the upload's own time,
+        // so the result is moved to "ana", to be joined with that entry. Only results of uploads and folders are moved, not those of
+        // commits.
         string OwnerOf(LabResult result, string gradedAs) => result.Commit is not null
             ? gradedAs
             : submissions.Prepend(gradedAs)
@@ -94,7 +106,7 @@ internal sealed class WorkArchive(
     }
 
     // Returns null if the work is gone from the download and can't be worth any points.
-    private SubmittedVersion? VersionOf(PastAttempt past, List<SubmittedVersion> downloaded, bool isOfCountingSubmission)
+    private SubmittedVersion? VersionOf(PastAttempt past, List<SubmittedVersion> downloaded, bool submissionMayCount)
     {
         var (sources, withSameSources) = FindSources(past, downloaded);
         // Equal sources are not enough: the student may have uploaded the same files again, and late.
@@ -109,16 +121,15 @@ internal sealed class WorkArchive(
         var gone = new MissingVersionBuilder(past, import.Settings.Decisions, _downloaded[past.Submission])
         {
             Sources = sources,
-            MayCount = isOfCountingSubmission && WasUpload(past, downloaded),
+            MayCount = submissionMayCount && WasUpload(past, downloaded),
             // The instructor may have replaced the folder's files, or removed the submission. Such work counts only if chosen.
             MayBeGoneOnPurpose = HasFolderPerStudent || IsRemoved(past.Submission),
         };
         return gone.ToVersion(savedSources.PathOf(past.Submission, past.Attempt.Hash));
     }
 
-    // Whether the past work was a separate upload, which may still count after a later upload has replaced it. The earlier states of a
-    // clone are not uploads, because they already compete as its commits. The exception is a student who uploads a whole clone to a
-    // platform: each logged attempt is then an upload.
+    // Tells a separate upload, which may still count, from an earlier state of a Git clone, which is already in the running as a commit of
+    // that clone. If students upload whole clones to a platform, each logged state was a separate upload.
     private bool WasUpload(PastAttempt past, List<SubmittedVersion> downloaded)
     {
         bool hasClone = downloaded.Exists(version => version.Git is not null);

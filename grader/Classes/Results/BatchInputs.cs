@@ -5,24 +5,31 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes and checks <c>inputs.csv</c>, which has hashes of the files that a lab's gradebook was computed from.</summary>
+/// <summary>Detects that a lab's scores are out of date, by storing hashes of the files that they were computed from.</summary>
 /// <remarks>
-/// <para>A <i>batch</i> grades one lab for the whole class. If the instructor then edits, say, an extension in the roster, the gradebook is
-/// out of date, and <c>labs course</c> must not add it to the term's totals.</para>
-/// <para>In the table, <c>file</c> is an input's path relative to the results folder. Most files have one row, with an empty <c>column</c>.
-/// The <i>grade file</i>, the table of grades from the learning platform, is different: it is exported again before each upload, so
-/// harmless changes are normal. It has a row for each relevant column, with that column's heading in <c>column</c> (see
-/// <see cref="GradeFileCells"/>). For example:</para>
+/// <para>A <i>batch</i> grades one lab for the whole class, and stores the hashes in <c>inputs.csv</c> (<see cref="BuildCsv"/>). Suppose
+/// that the instructor then grants an extension in the roster. <see cref="FindChange"/> computes the hashes again and finds a difference,
+/// so <c>labs course</c> won't add the stale scores to the term's totals.</para>
+/// <para>The <i>grade file</i>, the table of grades from the learning platform, is exported again before each upload, so harmless changes
+/// are normal. It is therefore hashed column by column (<see cref="GradeFileCells"/>). An entry has no field for its kind, which follows
+/// from its cells and from its position among the grade file's entries:</para>
 /// <code>
 /// file        hash   column
-/// roster.csv  3f...              a file that is compared as a whole
-/// export.csv  9a...  Raft (7)    always first: the column that got the scores; only who is excused in it is hashed
+/// roster.csv  3f...              no column: a whole file; the path is relative to the results folder
+/// export.csv  9a...  Raft (7)    first: the column that got the scores; uploads change those, so only excuses are hashed
 /// export.csv  c4...  Extension   a column that the batch read, or didn't recognize
 /// export.csv         Team        no hash: a column that the batch ignored, and that may therefore change
-/// export.csv  e3...  **          always last: whatever a batch would read in all other columns, such as new ones
+/// export.csv  e3...  **          last: all relevant columns that are not named above, to notice a new one
 /// </code>
-/// <para>Stored hashes must stay valid across releases, so don't change what goes into them. Release 1.18.0 wrote '*' instead of '**', with
-/// slightly different rules. Earlier releases wrote neither row (see <see cref="FormerGradeFileCells"/>).</para>
+/// <para>Don't change what goes into a hash, or existing results will look out of date. The grade file's entries have had three formats,
+/// all of which are still checked:</para>
+/// <list type="bullet">
+/// <item>The current format ends with '**'.</item>
+/// <item>Release 1.18.0 ends with '*'. That hash covers fewer unrecognized columns, and the first entry doesn't tell N/A from EX.</item>
+/// <item>Earlier releases have neither entry, and hashed other text (<see cref="FormerGradeFileCells"/>).</item>
+/// </list>
+/// <para>Check changes with <c>ChangedGradeFileTests</c> and, for the old formats, <c>StoredColumnsTests</c> and
+/// <c>StoredWorksheetTests</c>.</para>
 /// </remarks>
 internal static class BatchInputs
 {
@@ -39,8 +46,8 @@ internal static class BatchInputs
     {
         string[] names = [Decisions.FileName, ResultsLayout.Adjustments, .. files.Select(file => file.RelativeTo(folder))];
         var columnInputs = gradeFile is null ? [] : InputsOfColumns(folder, gradeFile);
-        // The grade file may double as the roster, and so be among the files. It is then compared only by its columns. But if the roster is
-        // another sheet of the same workbook (Columns is null), the file is also compared as a whole.
+        // The grade file may double as the roster, and so be among the files. It is then compared only by its columns. The list is empty if
+        // there is no grade file, or if the roster is another sheet of the same workbook, which the columns' hashes don't cover.
         string[] comparedOnlyByColumns = gradeFile?.Columns is null ? [] : [gradeFile.Path.RelativeTo(folder)];
         var fileInputs = names.Except(comparedOnlyByColumns)
             .Select(name => new Input(name, HashOfFile(folder, name) ?? "", Column: ""));
@@ -56,6 +63,8 @@ internal static class BatchInputs
         var inputs = Read(path);
         if (inputs.Count == 0) return "its last batch has not finished";
 
+        // A file that is now missing or empty can't be compared, and counts as unchanged. A file that was empty has the stored hash "", and
+        // counts as changed once it has content.
         var changedFiles = inputs.Where(input => input.IsWholeFile)
             .Where(input => HashOfFile(folder, input.Name) is { } currentHash && currentHash != input.Hash);
         var changedColumns = inputs.Where(input => !input.IsWholeFile).GroupBy(input => input.Name)
@@ -79,15 +88,16 @@ internal static class BatchInputs
 
     private static List<Input> Read(UserPath path)
     {
-        // UnescapedCell undoes the EscapeFormula in Input.Cells.
+        // A table without a valid header is read as having no entries, so FindChange reports it as an unfinished batch.
         if (NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) is not { } columns) return [];
         return [.. columns.Rows.Select(InputIn)];
 
+        // UnescapedCell undoes the EscapeFormula in Input.Cells.
         Input InputIn(TableRow row) =>
             new(columns.UnescapedCell(row, "file"), columns.Cell(row, "hash"), columns.UnescapedCell(row, "column"), row.Line);
     }
 
-    // Makes the grade file's rows. Their order matters, because the filled column is later recognized by being first.
+    // Makes the grade file's entries. Their order matters, because the filled column is later recognized by being first.
     private static List<Input> InputsOfColumns(UserPath folder, GradeFileUse use)
     {
         var cells = new GradeFileCells(use.Sheet);
@@ -97,7 +107,8 @@ internal static class BatchInputs
         string name = use.Path.RelativeTo(folder);
         return [.. headings.Select(InputOf)];
 
-        Input InputOf(string heading, int row) => new(name, ignored.Contains(heading) ? "" : HashOfRow(cells, headings, row), heading);
+        Input InputOf(string heading, int position) =>
+            new(name, ignored.Contains(heading) ? "" : HashOfEntry(cells, headings, position), heading);
     }
 
     // A missing file can't be compared, so it counts as unchanged. If the file is no longer recognizable as a grade file, all of its
@@ -108,21 +119,20 @@ internal static class BatchInputs
         if (GradeSheet.Recognize(Table.Read(gradeFile)) is not { } sheet) return inputs;
 
         string[] headings = [.. inputs.Select(input => input.Column)];
-        // Releases before 1.18.0 wrote no row for the other columns ('**' or '*'), and hashed different text.
-        bool hasOldFormat = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
-        if (hasOldFormat)
+        bool isBeforeRelease118 = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
+        if (isBeforeRelease118)
             return inputs.Where(input => input.Hash != HashOf(FormerGradeFileCells.In(sheet, input.Column)));
 
         var cells = new GradeFileCells(sheet);
-        return inputs.Where((input, row) => !input.IsPassedOver && input.Hash != HashOfRow(cells, headings, row));
+        return inputs.Where((input, position) => !input.IsPassedOver && input.Hash != HashOfEntry(cells, headings, position));
     }
 
-    // Computes the hash for one of the grade file's rows in inputs.csv. 'headings' has the 'column' cells of all those rows. The cases are
-    // the last row ('**'), the first row (the column that got the scores), and any other column. 'Former' means release 1.18.0.
-    private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
+    // Computes the hash for one of the grade file's entries. 'headings' has the 'column' cells of all those entries, in order.
+    // FormerOtherColumns ('*') and isFormer stand for the format of release 1.18.0.
+    private static string HashOfEntry(GradeFileCells cells, string[] headings, int position) => headings[position] switch
     {
         GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.LinesOfOtherColumns(headings)),
-        var filled when row == 0 => HashOf(cells.Excuses(filled, isFormer: headings.Contains(GradeFileCells.FormerOtherColumns))),
+        var filled when position == 0 => HashOf(cells.Excuses(filled, isFormer: headings.Contains(GradeFileCells.FormerOtherColumns))),
         var read => HashOf(cells.LinesOfColumn(read)),
     };
 
@@ -150,19 +160,20 @@ internal static class BatchInputs
 
     private static string HashOf(byte[] content) => SourceHash.Of([new SourceFile("", content)]);
 
-    // Repeating a row in decisions.csv confirms a choice, so the number of rows must affect the hash.
+    // When asked again about a choice of a version, the instructor can confirm it by filling in a second, identical row. Such rows are
+    // merged into one decision, so repeat its line once for each row. Otherwise the confirmation wouldn't change the hash.
     private static IEnumerable<string> LinesToHashOf(Decision decision) =>
         Enumerable.Repeat($"{decision.Submission}|{decision.StudentCell}|{decision.At}", decision.ChoiceRows);
 
     private static IEnumerable<string> PointsAndPartsOf(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);
 
-    /// <summary>A row of <c>inputs.csv</c>. <paramref name="Line"/> is its line number, or 0 if it wasn't read from the file.</summary>
+    /// <summary>An entry of <c>inputs.csv</c>, whose <paramref name="Line"/> is 0 unless it was read from the file.</summary>
     private sealed record Input(string Name, string Hash, string Column, int Line = 0)
     {
         public bool IsWholeFile => Column.Length == 0;
 
-        // Whether the row is for a column that the batch ignored.
+        // Whether the entry is for a column that the batch ignored.
         public bool IsPassedOver => !IsWholeFile && Hash.Length == 0;
 
         // EscapeFormula keeps a spreadsheet from taking a cell for a formula.

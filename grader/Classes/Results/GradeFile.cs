@@ -12,12 +12,14 @@ namespace Labs.Grader.Classes;
 /// <para>An import overwrites real grades. So this class refuses to continue if the assignment's column is unclear, and enters a score only
 /// if the student's row is certain. Every other student keeps the exported value, and messages say why.</para>
 /// <para><see cref="Read"/> parses the export and chooses the column. After the grading, <see cref="Fill"/> builds the copy in memory;
-/// nothing here writes to the disk. The copy has all students, but only the columns that the platform needs, typically the ids and the
-/// assignment's column. <see cref="GradeSheet"/> knows each platform's format.</para>
+/// nothing here writes to the disk. The copy has every student who has an id, but only the columns that the platform needs, typically the
+/// ids and the assignment's column. <see cref="GradeSheet"/> knows each platform's format.</para>
+/// <para>For example, the lab has 30 points, and the assignment 100. Ana's 27 points are entered as 90. Ben's cell says that he is excused,
+/// so it is kept. Cy's name fits two students, so neither gets that score. Check changes with <c>GradeFileTests</c>.</para>
 /// </remarks>
 internal sealed partial class GradeFile
 {
-    // Says which columns have the students' names and ids.
+    // Says which columns have the students' names and ids. The export lists students as a roster does, so the roster's parser is reused.
     private readonly RosterColumns _studentColumns;
 
     private readonly GradeColumn _scoreColumn;
@@ -30,6 +32,7 @@ internal sealed partial class GradeFile
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
         (Sheet, _studentColumns, _scoreColumn) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
+        // A maximum that is absent or not above 0 gives null, but an unreadable maximum is an error. Heading needs _scoreColumn to be set.
         _maxPoints = column.PointsPossible.Length == 0 ? null : PointsText.TryParse(column.PointsPossible) switch
         {
             null => throw new InputException(
@@ -42,9 +45,9 @@ internal sealed partial class GradeFile
         [
             .. sheet.Columns.Rows.Where(sheet.IsStudent)
                 .Select(row => (Row: row, Person: new RosterRow(path, row, _studentColumns).Person()))
-                .Where(one => one.Person.Ids.Count > 0)
-                .GroupBy(one => one.Person.Ids[0])
-                .Select(same => new Enrolled(same.First().Person, [.. same.Select(one => one.Row)])),
+                .Where(entry => entry.Person.Ids.Count > 0)
+                .GroupBy(entry => entry.Person.Ids[0])
+                .Select(ownRows => new Enrolled(ownRows.First().Person, [.. ownRows.Select(entry => entry.Row)])),
         ];
         if (_students.Length == 0) throw new InputException($"{path} has no students; export it again with all students");
     }
@@ -52,7 +55,7 @@ internal sealed partial class GradeFile
     /// <summary>Says where the scores will go, as a sentence.</summary>
     public string Plan => $"{Name} will get the scores in its column '{Heading}'; --grade-column chooses another.";
 
-    /// <summary>The heading of the column that gets the scores.</summary>
+    /// <summary>The heading of the column that gets the scores, as a single line that is safe to print.</summary>
     public string Heading => PlainText.Line(_scoreColumn.Heading);
 
     /// <summary>The file's content.</summary>
@@ -79,15 +82,16 @@ internal sealed partial class GradeFile
         var sheet = GradeSheet.Recognize(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
-        var chosen = ChooseColumn(path, sheet, labs, column);
+        var scoreColumn = ChooseColumn(path, sheet, labs, column);
         // Throws if the column takes some other kind of grade than points.
-        sheet.Check(path.Shown, chosen);
+        sheet.Check(path.Shown, scoreColumn);
         // A course may grade the lab's parts (A, B, ...) separately, so a column that was found by the lab's name may be for other parts.
         // That can't happen with Moodle, where the instructor exports a worksheet for one particular assignment.
         bool mayBeForOtherParts = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet;
-        string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
+        string warning =
+            $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(scoreColumn.Heading)}', which may be for "
             + "other work. Confirm it or choose another with --grade-column.";
-        return new GradeFile(path.Shown, sheet, chosen) { Warnings = mayBeForOtherParts ? [warning] : [] };
+        return new GradeFile(path.Shown, sheet, scoreColumn) { Warnings = mayBeForOtherParts ? [warning] : [] };
     }
 
     /// <summary>Finds the rows that may be a student's, and says whether they certainly are.</summary>
@@ -103,30 +107,35 @@ internal sealed partial class GradeFile
     /// <param name="teams">The members of each team, for a warning about Canvas's group assignments; null for no teams.</param>
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
-        var found = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
-        var scoresByStudent = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Candidates[0], one => one.Score);
-        // The key says why a cell must not be overwritten, as in "Excused in Canvas". The key is null for cells that may be written.
+        // 1. Find the student of each score. Only a certain match goes on to the next step.
+        var lookups = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
+        var scoresByStudent = lookups.Where(lookup => lookup.Match.IsCertain)
+            .ToLookup(lookup => lookup.Match.Candidates[0], lookup => lookup.Score);
+        // 2. Group those students by why their cell must not be overwritten, as in "Excused in Canvas". The key is null if it may be. Only
+        //    a student's first row is checked: all of the student's rows are assumed to have the same grade, and all get the new score.
         var studentsByLockReason =
-            scoresByStudent.ToLookup(own => Sheet.ReasonNotToOverwrite(own.Key.Rows[0], _scoreColumn), own => own.Key);
+            scoresByStudent.ToLookup(matched => Sheet.ReasonNotToOverwrite(matched.Key.Rows[0], _scoreColumn), matched => matched.Key);
+        // 3. This is the rule that overwrites real grades: the cell is not locked, and exactly one score matches the student.
         var entered = studentsByLockReason[null].Where(student => scoresByStudent[student].Count() == 1)
             .ToDictionary(student => student, student => Scaled(scoresByStudent[student].Single()));
         var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _maxPoints).ToList();
         foreach (var student in capped) entered[student] = _maxPoints!.Value;
-        // SentenceIfAny yields the sentence "text: Ana; Ben.", or nothing if there are no names.
+
+        // 4. Report what happened; the rest changes no score. SentenceIfAny yields "text: Ana; Ben.", or nothing if there are no names.
         string[] notes =
         [
             $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{DescribeScaling(scores)}.",
             .. Sheet is CanvasSheet ? WarnAboutUnequalTeams(teams ?? [], entered) : [],
             .. NameList.SentenceIfAny(
                 $"Scores in {Sheet.Platform} that were replaced",
-                entered.Where(one => PointsText.TryParse(ExportedScore(one.Key)) is { } old && old != one.Value)
-                    .Select(one => $"{one.Key.Person.Label} {ExportedScore(one.Key)} -> {PointsText.Format(one.Value)}")),
+                entered.Where(entry => PointsText.TryParse(ExportedScore(entry.Key)) is { } old && old != entry.Value)
+                    .Select(entry => $"{entry.Key.Person.Label} {ExportedScore(entry.Key)} -> {PointsText.Format(entry.Value)}")),
             .. NameList.SentenceIfAny(
                 $"{Sheet.Platform} accepts no score above the maximum, so these students got the maximum",
                 capped.Select(student => student.Person.Label)),
-            .. studentsByLockReason.Where(same => same.Key is not null)
-                .SelectMany(same =>
-                    NameList.SentenceIfAny($"{same.Key}, so no score was entered", same.Select(student => student.Person.Label))),
+            .. studentsByLockReason.Where(locked => locked.Key is not null)
+                .SelectMany(locked =>
+                    NameList.SentenceIfAny($"{locked.Key}, so no score was entered", locked.Select(student => student.Person.Label))),
             .. NameList.SentenceIfAny(
                 "No final score, so the old entry was kept",
                 _students.Where(student =>
@@ -137,39 +146,41 @@ internal sealed partial class GradeFile
         [
             .. NameList.SentenceIfAny(
                 $"Several submissions match each of these students, so {Name} has no score for them; add a roster with their ids",
-                scoresByStudent.Where(own => own.Count() > 1).Select(own => own.Key.Person.Label)),
+                scoresByStudent.Where(matched => matched.Count() > 1).Select(matched => matched.Key.Person.Label)),
             .. NameList.SentenceIfAny(
                 $"These students can't be matched to a row of {Name} with certainty, so their scores were not entered; add a roster with their ids",
-                found.Where(one => one.Match is { IsCertain: false, Candidates.Count: > 0 }).Select(one => one.Score.Person.Label)),
+                lookups.Where(lookup => lookup.Match is { IsCertain: false, Candidates.Count: > 0 })
+                    .Select(lookup => lookup.Score.Person.Label)),
             .. NameList.SentenceIfAny(
                 $"Not found in the file from {Sheet.Platform}, so their scores were not entered",
-                found.Where(one => one.Match.Candidates.Count == 0).Select(one => one.Score.Person.Label)),
+                lookups.Where(lookup => lookup.Match.Candidates.Count == 0).Select(lookup => lookup.Score.Person.Label)),
         ];
         return new FilledGradeFile(Name, Write(entered), notes, problems);
     }
 
-    private static GradeColumn ChooseColumn(UserPath path, GradeSheet sheet, LabNames labs, string? chosen)
+    private static GradeColumn ChooseColumn(UserPath path, GradeSheet sheet, LabNames labs, string? requested)
     {
         if (sheet.Assignments.Count == 0) throw new InputException($"{path} has no column for points; create the assignment, then export the file again");
         // The candidates are the assignments that --grade-column names, or else those with exactly the lab's name.
-        var found = sheet.AssignmentsFor(labs, chosen);
+        var found = sheet.AssignmentsFor(labs, requested);
         if (found is [var only]) return only;
 
         string listed = string.Join(", ", sheet.Assignments.Select(column => $"'{PlainText.Line(column.Heading)}'"));
         string problem = $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment";
-        throw new InputException(chosen is null
+        throw new InputException(requested is null
             ? $"{problem} for {labs.Title}; choose one with --grade-column: {listed}"
-            : $"{problem} '{chosen.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
+            : $"{problem} '{requested.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
     }
 
-    // In a group assignment, Canvas gives an imported score to the whole group. So warn about each team whose cells in the copy differ. A
-    // member who gets no score from us counts with the exported cell, because a teammate's score would replace that cell, too.
+    // In a group assignment, Canvas gives an imported score to the whole group. So warn about each team whose cells in the copy differ. If
+    // a member gets no score from us, compare that member's old cell, because a teammate's score would replace that cell, too.
     private IEnumerable<string> WarnAboutUnequalTeams(IEnumerable<Person[]> teams, Dictionary<Enrolled, decimal> entered)
     {
         var unequal =
             from team in teams
             let members =
-                team.Select(person => Index.Find(person)).Where(match => match.IsCertain).Select(match => match.Candidates[0]).ToList()
+                team.Select(person => Index.Find(person)).Where(match => match.IsCertain)
+                    .Select(match => match.Candidates[0]).ToList()
             where members.Exists(entered.ContainsKey) && members.DistinctBy(CellOf).Count() > 1
             select string.Join(" and ", members.Select(member => $"{member.Person.Label} ({CellOf(member)})"));
         return NameList.SentenceIfAny($"These teammates have different scores in {Name}", unequal).Select(note =>
@@ -206,7 +217,8 @@ internal sealed partial class GradeFile
         int[] nameColumns =
             [.. _studentColumns[RosterField.Name], .. _studentColumns[RosterField.FirstName], .. _studentColumns[RosterField.LastName]];
 
-        // Platforms parse numbers in the instructor's locale, so copy the decimal mark from a number in the export.
+        // Platforms parse numbers in the instructor's locale, so copy the decimal mark from a number in the export. As a heuristic, the
+        // search skips the columns before the scores, where the names and ids are.
         var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_scoreColumn.Index)).Prepend(_scoreColumn.PointsPossible);
         char decimalMark = numbers.FirstOrDefault(cell => DecimalNumber().IsMatch(cell)) is { } sample
             ? sample.Last(letter => letter is '.' or ',')
@@ -215,7 +227,7 @@ internal sealed partial class GradeFile
         // Use LF if the export is a text file without any CRLF. Otherwise use CRLF, also for an Excel workbook, whose Source is null.
         string lineEnd = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
 
-        // A platform recognizes some headings only in the spelling of ExactNames, however the export spelled them.
+        // A platform may export a heading in one spelling, but require another on import. ExactNames has the required spellings.
         var lines = new List<string[]>();
         AddLine(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
             ?? Sheet.Columns.HeaderRow[column].Trim());
@@ -239,7 +251,8 @@ internal sealed partial class GradeFile
         void AddLine(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
     }
 
-    // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator.
+    // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator. The
+    // timeout is only a backstop.
     [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalNumber();
 

@@ -3,16 +3,24 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Extracts the cells that can affect a score from a grade file (the table of grades from the learning platform), so that a
-/// relevant change to the file can be told from a harmless one.</summary>
+/// <summary>Picks out the cells that can affect a score from a learning platform's exported table of grades, so that a relevant change to
+/// the export can be told from a harmless one.</summary>
 /// <remarks>
-/// <para>A <i>batch</i> grades one lab for the whole class, and its scores are out of date once an input changes. The grade file is an
-/// input, because it may have deadline extensions, teams and excuses. But it is exported again before each upload, with new scores and
-/// perhaps new students, so comparing the whole file would raise false alarms. Instead, <see cref="BatchInputs"/> stores a hash for each
-/// relevant column in <c>inputs.csv</c>, and one more hash to detect relevant columns that appear later.</para>
-/// <para>This class supplies the lines to hash: one for each non-empty cell, made of the student's ids and the cell's text, as in
-/// "ana|1234|2 days". The hashes are kept in results folders, so any change to these lines would make existing results look out of
-/// date.</para>
+/// <para>A <i>batch</i> grades one lab for the whole class, and reads extensions, teams and excuses from the export. Its scores are out of
+/// date if those change, but not if a later export merely has new scores. So this class turns each relevant, non-empty cell into a line of
+/// the student's ids and the cell's text, as in "1234|ana|2 days". A new student thus changes nothing, unless the student has such a cell,
+/// for example a team. <see cref="BatchInputs"/> hashes the lines, and stores these entries in <c>inputs.csv</c>:</para>
+/// <code>
+/// heading     where the heading comes from    lines that are hashed
+/// Raft (7)    the column for the scores       Excuses
+/// Extension   HeadingsReadBy                  LinesOfColumn
+/// Team        HeadingsIgnoredBy               none
+/// **          OtherColumns                    LinesOfOtherColumns, given all four headings
+/// </code>
+/// <para>The later check has only those headings and the new export, and not the batch's options. So the options may decide which headings
+/// are stored, but the lines must never depend on them.</para>
+/// <para>Any change to the lines makes existing results look out of date. That is also why the rules of release 1.18.0 remain. Check
+/// changes with <c>ChangedGradeFileTests</c> and <c>StoredColumnsTests</c>, which has that release's results.</para>
 /// </remarks>
 internal sealed class GradeFileCells(GradeSheet sheet)
 {
@@ -36,7 +44,8 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     /// <summary>Lists the headings of the columns that would be relevant by default, but weren't for this batch, for example because the
     /// instructor chose to ignore them. The column that gets the scores is not listed.</summary>
     public IEnumerable<string> HeadingsIgnoredBy(RosterColumns batch) =>
-        HeadingsOf(RelevantColumnsOf(_defaultColumns).Where(column => column != batch.Assignment)).Except(HeadingsReadBy(batch));
+        HeadingsOf(RelevantColumnsOf(_defaultColumns).Where(column => column != batch.Assignment))
+            .Except(HeadingsReadBy(batch));
 
     /// <summary>Returns the lines to hash for the column that gets the scores.</summary>
     /// <remarks>Each upload changes the scores, so only excuses count: marks such as 'EX', which say that a student needn't do the
@@ -44,7 +53,10 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     /// <param name="isFormer">Whether to reproduce the lines of release 1.18.0, which treated N/A ("not assigned") like any other
     /// excuse.</param>
     public IEnumerable<string> Excuses(string heading, bool isFormer) => LinesToHash(ColumnsNamed(heading), (row, column) =>
-        !isFormer && GradeSheet.IsUnassigned(row[column]) ? "unassigned" : GradeSheet.IsExcused(row[column]) ? "excused" : "");
+        // IsExcused is true for N/A, too, so N/A must be tested first.
+        !isFormer && GradeSheet.IsUnassigned(row[column]) ? "unassigned"
+        : GradeSheet.IsExcused(row[column]) ? "excused"
+        : "");
 
     /// <summary>Returns the lines to hash for the columns with a given heading.</summary>
     public IEnumerable<string> LinesOfColumn(string heading) => LinesToHash(ColumnsNamed(heading), TextOf);
@@ -55,12 +67,13 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     public IEnumerable<string> LinesOfOtherColumns(IReadOnlyList<string> headings)
     {
         bool isFormer = headings.Contains(FormerOtherColumns);
-        // Release 1.18.0 skipped an unknown column if it took scores, or if its heading didn't suggest extensions.
-        var formerlySkipped = _defaultColumns.Unknown
+        // Release 1.18.0 skipped an unknown column if it held an assignment's scores, or if its heading didn't suggest extensions. Under
+        // the current rules, this list is empty.
+        var skippedByOldRules = _defaultColumns.Unknown
             .Where(column => isFormer && (column.IsAssignment || !RosterWords.SuggestsExtension(column.Heading)));
         return LinesToHash(
             RelevantColumnsOf(_defaultColumns).Except(headings.SelectMany(ColumnsNamed))
-                .Except(formerlySkipped.Select(column => column.Index)),
+                .Except(skippedByOldRules.Select(column => column.Index)),
             TextOf);
     }
 
@@ -82,7 +95,7 @@ internal sealed class GradeFileCells(GradeSheet sheet)
             .Union(columns.Unknown.Select(column => column.Index));
     }
 
-    // The lines are sorted, so that reordering the rows of the file is not a change.
+    // The lines are sorted, so that reordering the rows of the file is not a change. Moodle writes "-" for a cell without a value.
     private IEnumerable<string> LinesToHash(IEnumerable<int> columns, Func<TableRow, int, string> textOf) =>
         columns.SelectMany(column => _studentRows.Select(row => (Row: row, Text: textOf(row, column))))
             .Where(cell => cell.Text is not ("" or "-"))
@@ -96,6 +109,7 @@ internal sealed class GradeFileCells(GradeSheet sheet)
         bool isStatus = sheet.StatusColumns.Contains(column) && !_defaultColumns.Used.Contains(column);
         if (!isStatus) return row[column].Trim();
 
+        // The path is only for error messages.
         var student = new RosterRow(path: "", row, _defaultColumns);
         return string.Join('|', student.Status.LastingRemarksIn(column, hasSubmissionTime: student[RosterField.Submitted].Length > 0));
     }

@@ -1,18 +1,24 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Builds the list of a submission's versions that may count, taking the instructor's choices into account.</summary>
+/// <summary>Lists the uploads, folders and Git commits from which one student's graded version will be picked, leaving out those that the
+/// instructor has ruled out.</summary>
 /// <remarks>
-/// <para>The <i>download</i> has the whole class's submissions, usually from a learning platform. Its import has found each submission's
-/// attempts and folders. If the instructor has chosen among those (<see cref="ClassSubmission.Choice"/>), the import has put the chosen
-/// versions into <c>Candidates</c>, and the rest into <c>SetAside</c>. This class adds the commits of Git clones, and the <i>replaced
-/// uploads</i> that only earlier downloads had. The instructor can choose those, too (<see cref="InstructorChoices"/>).</para>
-/// <para>A choice, or <see cref="InstructorAnswer"/>, keeps the versions that it excludes, so that better work that arrives later can raise
-/// the question again. Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round
-/// (<see cref="VersionRounds"/>). For example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A
-/// third upload gets round 2, so it is newer than the answer.</para>
+/// <para>Suppose that Ana has uploaded A, B and then C. The current download of the class has only B and C, but an earlier run saved A,
+/// which is now a <i>replaced upload</i>. <see cref="Find"/> normally lists C, B and A. The instructor's choices in <c>decisions.csv</c>
+/// narrow that list in three steps:</para>
+/// <list type="number">
+/// <item>If B was chosen, the import has already set C aside. That leaves B and A.</item>
+/// <item>If that choice also rejects the replaced uploads, as the word 'counts' does, only B is left.</item>
+/// <item>If a choice of A, or of a commit, is in force, it overrides both steps: the list has only that version.</item>
+/// </list>
+/// <para>The excluded versions must not be dropped. They are returned in an <see cref="InstructorAnswer"/>, so that the instructor is asked
+/// again if a better version arrives after the choice.</para>
+/// <para>Nothing is graded here. Each <see cref="SubmittedVersion"/> (the files and their metadata) is only wrapped in a
+/// <see cref="WorkVersion"/>, which adds the late penalty and can grade on demand. Check changes with <c>AnswerTests</c>,
+/// <c>KeptAttemptTests</c> and <c>EarlierCommitTests</c>.</para>
 /// </remarks>
 /// <param name="teamCopies">The submission itself, and the identical copies that teammates have handed in.</param>
-/// <param name="seen">The round in which each version was first seen.</param>
+/// <param name="seen">The round in which each version was first seen. Each run that finds new versions begins a round.</param>
 internal sealed class VersionFinder(
     ClassSubmission submission,
     ClassSubmission[] teamCopies,
@@ -24,22 +30,24 @@ internal sealed class VersionFinder(
     /// <param name="replaced">The uploads that the download no longer has.</param>
     public VersionList Find(IReadOnlyList<WorkVersion> replaced, AttemptPolicy policy)
     {
+        // Step 1.
         var eligible = submission.Candidates.Select(WithClones).ToList();
         var setAside = submission.SetAside.Select(WithClones).ToList();
         var choices = new InstructorChoices(submission, seen);
-        // If the instructor has chosen the downloaded version over the uploads that it replaced, those uploads are excluded, too.
+        // Step 2.
         if (choices.PreferDownloadToReplaced)
             setAside.AddRange(replaced.Select(WithoutClones));
         else
             eligible.AddRange(replaced.Where(upload => Competes(upload, policy)).Select(WithoutClones));
 
-        // A chosen commit or replaced upload is the only version that may count, even if it doesn't compile.
+        // Step 3. The chosen version counts even if it doesn't compile, so there is no falling back on a commit's parents.
         if (choices.FindCommitOrReplacedUpload(eligible, setAside, replaced) is { } chosen)
         {
             return new VersionList([chosen.Version], CompetingCommits: [])
             {
                 IsChosenByInstructor = true,
                 TriesParents = false,
+                // This may include the chosen version itself, which the search for better work skips.
                 Answers = [AnswerOf(chosen.Decision, leftOut: [.. eligible, .. setAside])],
             };
         }
@@ -59,12 +67,18 @@ internal sealed class VersionFinder(
     // - an upload that needs the instructor's approval, for example because its time is unknown;
     // - an upload whose sources are lost, so that only its old result (StandInResult) is left.
     // Under the other policies, the instructor can still choose such an upload.
-    private static bool Competes(WorkVersion replaced, AttemptPolicy policy)
+    private static bool Competes(WorkVersion upload, AttemptPolicy policy)
     {
-        bool hasLostSources = replaced.LoadSources().StandInResult is not null;
-        return policy == AttemptPolicy.Best || (!replaced.CountsOnlyIfChosen && !hasLostSources);
+        // LoadSources returns the wrapped SubmittedVersion. It is expensive only for a commit.
+        bool hasLostSources = upload.LoadSources().StandInResult is not null;
+        return policy == AttemptPolicy.Best || (!upload.CountsOnlyIfChosen && !hasLostSources);
     }
 
+    // Builds the lists that VersionSearch works through. It depends on their order:
+    // - The uploads and folders have the latest first, because the first entry counts by default.
+    // - The competing commits (chiefly the last commit before each rise in the penalty) have the earliest first.
+    // - AllCommits has the latest first, because only its first few entries are graded.
+    // AllCommits and LaterOnBranches (newer work on unmerged branches) serve to find work that the instructor should be asked about.
     private static VersionList ListOf(List<HandedInVersion> handedIn)
     {
         var clones = handedIn.SelectMany(item => item.Clones).ToList();
@@ -83,15 +97,16 @@ internal sealed class VersionFinder(
     private InstructorAnswer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
         new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));
 
-    // Whether a version was first seen in a later round than the answer. If it is in several teammates' copies, the earliest round counts.
-    private bool IsNewer(WorkVersion version, Decision answer)
+    // Whether a version arrived after the instructor's decision. For example, a decision about the uploads of round 1 has round 1, so an
+    // upload of round 2 is newer. If several teammates have handed in the version, the earliest round counts.
+    private bool IsNewer(WorkVersion version, Decision decision)
     {
-        // RoundOf treats a version that has no round as new. That would be wrong for a replaced upload (one with a PastRecord), which an
-        // earlier run has recorded. If such an upload has no round, it dates from before the results folder began to count rounds.
+        // An upload that an earlier run recorded without a round dates from before rounds were kept, so it is old. RoundOf would take it
+        // for new.
         if (version.PastRecord is not null && !teamCopies.Any(copy => seen.WasSeen(copy.Name, version.LoadSources())))
             return false;
 
-        return teamCopies.Min(copy => seen.RoundOf(copy.Name, version.Fingerprint())) > answer.Round;
+        return teamCopies.Min(copy => seen.RoundOf(copy.Name, version.Fingerprint())) > decision.Round;
     }
 
     // Wraps a downloaded version, and attaches the commits of each teammate's clone, because each clone may have its own history.
@@ -104,10 +119,10 @@ internal sealed class VersionFinder(
             Git = submitted.Git?.Value,
             Parents = () => clones.SelectMany(clone => clone.ParentsOfHead()),
         };
-        foreach (var copy in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.DefaultVersion))
+        foreach (var teamVersion in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.DefaultVersion))
         {
-            // Git is null unless the copy is a clone. The first use of its Value runs Git.
-            if (copy.Git?.Value is { Commits: { } commits } head)
+            // Git is null unless the version is in a clone. The first use of its Value runs Git.
+            if (teamVersion.Git?.Value is { Commits: { } commits } head)
                 clones.Add(new CommitVersions(head, commits, version, latenessOf, results));
         }
 

@@ -3,27 +3,38 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes what the instructor reads about the choice among a student's versions: the open questions, and the notes that explain a
-/// score.</summary>
+/// <summary>Words the questions and notes that an instructor reads when a student has several uploads or commits, of which only one can
+/// count.</summary>
 /// <remarks>
-/// <para>A <i>version</i> is an upload, a folder in an upload, or a commit. It comes from the current <i>download</i> of the class's
-/// submissions, or from the record of an earlier run (<c>PastRecord</c>). One version is selected to count, and its <i>rivals</i> are the
-/// versions that should perhaps count instead. Other classes decide what to ask. A parameter <c>name</c> is the submission's name.</para>
-/// <para>An <see cref="OpenQuestion"/> has a problem, advice on how to fix it, and the names of the rows that are added to
-/// <c>decisions.csv</c>. For example, the rows <c>ana~3f2a91c</c> and <c>ana~77b01de</c> offer two commits, and the instructor writes
-/// 'counts' beside one of them. These names are read back, so they must stay exact. A <see cref="ScoreFact"/> is a note in the explanation
-/// of a score. All texts are clauses without a full stop.</para>
+/// <para>For example, Ana's latest upload doesn't compile. <see cref="WhichCounts"/> then returns an <see cref="OpenQuestion"/>:</para>
+/// <code>
+/// problem   it is not clear which version of ana counts: v2.zip gets 0 points; v1.zip gets 28 points
+/// fix       in decisions.csv, write 'counts' beside one of them
+/// rows      v2.zip, v1.zip      (added to decisions.csv, for the instructor to fill in)
+/// </code>
+/// <para><see cref="VersionQuestions"/> decides whether to ask. This class decides which versions are offered, and what advice is given.
+/// The wording is free to change, as long as each text stays a clause without a full stop. But the next run reads the rows back, so each
+/// row needs the right kind of name:</para>
+/// <code>
+///                 upload            commit            use
+/// Name            lab.zip           ana~3f2a91c       the usual name of a row
+/// Label           lab.zip           commit 3f2a91c    prose, and the rows of a question that offers no commits
+/// LabelWithHash   lab.zip~3f2a91c                     a row that must outlast a new upload with the same file name
+/// </code>
+/// <para>A parameter <c>name</c> is the submission's name. <c>lateDays</c> are penalty-free days that the student spends on this lab; the
+/// notes that explain a score leave them out, and so pass 0.</para>
 /// <para>Nothing here may start grading, so call a version's <c>Recall</c> methods, which read known results, and never its <c>Grade</c>
-/// methods.</para>
+/// methods. <c>AnswerTests</c>, <c>KeptAttemptTests</c> and <c>MissingWorkTests</c> check that the questions can be answered.</para>
 /// </remarks>
 internal static class VersionText
 {
     // The note about earlier work names at most this many commits.
     private const int NamedCommitsMax = 4;
 
-    private const string Choose = $"in {Decisions.FileName}, write 'counts' beside one of them";
+    private const string ChooseAdvice = $"in {Decisions.FileName}, write 'counts' beside one of them";
 
-    private const string ChooseAgain = $"in {Decisions.FileName}, keep your old row, and write 'counts' in the new row of one of them";
+    private const string ChooseAgainAdvice =
+        $"in {Decisions.FileName}, keep your old row, and write 'counts' in the new row of one of them";
 
     private const string RestoreAdvice =
         "; or resume once with the download and the roster that had the missing sources, and then with the latest ones";
@@ -44,8 +55,8 @@ internal static class VersionText
     {
         List<WorkVersion> all = [.. unpulled.Prepend(selection.Counted).Union(selection.Rivals)];
         string problem = $"the clone of {name} is out of date, and its upstream branch {PlainText.Line($"{head.Unpulled?.Name}")} could "
-            + $"change the score: {Outcomes(all, NameOf, lateDays)}";
-        string fix = $"run 'git pull --ff-only' in the clone; or, {Choose}";
+            + $"change the score: {ListOutcomes(all, NameOf, lateDays)}";
+        string fix = $"run 'git pull --ff-only' in the clone; or, {ChooseAdvice}";
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Where(version => !CannotBeChosen(version)).Select(NameOf)]);
     }
 
@@ -69,7 +80,8 @@ internal static class VersionText
         if (gone[0].Lateness.At is not null || gone[0].LoadSources().IsLate == true)
             fix += $", and write its time beside {member.Login} in {Decisions.FileName}";
         fix += $"; or write 'ignore' beside each such attempt in {Decisions.FileName}; or set the score in {ResultsLayout.Adjustments}";
-        string problem = $"{member.Label} has no submission, but an earlier download had {NameList.JoinShortened(gone.Select(Describe))}";
+        string problem =
+            $"{member.Label} has no submission, but an earlier download had {NameList.JoinShortened(gone.Select(LabelAndTime))}";
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. gone.Select(NameOf)]);
     }
 
@@ -83,7 +95,7 @@ internal static class VersionText
         bool mayBelongTogether = policy != AttemptPolicy.Best
             && selection.Rivals.Any(other => UploadDoubts.MayBePartialUpload(other, selection.Counted));
 
-        string fix = Choose;
+        string fix = ChooseAdvice;
         // Add advice for each special case: a commit that can't be read, earlier work whose saved sources can't be read, earlier work
         // without a time, and a partial upload.
         if (unchoosable.Exists(version => version.PastRecord is null))
@@ -92,33 +104,36 @@ internal static class VersionText
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayBelongTogether) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
-        string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
+        string problem = $"it is not clear which version of {name} counts: {ListOutcomes(all, RowOf, lateDays)}";
         // --attempts best never picks an unmerged branch or an unreadable version by itself, so it can't settle a question about them.
         bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.LoadSources().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(unchoosable).Select(RowOf)])
         {
-            // IsRepeated adds a new row even for a name whose old row is filled in.
-            // IsSettledByBest makes the grader suggest --attempts best.
+            // Work that an earlier run saw may already have a filled-in row, so ask for a new row.
             IsRepeated = all.Exists(version => version.PastRecord is not null),
+            // Suggest --attempts best to an instructor who uses the default policy, if that option would end the question.
             IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayBelongTogether,
         };
 
-        // A commit's label, such as "commit 3f2a91c", is not a row name in decisions.csv. Its name, such as ana~3f2a91c, is.
+        // If other commits are on offer, the checked-out sources are named by their commit, too. Otherwise the labels are valid row names.
         string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.LoadSources().Label;
     }
 
     /// <summary>Asks whether the instructor's earlier choice of a version still holds, now that newer work may get more points.</summary>
+    /// <remarks>For example: "ana has newer work than your answer: you chose v1.zip, which gets 20 points, but v3.zip (1 day late) gets 27
+    /// points".</remarks>
     public static OpenQuestion WhichCountsNow(string name, VersionSelection selection, InstructorAnswer answer, int lateDays)
     {
         var newer = selection.Rivals.DistinctBy(NameOf).ToList();
-        string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(selection.Counted, lateDays)}";
-        string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
-        // If the instructor chose between two submissions, answer.Submission names the rejected one, and its row stands for its versions.
+        string old = $"you chose {PlainText.Line(answer.RowName)}, which {DescribeOutcome(selection.Counted, lateDays)}";
+        string problem = $"{name} has newer work than your answer: {old}, but {ListOutcomes(newer, NameOf, lateDays)}";
+        // Usually each newer version gets a row. But suppose that the instructor chose Ana's submission over her teammate Ben's, and the
+        // newer work is Ben's. Then answer.Submission is "ben", and that one row stands for all of his versions.
         var rows = newer.Where(version => !CannotBeChosen(version)).Select(version => answer.Submission ?? NameOf(version));
         // The old choice gets a new row, too. Filling it in tells Labs that the instructor has seen the newer work and stands by the
         // choice.
         string[] rowNames = [.. rows.Prepend(answer.RowName).Distinct()];
-        return new OpenQuestion(QuestionKind.Score, problem, ChooseAgain, rowNames) { IsRepeated = true };
+        return new OpenQuestion(QuestionKind.Score, problem, ChooseAgainAdvice, rowNames) { IsRepeated = true };
     }
 
     /// <summary>Explains a choice that may be surprising; null if there is nothing to explain.</summary>
@@ -158,19 +173,21 @@ internal static class VersionText
 
         if (policy == AttemptPolicy.Best)
         {
-            var outcomes = earlier.Select(commit => $"{Describe(commit)}, which {WhyNotCounted(commit, counted)}");
+            var outcomes = earlier.Select(commit => $"{LabelAndTime(commit)}, which {WhyNotCounted(commit, counted)}");
             return new ScoreFact($"there is earlier work in {string.Join(", and in ", outcomes)}", ReviewReasons.Version);
         }
 
         string advice = $"which the instructor can choose with 'counts' beside {string.Join(" or ", earlier.Select(NameOf))} in "
             + $"{Decisions.FileName}, or with --attempts best";
-        return new ScoreFact($"there is earlier work in {string.Join(" and ", earlier.Select(Describe))}, {advice}", ReviewReasons.Version);
+        return new ScoreFact(
+            $"there is earlier work in {string.Join(" and ", earlier.Select(LabelAndTime))}, {advice}", ReviewReasons.Version);
     }
 
     /// <summary>Points out that the instructor's choice excludes the submission's latest work; null if it doesn't.</summary>
     public static ScoreFact? AboutLaterWork(VersionList versions, WorkVersion counted)
     {
-        // An answer is the instructor's choice of a version. Its Submission is null if it chose among this submission's own versions.
+        // Take the latest version that the choice excludes. Skip a choice between two submissions, which excludes another submission's
+        // work.
         var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.ExcludedVersions.Latest;
         if (latest is null) return null;
         bool isLater = latest.LoadSources().AttemptsAgo < counted.LoadSources().AttemptsAgo || latest.Lateness.At > counted.Lateness.At;
@@ -185,16 +202,17 @@ internal static class VersionText
     /// <param name="points">The most that it would keep after the penalty.</param>
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
-        // The time is uncertain in three cases:
+        // The time is uncertain in three cases, in the order of the code:
         // - An earlier run recorded the work without a time.
-        // - The evidence about the time or an extension would raise a question.
-        // - The instructor entered the time for the whole clone, so it may be meant for another commit.
+        // - The evidence about the time or an extension would raise a question. With othersHaveTimes: false, a missing time alone doesn't.
+        // - This commit has its time from a row for the whole clone, and the instructor may have meant another commit.
         bool isUnclear = HasLostItsTime(version) || version.Lateness.FindQuestion(score, othersHaveTimes: false) is not null
             || (version.Git is { } head && version.Lateness.Times.Override.CommitWithCloneOverride == head);
         return $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 
-    // "kind" is the word "commit" or "attempt". Each candidate comes with the time that it has without the override, if that is known.
+    // Asks, for example, "it is not clear which commit the time beside ana is for: ana~3f2a91c (24 Oct 20:00, on time) has 28 points before
+    // any penalty; ...". Each candidate's At is the time that it would have without the instructor's entry, if that is known.
     private static OpenQuestion WhichHasTime(
         string name, string kind, List<(WorkVersion Version, string Row, DateTimeOffset? At)> candidates, AttemptPolicy policy)
     {
@@ -215,9 +233,11 @@ internal static class VersionText
 
     private static string NameOf(WorkVersion version) => version.Name;
 
-    private static string Describe(WorkVersion commit) => commit.LoadSources().Label + TimeSuffix(commit);
+    private static string LabelAndTime(WorkVersion commit) => commit.LoadSources().Label + TimeSuffix(commit);
 
-    // An unreadable commit, or unreadable earlier work without a stored result, could never be scored, so it is not offered as a choice.
+    // Whether a version could never be scored, and so gets no row. Its sources can't be opened (Refusal), and one of these holds:
+    // - It is a commit other than the checked-out one.
+    // - An earlier run recorded it, but stored no result. The pattern doesn't match if PastRecord itself is null.
     private static bool CannotBeChosen(WorkVersion version) =>
         version.LoadSources() is { Refusal: not null } and ({ IsCommitNotCheckedOut: true } or { PastRecord.LatestResult: null });
 
@@ -235,7 +255,7 @@ internal static class VersionText
         List<string> places = [];
         var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.LoadSources().ResultKey).ToList();
         if (earlier.MinBy(commit => commit.Lateness.At) is { } oldest)
-            places.Add($"{Count(earlier.Count, "earlier commit")}, back to {Describe(oldest)}");
+            places.Add($"{Count(earlier.Count, "earlier commit")}, back to {LabelAndTime(oldest)}");
 
         places.AddRange(tried.Select(commit => commit.Branch).OfType<string>().Distinct().Select(branch => $"the branch {branch}"));
         return $"the grader also tried {string.Join(", and ", places)}, but found no points";
@@ -245,7 +265,7 @@ internal static class VersionText
     private static string WhyNotCounted(WorkVersion commit, WorkVersion counted)
     {
         if (commit.RecallPoints(lateDays: 0) is not null)
-            return Outcome(commit, lateDays: 0);
+            return DescribeOutcome(commit, lateDays: 0);
 
         if (counted.RecallPoints(lateDays: 0) is { } points && commit.PointsUpperBound(lateDays: 0) <= points)
             return "can't get more points";
@@ -270,17 +290,18 @@ internal static class VersionText
         return $" ({lateness.DescribeTime(at)}{branch})";
     }
 
-    // Joins each version's name, time and points. Only a limited number of commits are graded, and those beyond the limit come last,
+    // Joins each version's name, time and points. Commits that were left ungraded because there were too many (BeyondLimit) come last,
     // because JoinShortened cuts off the end of a long list.
-    private static string Outcomes(List<WorkVersion> versions, Func<WorkVersion, string> nameOf, int lateDays)
+    private static string ListOutcomes(List<WorkVersion> versions, Func<WorkVersion, string> nameOf, int lateDays)
     {
         var byLimit = versions.ToLookup(version => version.Recall().Stage == VersionStage.BeyondLimit);
-        var outcomes = byLimit[false].Concat(byLimit[true]).Select(one => $"{nameOf(one)}{TimeSuffix(one)} {Outcome(one, lateDays)}");
+        var outcomes = byLimit[false].Concat(byLimit[true])
+            .Select(one => $"{nameOf(one)}{TimeSuffix(one)} {DescribeOutcome(one, lateDays)}");
         return NameList.JoinShortened(outcomes)
             + (byLimit.Contains(true) ? $"; only {VersionResults.CommitsMax} earlier commits are graded" : "");
     }
 
-    private static string Outcome(WorkVersion version, int lateDays)
+    private static string DescribeOutcome(WorkVersion version, int lateDays)
     {
         if (version.LoadSources().Refusal is { } refusal)
             return $"can't be opened ({refusal})";
