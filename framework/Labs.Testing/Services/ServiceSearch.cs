@@ -2,89 +2,95 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs one trial of a generated scenario for a service: random calls and faults, and then a check that it still works.</summary>
+/// <summary>Tests a replicated service by running random client calls and faults, and then checking that it still answers.</summary>
 /// <remarks>
-/// <para>A lab's author only <i>declares</i> a service: its nodes, its operations, and the faults that it must survive. Labs generates
-/// scenarios from that declaration, from no faults to all, and each of them uses this class. The base class runs these phases:</para>
+/// <para>A lab's author only declares the service's nodes, operations and tolerated faults. This class connects that declaration to the
+/// engine for random tests, <see cref="PlanSearch"/>. A trial of a key-value store might go like this:</para>
 /// <list type="number">
-/// <item><see cref="Draw"/> chooses random <i>steps</i>, such as a client's call or a crash, and runs them. The steps are recorded as the
-/// trial's <i>plan</i>. If a plan is replayed or shrunk, its steps run without any drawing.</item>
-/// <item>Some trials run an <i>ending</i>, an extra check for progress, such as "the service answers while a minority is down".</item>
-/// <item><see cref="FinishAsync"/> ends all faults, and checks that the service answers.</item>
+/// <item><see cref="Draw"/> runs random <i>steps</i>: a client puts a key, server 1 crashes, another client gets the key. The recorded
+/// steps are the trial's <i>plan</i>. A replay runs them without calling <see cref="Draw"/>.</item>
+/// <item>The faults end. Some trials now run an extra check, such as "the service answers while a minority stays down". Such an optional
+/// check after the plan is called an <i>ending</i>, although the trial goes on.</item>
+/// <item>In every trial, <see cref="FinishAsync"/> checks that the fully repaired service answers.</item>
 /// <item>Some trials run one more ending, <see cref="HealthyAgainAsync"/>.</item>
 /// </list>
-/// <para>This class checks that calls return in time, but not their results. <see cref="ServiceHistory"/> checks that those are
-/// linearizable.</para>
+/// <para>This class checks only that calls return in time. <see cref="ServiceHistory"/> checks that their results are linearizable.</para>
 /// <para>A seed must keep its plan from one release to the next. If you add, remove or reorder a random choice or an ending, raise
-/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c> to check that known bugs are still found. For
+/// other changes, run <c>ServiceTests</c> and <c>FaultLimitTests</c>.</para>
 /// </remarks>
 internal sealed class ServiceSearch : PlanSearch
 {
-    // RecoveryTime grows by a large trial's extra time, divided by this number. LAB-AUTHORS.md tells authors to use the same divisor.
+    // A heuristic: the servers get an eighth of a stress test's extra waiting time to catch up. LAB-AUTHORS.md tells authors to write
+    // "Grace / 8" in their own limits on crashes, so the two must match.
     private const int GraceDivisor = 8;
 
     private readonly ServiceDeclaration _service;
 
-    // What distinguishes this scenario from the service's others: its kinds of fault (Harm), its number of clients, and so on.
-    private readonly ScenarioProfile _scenario;
+    // This scenario's settings, such as its kinds of fault and its number of clients.
+    private readonly ScenarioProfile _profile;
 
     // Chooses which client calls which operation, and with which arguments.
     private readonly ServiceCallGenerator _workload;
 
-    // Draws the plan, by mixing the workload with faults and with the author's steps.
+    // Draws the plan, by mixing the workload with faults and custom steps.
     private readonly PlanGenerator _planGenerator;
 
     // Waits for calls to return, and fails the trial if a call exceeds the time limit of the given rule.
-    private readonly ServiceFinalChecks _liveness;
+    private readonly ServiceFinalChecks _finalChecks;
 
-    // The kinds of step that the lab's author has added to this scenario.
-    private readonly List<StepDefinition> _authorSteps;
+    // The kinds of step that the lab's author has added in the DefineSteps hook.
+    private readonly List<StepDefinition> _customSteps;
 
-    /// <summary>Defines the steps, faults and endings that a trial can have.</summary>
-    /// <remarks>Keep the order of the statements from the creation of <see cref="_workload"/> on, because most of them define kinds of
-    /// step. If a line of a saved plan matches several kinds, the kind that was defined first wins.</remarks>
+    /// <summary>Defines the faults, steps and endings that a trial can have.</summary>
+    /// <remarks>The four numbered stages must stay in order. Also keep the order within stages 2 to 4, and define new steps after the
+    /// existing ones where possible: if a line of a saved plan matches several kinds of step, the kind that was defined first
+    /// wins.</remarks>
     /// <param name="facts">What the service's sequential model has shown about the operations, such as which of them can block.</param>
     public ServiceSearch(ServiceDeclaration service, ScenarioProfile scenario, ModelFacts facts)
         : base(service.Cluster)
     {
         _service = service;
-        _scenario = scenario;
+        _profile = scenario;
 
-        // Allow the faults that both the declaration and the scenario have. Parts bundles the base class's helpers: Faults (which faults
-        // are allowed, and the steps that inject them), Time (the steps that wait), Run (which runs and records steps), and others.
+        // Stage 1: set the defaults, on which the author's hook builds in stage 3. Allow the faults that both the declaration and the
+        // scenario have.
         service.ConfigureSearch(Parts, scenario);
-        // Let the author's steps use the base class's Operate, which begins a client's operation in the background.
+        // Let custom steps begin a client's operation in the background.
         service.Operate = Operate;
         // Turn off the time limit for each operation, because an operation need not return while faults are in force.
         service.Cluster.Patience = null;
-        // This sets Faults.Permits and Faults.Changed. The author may wrap or replace them, so it must run before DefineAuthorSteps.
         LimitCrashes();
 
+        // Stage 2: set up the clients' calls. Parts gives a helper access to the base class's steps, faults and time.
         NodeHandle[] clients = [.. service.ClientHandles.Take(scenario.Clients)];
         bool hasBlockingOperations = facts.Blocking.Count > 0;
-        // IsReady says whether a client is up, not paused, and without an operation under way.
-        _liveness = new ServiceFinalChecks(service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
+        _finalChecks = new ServiceFinalChecks(
+            service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
         _workload = new ServiceCallGenerator(Parts, Dice, service, facts, clients, IsReady, Operate)
         {
             // If set, the workload avoids blocking its last free client, as with take() on an empty queue, because no call could follow.
             KeepsClientFree = hasBlockingOperations && !HasFaults,
         };
-        _authorSteps = DefineAuthorSteps();
+
+        // Stage 3: run the author's hook, which may add steps and change which faults are allowed.
+        _customSteps = DefineCustomSteps();
+
+        // Stage 4: set up the drawing and the checks. DefineLargeTrials reads the final set of allowed faults, and must come last.
         _planGenerator = new PlanGenerator(new MoveContext(Parts, Dice, service, scenario, _workload, Scale)
         {
-            CustomMoves = _authorSteps.ConvertAll<Action>(step => () => DrawAuthorStep(step)),
+            CustomMoves = _customSteps.ConvertAll<Action>(step => () => DrawCustomStep(step)),
             RecoveryTime = RecoveryTime,
         });
 
-        // An exhaustive search uses this class too, but draws nothing. It replays this fixed situation again and again, with other faults
-        // each time.
+        // Instead of drawing steps, an exhaustive search replays this small fixed workload many times, with other faults each time.
         DefineStart("a change, and then each read", _workload.RunExample);
         DefineCoverageGoals();
         DefineEndings();
         DefineLargeTrials();
     }
 
-    private bool HasFaults => _scenario.Faults != Harm.None;
+    private bool HasFaults => _profile.Faults != Harm.None;
 
     protected override void Draw()
     {
@@ -103,16 +109,15 @@ internal sealed class ServiceSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
-        // Record which combinations of faults and loads the plan has covered, for "labs soak", which runs many trials and prints
-        // statistics.
+        // For statistics only: record which kinds of fault and of load have occurred together in this plan.
         _planGenerator.RecordPairCoverage();
         Repair();
-        // Repair ends only the faults that the base class knows about, and the author's steps may have caused others.
-        if (_authorSteps.Count > 0)
+        // Repair ends only the faults that the base class knows about, and custom steps may have caused others.
+        if (_customSteps.Count > 0)
             _service.Cluster.EndFaults();
 
         // The pending calls must return, the stored data must be readable, and a new change must work.
-        await _liveness.CheckServiceWorksAsync(HasFaults ? _service.Rules.AfterFaults : _service.Rules.AnswerWithoutFaults);
+        await _finalChecks.CheckServiceWorksAsync(HasFaults ? _service.Rules.AfterFaults : _service.Rules.AnswerWithoutFaults);
         if (!HasFaults)
             await RunHealthChecksAsync();
     }
@@ -126,32 +131,33 @@ internal sealed class ServiceSearch : PlanSearch
         var limit = new CrashLimit(Faults, _service.Servers.Nodes, RecoveryTime);
         Faults.CrashLimit = limit;
 
-        // Setting CrashLimit is enough to enforce the limit. The two delegates are set only because the author's DefineSteps hook may call
-        // their previous values, which therefore must not be null. Permits can forbid a fault, and Changed is called when a fault begins or
-        // ends.
+        // CrashLimit alone enforces the limit, and the author's hook can't lift it. The hook can forbid further faults by replacing
+        // Permits, and observe faults by replacing Changed. With Recovery, a hook may call the delegates that it replaces, so they must not
+        // be null. Without Recovery, it can't rely on that.
         Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
         Faults.Changed = (_, _, _) => { };
     }
 
-    // The time without faults that the servers get to catch up, before a server crashes or stays away.
+    // Returns the fault-free time that the servers get to copy data to each other. The author declares at most one of two settings:
+    // - CatchUp: they get this time only before the ending in which some servers stay unavailable.
+    // - Recovery: they get it before that ending, and also before each crash.
     private TimeSpan RecoveryTime()
     {
-        // Recovery is the time before a server crashes or stays away. CatchUp is only the time before it stays away. At most one is set.
         if ((_service.Recovery ?? _service.CatchUp) is not { } declaredTime)
             return TimeSpan.Zero;
-        // A trial with much data gives each wait extra time, called Grace. The servers need longer to copy that data, too.
+        // Grace is the extra time that each wait gets in a stress test, and is otherwise zero. More data also takes longer to copy.
         return declaredTime + (_service.Cluster.Grace / GraceDivisor);
     }
 
-    // Runs the author's DefineSteps hook, and returns the kinds of step that it has added. The hook can do two things:
-    // - Limit the faults. The limits hold in every scenario with faults.
-    // - Add steps and allow further faults. These belong only to the scenarios with all faults, which have HasCustomSteps.
-    private List<StepDefinition> DefineAuthorSteps()
+    // Runs the author's DefineSteps hook, and returns the kinds of step that it has added. The one hook does two things:
+    // - It limits the faults by setting Faults.Permits, as in "at most one server is down". This holds in every scenario with faults.
+    // - It adds steps and allows further faults. This holds only in the scenarios with all faults, which have HasCustomSteps.
+    private List<StepDefinition> DefineCustomSteps()
     {
         // The hook appends its kinds of step to this list.
         var allSteps = Parts.Run.Forms;
         int countBefore = allSteps.Count;
-        if (_scenario.HasCustomSteps)
+        if (_profile.HasCustomSteps)
         {
             _service.DefineSteps(Steps, Faults, Time);
             return allSteps[countBefore..];
@@ -159,8 +165,8 @@ internal sealed class ServiceSearch : PlanSearch
 
         if (HasFaults)
         {
-            // Keep only the limits. IsModelFrozen makes Faults ignore any further faults that the hook allows, and its steps are removed
-            // again.
+            // Run the hook only for its limits. Freezing makes Faults ignore the further faults that it allows, and its steps are removed
+            // again. They are then never drawn, and a saved plan can't name them, so the hook's delegates must not call them.
             Faults.IsModelFrozen = true;
             _service.DefineSteps(Steps, Faults, Time);
             allSteps.RemoveRange(countBefore, allSteps.Count - countBefore);
@@ -169,8 +175,8 @@ internal sealed class ServiceSearch : PlanSearch
         return [];
     }
 
-    // Runs one of the author's steps with random arguments.
-    private void DrawAuthorStep(StepDefinition step)
+    // Runs a custom step with random arguments.
+    private void DrawCustomStep(StepDefinition step)
     {
         // The step may begin operations. Skip it if the history of calls would then be too long to check for linearizability.
         if (!_service.History.Budget.HasRoomForOperation())
@@ -179,8 +185,7 @@ internal sealed class ServiceSearch : PlanSearch
             Parts.Run.RunStep(new StepCall(step, arguments));
     }
 
-    // Each call of Sometimes names a situation that some trials should reach. "labs soak" reports how often they do; no verdict depends on
-    // it.
+    // Names the situations that some trials should reach. "labs soak" reports how often they do; no verdict depends on it.
     private void DefineCoverageGoals()
     {
         foreach (var operation in _service.Operations)
@@ -190,8 +195,7 @@ internal sealed class ServiceSearch : PlanSearch
             _service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null);
     }
 
-    // A few trials are "large" stress tests, which repeat steps many times, for example. Scale runs the repetitions, and asks MayRepeat
-    // before each, so they stop before the history of calls is too long to check.
+    // A few trials are stress tests, which repeat steps many times. Stop the repetitions before the history is too long to check.
     private void DefineLargeTrials()
     {
         Scale.MayRepeat = _service.History.Budget.HasRoomForRepetition;
@@ -206,8 +210,8 @@ internal sealed class ServiceSearch : PlanSearch
         Endings.PermitsBadLinks = PermitsBadLinks;
         DefineEndingWithoutMinority();
 
-        // The other endings belong only to the "final search", the service's last and hardest scenario.
-        if (!_scenario.IsFinalSearch || !HasFaults)
+        // The other endings belong only to the service's last and hardest scenario.
+        if (!_profile.IsFinalSearch || !HasFaults)
             return;
         Endings.Quiet(GeneratorTuning.QuietEndingPercent, StayIdleAsync);
         if (_service.Rules.HasBadLinks)
@@ -220,7 +224,7 @@ internal sealed class ServiceSearch : PlanSearch
     private void DefineEndingWithoutMinority()
     {
         int toleratedAway = _service.MayBeAway(_service.Size);
-        var serverFaultsInScenario = _service.Servers.Faults & _scenario.Faults;
+        var serverFaultsInScenario = _service.Servers.Faults & _profile.Faults;
         bool canTakeServersAway = (serverFaultsInScenario & DeclaredSystem.OutageFaults) != Harm.None;
         if (toleratedAway <= 0 || !canTakeServersAway)
             return;
@@ -228,7 +232,7 @@ internal sealed class ServiceSearch : PlanSearch
             GeneratorTuning.ServersAwayPercent,
             _service.Servers.Nodes,
             canSpare: away => away.Count <= toleratedAway,
-            check: _ => _liveness.CheckServiceWorksAsync(_service.Rules.ServersAway));
+            check: _ => _finalChecks.CheckServiceWorksAsync(_service.Rules.ServersAway));
     }
 
     // In this ending, the links of one server stay slow or lossy. The pending calls and one new change must still return.
@@ -236,7 +240,7 @@ internal sealed class ServiceSearch : PlanSearch
         GeneratorTuning.BadLinksPercent,
         _service.Servers.Nodes,
         delayMax: _service.Rules.SlowMessageDelay,
-        check: _ => _liveness.CheckNewWriteAsync(_service.Rules.BadLinks));
+        check: _ => _finalChecks.CheckNewWriteAsync(_service.Rules.BadLinks));
 
     // Whether the author's limits on faults let a server's links lose or delay messages. For a message, Faults.Permits is asked about the
     // node that made the call. Any node may call over those links, so the fault must be permitted for every node.
@@ -247,7 +251,7 @@ internal sealed class ServiceSearch : PlanSearch
     // shows whether it still works. ProgressLimit is the time within which a call must return; here it just serves as a long time.
     private async Task StayIdleAsync()
     {
-        await _liveness.AwaitPendingCallsAsync(_service.Rules.AfterFaults);
+        await _finalChecks.AwaitPendingCallsAsync(_service.Rules.AfterFaults);
         await _service.Cluster.PassAsync(_service.ProgressLimit);
     }
 
@@ -256,7 +260,7 @@ internal sealed class ServiceSearch : PlanSearch
     private async Task HealthyAgainAsync()
     {
         await _service.Cluster.PassAsync(_service.ProgressLimit);
-        await _liveness.CheckNewWriteAsync(_service.Rules.AnswerWithoutFaults);
+        await _finalChecks.CheckNewWriteAsync(_service.Rules.AnswerWithoutFaults);
         await RunHealthChecksAsync();
     }
 
@@ -266,6 +270,6 @@ internal sealed class ServiceSearch : PlanSearch
         // The checks begin operations of their own, so turn the time limit for each operation on again.
         _service.Cluster.PatienceRule = _service.Rules.AnswerWithoutFaults;
         foreach (var check in _service.HealthChecks)
-            await (_liveness.FreeClient is { } freeClient ? check(freeClient) : Task.CompletedTask);
+            await (_finalChecks.FreeClient is { } freeClient ? check(freeClient) : Task.CompletedTask);
     }
 }

@@ -7,26 +7,32 @@ namespace Labs.Testing;
 /// <summary>Shortens the text of a student's message or command to fit into a row of a failure report, by dropping the least informative
 /// parts first.</summary>
 /// <remarks>
-/// <para>The input is the trace's text of a record, such as <c>Vote { Term = 3, Log = [1, 2] }</c>, and the result looks like
-/// <c>Vote(Term=3, Log=[1, 2])</c>. The trace may already have <i>cut</i> (truncated) the text, as in
-/// <c>Add { Log = [1, 2, ...], ... }</c>. A text that is too long loses, in this order:</para>
+/// <para>Only the text of the message is left after a run, so this class works on strings. Take a message whose log has 30 entries: <c>Add
+/// { Last = Entry { Op = {"k":1} }, Log = [Entry { Term = 1 }, etc.] }</c>. It goes through these stages, of which the last three run only
+/// while the text is too long:</para>
 /// <list type="number">
-/// <item>the type names of its nested records;</item>
-/// <item>parts of its longest values;</item>
-/// <item>as a last resort, its middle.</item>
+/// <item>The notation becomes compact: <c>Add(Last=Entry(Op={k=1}), Log=[(Term=1), etc.])</c>.</item>
+/// <item>Values that the trace has already <i>cut</i> (truncated) are tidied: bytes lose most of their digits, and a list becomes a count.
+/// The example has none.</item>
+/// <item>Nested records lose their type names: <c>Last=(Op={k=1})</c>.</item>
+/// <item>The longest values shrink: <c>Log=[(Term=1), ... 29 more]</c>. <see cref="Shorten"/> has an example of each form of value.</item>
+/// <item>As a last resort, the whole text loses its middle.</item>
 /// </list>
-/// <para>A student's string can contain any punctuation, so the code must never take the inside of a quoted string for structure.</para>
+/// <para>A student's string can contain any punctuation. So find commas and matching brackets only with <see cref="RecordText"/>, or with
+/// <see cref="ValueParts"/>, which builds on it and also splits off field names. Both skip quoted strings. Check a change with
+/// <c>ReportTextTests</c> and <c>KindTextTests</c>.</para>
 /// </remarks>
 internal static partial class ShortText
 {
-    // The length to aim for. A record may stay twice as long, so that it keeps the names of all its fields.
+    // All lengths in this file, including the fractions of "room" in Shorten, are heuristics that trade detail for shorter rows.
+    // A record should fit into GoalLength. It may stay twice as long, so that it keeps the names of all its fields.
     private const int GoalLength = 160;
     private const int LengthMax = 2 * GoalLength;
 
     // If a text exceeds even LengthMax, its middle is replaced by dots, and this many characters of its end remain.
     private const int TailLength = 35;
 
-    // The least room for a field's value, and for the only item of a list.
+    // The fewest characters that a field's value, and the only item of a list, are asked to fit into.
     private const int ValueRoomMin = 20;
     private const int ItemRoomMin = 28;
 
@@ -36,11 +42,13 @@ internal static partial class ShortText
     /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>
     public static string Of(string record)
     {
-        string full = WithCutListAsCount(SurplusHexDigits().Replace(InReportNotation(record), ""));
-        if (full.Length <= GoalLength + Tolerance)
-            return full;
-        string shorter = WithShorterValues(MemberType().Replace(full, DeleteUnlessQuoted));
-        // InMiddle keeps at most the given lengths of the head and the tail, and leaves quotes and brackets balanced.
+        // Stages 1 and 2, from the innermost call outward.
+        string tidied = WithCutListAsCount(SurplusHexDigits().Replace(InReportNotation(record), ""));
+        if (tidied.Length <= GoalLength + Tolerance)
+            return tidied;
+        // Stages 3 and 4.
+        string shorter = WithShorterValues(MemberType().Replace(tidied, DeleteUnlessQuoted));
+        // Stage 5. InMiddle keeps at most the given lengths of the head and the tail, and leaves quotes and brackets balanced.
         return shorter.Length <= LengthMax ? shorter : Shortening.InMiddle(shorter, LengthMax - TailLength, TailLength);
     }
 
@@ -57,8 +65,9 @@ internal static partial class ShortText
     // shortened first.
     private static string WithShorterValues(string record)
     {
+        // A record's name comes before any quoted string, so its parenthesis is the first one.
         string name = record.Split('(')[0];
-        // Split returns the top-level fields, each as a label such as "Term=" and a value.
+        // Each field is a label, such as "Term=", and a value. A text that is not of the form Name(...) has none, and stays as it is.
         var fields = record[name.Length..] is ['(', .. var inner, ')'] ? ValueParts.Split(inner) : [];
         string text = record;
         for (int room = GoalLength; text.Length > GoalLength && fields.Count > 0 && room >= ValueRoomMin; room--)
@@ -70,16 +79,17 @@ internal static partial class ShortText
     // becomes "[at least 61 items]". The + 1 counts the unfinished item in which the cut lies.
     private static string WithCutListAsCount(string text)
     {
-        // BeforeCut returns the text up to the trace's cut. OpenListIn finds the outermost list that is still open there.
-        if (RecordText.BeforeCut(text) is not { } kept || RecordText.OpenListIn(kept) is not { } start)
+        // For Add(Log=[1, 2, "ab..."], ...), keptPrefix is Add(Log=[1, 2, "ab and listStart is the position of its unclosed bracket.
+        // keptPrefix is a prefix of the text, so that position is valid in both. Items finds the two finished items.
+        if (RecordText.BeforeCut(text) is not { } keptPrefix || RecordText.OpenListIn(keptPrefix) is not { } listStart)
             return text;
-        var items = RecordText.Items(kept[start..]);
+        var items = RecordText.Items(keptPrefix[listStart..]);
         string list = items.Count == 0 ? "[...]" : $"[at least {items.Sum(CountOf) + 1} items]";
-        return text[..start] + list + text[RecordText.EndOfList(text, start)..];
+        return text[..listStart] + list + text[RecordText.EndOfList(text, listStart)..];
     }
 
-    // Deletes a matched type name. MemberType and ItemType also match a whole quoted string, so that nothing inside it is taken for a type.
-    // Such a match is put back unchanged.
+    // Returns the replacement for a match of MemberType or ItemType. Each matches either a type name or, to skip it, a whole quoted string.
+    // A string is put back unchanged. For a type name, the group "quoted" is empty, so the name is deleted.
     private static string DeleteUnlessQuoted(Match match) => match.Groups["quoted"].Value;
 
     // Rewrites a match of JsonName: {"Key": becomes {Key=, and ,"Key": likewise, with a space after the comma.
@@ -93,9 +103,12 @@ internal static partial class ShortText
     private static string ShortenAll(List<(string Label, string Value)> parts, int room, bool isInJson) =>
         string.Join(", ", parts.Select(part => part.Label + Shorten(part.Value, room, isInJson)));
 
-    // Shortens one value according to what it looks like, so the order of the cases matters. isInJson says that the value is nested in
-    // JSON. The trace ends long strings, bytes and JSON with their full size, and three cases must match those suffixes as
-    // Labs.Wire.Notation.Abbreviate writes them.
+    // Shortens one value to about "room" characters. The first case that matches wins, which matters twice:
+    // - A tuple also looks like a list, so it is tested first.
+    // - JSON with its size also ends in " bytes" or " characters", so it is tested before those suffixes.
+    // The suffixes must match what Labs.Wire.Notation.Abbreviate writes.
+    // isInJson only keeps this one value from being taken for a tuple. It is true for the direct members of a JSON object or a tuple, and
+    // is not inherited by what they contain.
     private static string Shorten(string value, int room, bool isInJson = false)
     {
         if (value.Length <= room + Tolerance)
@@ -108,7 +121,7 @@ internal static partial class ShortText
         if (value.StartsWith('[') && value.EndsWith(']'))
             return ShortenList(RecordText.Items(value), room);
 
-        // JSON with its size, such as {Key=1, ...} of 300 bytes, loses the size.
+        // JSON with its size, such as {Key=1, ...} of 300 bytes, loses the size. The last brace closes the JSON, so it is not in a string.
         if (value.StartsWith('{') && !value.EndsWith('}') && value.Contains('}'))
             return Shorten(value[..(value.LastIndexOf('}') + 1)], room);
 
@@ -149,7 +162,8 @@ internal static partial class ShortText
         return omitted.Success ? int.Parse(omitted.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
     }
 
-    // Matches the hexadecimal digits after the first six bytes of a binary value that the trace has already cut.
+    // Matches the hexadecimal digits after the first six bytes of a binary value that the trace has already cut. This pattern doesn't skip
+    // quoted strings, so a string that imitates such a value loses digits too.
     [GeneratedRegex(@"(?<=\b0x[0-9A-F]{12})[0-9A-F]+(?=\.\.\. )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SurplusHexDigits();
 
@@ -162,7 +176,8 @@ internal static partial class ShortText
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<==)[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex MemberType();
 
-    // Matches the type of a record in a list, where all records usually have the same one.
+    // Matches the type of a record in a list, such as each Entry in [Entry(Term=1), Entry(Term=2)]. The lookbehind accepts the list's
+    // opening bracket or the end of the previous record. These names say little, because the items usually share one type.
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<=\[|\), )[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ItemType();
 

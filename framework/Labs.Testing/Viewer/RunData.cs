@@ -5,33 +5,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Turns a traced run and its <see cref="Diagnosis"/> into the JSON from which an HTML page draws the run and explains its
-/// failure.</summary>
+/// <summary>Writes the JSON from which an HTML page draws a simulated run and explains why it failed.</summary>
 /// <remarks>
-/// <para>The diagnosis has two halves. Its <c>Scene</c> says what the failure is about: which events, operations and nodes. Its
-/// <see cref="Evidence"/> is a list of facts that may explain the failure. The page shows a selection of them as rows.</para>
-/// <para><see cref="PageData"/> defines the format and explains each member. The JSON is one flat object, merged from several
-/// parts.</para>
-/// <para>To keep the page small, the parts of that format refer to strings and source lines by number. Building a part adds entries to
-/// those two tables, <c>_texts</c> and <c>_excerpts</c>, so the tables must be built last. The page refers to an event by its index in the
-/// trace, and not by its <c>Id</c>, so convert each event with <see cref="EventIndex"/>.</para>
+/// <para>The run's <see cref="Diagnosis"/> has already analyzed the failure, and this class only encodes it. The output is one flat object,
+/// whose members <see cref="PageData"/> explains. If a client has read a stale value, for example, <see cref="Write"/> produces:</para>
+/// <list type="number">
+/// <item>the head: the verdict "safety", the broken rule, and the commands that replay the trial;</item>
+/// <item>the diagram: a lane (timeline) for each node, with its states, and the clients' operations;</item>
+/// <item>the panels: the wrong read, and the rows of evidence that may explain it;</item>
+/// <item>the tables of strings and source lines, to which the other parts refer by number to keep the page small;</item>
+/// <item>the events themselves, as one array of numbers per property, which is smaller than an object per event.</item>
+/// </list>
+/// <para>Encoding anything may add entries to the tables, so build them last. The page refers to an event by its position in the trace, and
+/// not by its <c>Id</c>, so convert each event with <see cref="PositionOf"/>.</para>
+/// <para><c>Scripts/run.js</c> reads the object, and <c>Scripts/elements.js</c> declares its types. A page can open an older page for
+/// comparison, so keep each member's name and the order within each array. Check a change with the tests in
+/// <c>grader/tests/Labs.Pages.Tests/Viewer</c>.</para>
 /// </remarks>
 internal sealed class RunData
 {
-    // The most sentences that a story may have, and the most with which it still includes noise. See StoryOf.
+    // Heuristic limits on the number of sentences that StoryOf returns: in any case, and if routine sentences are to be included.
     private const int StoryMax = 200;
     private const int StoryWithNoiseMax = StoryMax / 4;
 
     // How many suspect operations the page lists, and how many silent links (pairs of nodes between which requests have stopped).
-    private const int AccusedMax = 3;
-    private const int SilentMax = 6;
+    private const int SuspectsMax = 3;
+    private const int SilentLinksMax = 6;
 
     private readonly RunPage _page;
 
     // Rewrites texts in the notation of reports, for example "raft/0" as "server 0".
     private readonly PhraseFormatter _wording;
 
-    // The table of source lines. Its WithPaths adds nothing to the table, but rewrites the file paths in a text so that they can be opened.
+    // The two tables: source lines and strings.
     private readonly SourceExcerpts _excerpts;
     private readonly PageTexts _texts;
 
@@ -48,12 +54,13 @@ internal sealed class RunData
     // Ids are consecutive and count from 1, but a long trace has dropped its beginning.
     private int FirstEventId => Run.Trace is [var first, ..] ? first.Id : 1;
 
-    /// <summary>Returns the run's <i>story</i>, its account in plain sentences, or only the end of a very long story.</summary>
-    /// <remarks>Sentences about single messages and operations are <i>noise</i>, of which an ordinary run has thousands. They are included
+    /// <summary>Tells the run in plain sentences, or only its end if it is very long.</summary>
+    /// <remarks>An ordinary run has thousands of routine sentences (<c>IsNoise</c>) about single messages and operations. They are included
     /// only if the story stays short with them, as it usually does after shrinking.</remarks>
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
     {
-        // Deviations are the run's faults, delays and random steps. If there are many, drop the noise at once, before it is formatted.
+        // The number of deviations (faults, delays and random steps) is a cheap estimate of the story's length. If it is large, drop the
+        // routine sentences before they are formatted.
         var sentences = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
         if (sentences.Count > StoryWithNoiseMax)
             sentences = [.. sentences.Where(sentence => !sentence.IsNoise)];
@@ -66,16 +73,17 @@ internal sealed class RunData
         var diagnosis = _page.Diagnosis ?? Diagnosis.Of(Run);
         List<(string Name, long[] Values)> columns = [];
         json.WriteStartObject();
-        WriteMembers(json, Head(diagnosis?.Scene.AnnouncedPhase), PageData.PartsJson.Default.Head);
+        WriteMembers(json, BuildHead(diagnosis?.Scene.AnnouncedPhase), PageData.PartsJson.Default.Head);
         if (diagnosis is not null)
         {
+            // Picks out the events around the failure, such as those that belong to a suspect operation.
             var focus = new RunFocus(diagnosis.Scene);
             columns = new EventColumns(Run, _wording, _texts, _excerpts).Create(diagnosis.Scene.Index, focus);
-            WriteMembers(json, Diagram(diagnosis.Scene.Index), PageData.PartsJson.Default.Diagram);
-            WriteMembers(json, Panels(diagnosis, focus), PageData.PartsJson.Default.Panels);
+            WriteMembers(json, BuildDiagram(diagnosis.Scene.Index), PageData.PartsJson.Default.Diagram);
+            WriteMembers(json, BuildPanels(diagnosis, focus), PageData.PartsJson.Default.Panels);
         }
 
-        // Only now are the tables complete.
+        // Only now are the tables complete. WithPaths rewrites the file paths in a text so that they can be opened, and adds no entry.
         var tables = new PageData.Tables(_excerpts.All(), [.. _texts.All.Select(_excerpts.WithPaths)]);
         WriteMembers(json, tables, PageData.PartsJson.Default.Tables);
         foreach (var (name, values) in columns)
@@ -96,71 +104,79 @@ internal sealed class RunData
             member.WriteTo(json);
     }
 
-    // "during" is the scenario's own description of the phase in which the run went wrong, such as "the leader is cut off".
-    private PageData.Head Head(Announcement? during)
+    // "phase" is the scenario's own description of what it was doing when the run went wrong, such as "the leader is cut off".
+    private PageData.Head BuildHead(Announcement? phase)
     {
         var result = _page.Result;
         // A run that passed may still have broken an advisory rule. The page then shows that warning in place of a failure.
         var advice = Run is { Failure: null, Inconclusive: null } ? Advice.FindBrokenRule(result) : null;
-        // A violation is what a check has found: its text, the broken rule, and the section of the lab's README about it (FirstSection).
-        // Its Cause, if any, is an earlier wrong state inside a server. The page then leads with that cause, and puts the failure in After.
-        var violation = (advice ?? ReasonPhrasing.Reword(result)).WithTexts(_excerpts.WithPaths);
+        // The problem to report, such as a stale read. Its Cause, if known, is an earlier wrong state inside a server. The page then shows
+        // that cause as the Reason, and the stale read as what traced After.
+        var problem = (advice ?? ReasonPhrasing.Reword(result)).WithTexts(_excerpts.WithPaths);
         string verdict = Run.Failure is { } failure ? FailureReport.KindName(failure.Kind) : $"{result.Verdict}".ToLowerInvariant();
         return new PageData.Head(
             _page.Title,
-            During: during?.Text ?? "",
-            Test: _page.Source?.LineOf(during) is { } test ? _excerpts.LinkTo(test) : new JsonObject { ["file"] = "" },
+            During: phase?.Text ?? "",
+            // The script reads test.file without a check for null, so a missing line is an object with an empty file.
+            Test: _page.Source?.LineOf(phase) is { } test ? _excerpts.LinkTo(test) : new JsonObject { ["file"] = "" },
             verdict,
-            Reason: (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
-            Rule: violation.RuleText(),
-            After: violation.Cause is null ? "" : ReasonPhrasing.AfterThatSentence(verdict, violation),
-            See: violation.FirstSection() ?? "",
+            Reason: (advice is null ? "" : AdviceLayout.Title) + (problem.Cause ?? problem).Text,
+            Rule: problem.RuleText(),
+            After: problem.Cause is null ? "" : ReasonPhrasing.AfterThatSentence(verdict, problem),
+            // A link to the section of the lab's README about the problem. Hint has that section's text.
+            See: problem.FirstSection() ?? "",
             Details: _excerpts.WithPaths(Run.Failure?.Details ?? ""),
-            Hint: _page.SourceFolder is { } folder ? [.. HandoutSection.ReadParagraphs(violation.FirstSection(), folder)] : [],
+            Hint: _page.SourceFolder is { } folder ? [.. HandoutSection.ReadParagraphs(problem.FirstSection(), folder)] : [],
             result.Console,
             Hash: Run.TraceHash.ToString("x16"),
+            // The page may include a second run, which passes because one fault or step was left out. This says which one.
             Without: _page.Passing?.MissingDeviation ?? "",
             Replays: [.. _page.Replays],
             // The last sentence gives the run's outcome, which the head already has.
-            Story: [.. StoryOf(Run).SkipLast(1).Select(Sentence)],
+            Story: [.. StoryOf(Run).SkipLast(1).Select(EncodeSentence)],
             First: FirstEventId);
 
-        // A sentence whose event is not in the trace has the Event 0, and is attached to the first event.
-        object[] Sentence(StorySentence sentence) =>
+        // Scripts/head.js reads [position, seconds, text]. sentence.Event is an event's Id, or 0 if the trace lacks that event. The
+        // sentence is then attached to the first event.
+        object[] EncodeSentence(StorySentence sentence) =>
             [Math.Max(0, sentence.Event - FirstEventId), sentence.At.TotalSeconds, _excerpts.WithPaths(sentence.Text)];
     }
 
-    private PageData.Diagram Diagram(RunIndex index)
+    private PageData.Diagram BuildDiagram(RunIndex index)
     {
-        var firstOfEachKind = index.Events.DistinctBy(happened => happened.Kind);
+        // The page needs one drawing style per kind of event. In a TraceEvent, Event is the kind as an enum, and Kind is its name.
+        var firstOfEachKind = index.Events.DistinctBy(traced => traced.Kind);
         return new PageData.Diagram(
-            State: [.. index.Events.Where(happened => happened.State is not null).SelectMany(EncodeStateChange)],
-            Looks: [.. firstOfEachKind.Select(happened => EventLook.Of(happened.Event) with { Kind = happened.Kind })],
+            State: [.. index.Events.Where(traced => traced.State is not null).SelectMany(EncodeStateChange)],
+            Looks: [.. firstOfEachKind.Select(traced => EventLook.Of(traced.Event) with { Kind = traced.Kind })],
             Nodes: [.. DiagramLanes.AllNodes(index).Select(_texts.IndexOfNode)],
             Conditions: [.. index.Nodes.Select(ConditionsOf)],
-            Operations: [.. index.Operations.Select(Operation)]);
+            Operations: [.. index.Operations.Select(EncodeOperation)]);
 
-        object[] ConditionsOf(string node) => [_texts.IndexOfNode(node), index.ConditionsOf(node).Select(Condition).ToArray()];
+        // A condition is a node's status during a stretch of the run. Scripts/run.js makes a map of these [node, conditions] pairs.
+        object[] ConditionsOf(string node) => [_texts.IndexOfNode(node), index.ConditionsOf(node).Select(EncodeCondition).ToArray()];
 
-        PageData.Condition Condition(NodeCondition condition) => new(
-            EventIndex(condition.Since),
+        PageData.Condition EncodeCondition(NodeCondition condition) => new(
+            PositionOf(condition.Since),
             Up: !condition.IsDown,
             condition.IsPaused,
             Cut: DiagramLanes.IsCutOff(index, condition),
+            // The node's term, view or ballot.
             Epoch: condition.Epoch?.Text ?? "",
             (int)condition.Role);
 
-        PageData.Operation Operation(TracedOperation operation) => new(
-            From: EventIndex(operation.Begin),
-            To: operation.End is { } end ? EventIndex(end) : PageData.NoEvent,
+        PageData.Operation EncodeOperation(TracedOperation operation) => new(
+            From: PositionOf(operation.Begin),
+            To: operation.End is { } end ? PositionOf(end) : PageData.NoEvent,
+            // The operation's position in the longest legal order that the consistency check found.
             Place: operation.LegalOrderPosition,
             operation.IsWrong);
     }
 
-    // Yields one entry of the flat list PageData.Diagram.State.
+    // Yields the event's position, the number of changed values, and then name, text and role for each. Scripts/run.js decodes this.
     private IEnumerable<int> EncodeStateChange(TraceEvent change)
     {
-        yield return EventIndex(change);
+        yield return PositionOf(change);
         yield return change.State!.Count;
         foreach (var value in change.State)
         {
@@ -174,36 +190,39 @@ internal sealed class RunData
         }
     }
 
-    private PageData.Panels Panels(Diagnosis diagnosis, RunFocus focus)
+    private PageData.Panels BuildPanels(Diagnosis diagnosis, RunFocus focus)
     {
         var scene = diagnosis.Scene;
         var stepEvents = new StepEvents(scene.Index);
-        // FirstSymptom is the first sign of trouble, such as a wrong result, and OffendingEvent is the event on a node that led to it.
-        // A timeout has no such event, but a Chain: what the late work waited for, what that waited for, and so on, one clue per link.
         return new PageData.Panels(
-            Violation: EventIndex(scene.FirstSymptom),
-            Breaking: EventIndex(scene.OffendingEvent ?? scene.FirstSymptom),
+            // Where the trouble first shows, such as a client's wrong result.
+            Violation: PositionOf(scene.FirstSymptom),
+            // The event on a node that led to it. A timeout has none.
+            Breaking: PositionOf(scene.OffendingEvent ?? scene.FirstSymptom),
             IsBrokenByEvent: scene.OffendingEvent is not null,
-            Thrown: ThrowIndex(scene),
-            Accused: [.. scene.SuspectOperations().Take(AccusedMax).Select(Suspect)],
-            Silent: [.. focus.SilentLinks(DiagramLanes.AllNodes(scene.Index)).Take(SilentMax).Select(EventIndex)],
-            Evidence: [.. Diagnosis.InOrderOfTime(diagnosis.ChooseRows()).Select(Row)],
+            Thrown: PositionOfThrow(scene),
+            Accused: [.. scene.SuspectOperations().Take(SuspectsMax).Select(EncodeSuspect)],
+            Silent: [.. focus.SilentLinks(DiagramLanes.AllNodes(scene.Index)).Take(SilentLinksMax).Select(PositionOf)],
+            Evidence: [.. Diagnosis.InOrderOfTime(diagnosis.ChooseRows()).Select(EncodeRow)],
+            // Whether the diagnosis has traced a lack of progress: the late work waited for A, which waited for B, and so on.
             IsStall: scene.Chain is { Clues.Count: > 0 },
-            Opening: EventIndex(OpeningEvidence(diagnosis) is { } opening ? EventOf(opening) : scene.FirstSymptom),
+            Opening: PositionOf(OpeningEvidence(diagnosis) is { } opening ? EventOf(opening) : scene.FirstSymptom),
             FirstLanes: [.. DiagramLanes.InitialNodes(diagnosis).Select(_texts.IndexOfNode)],
+            // How the fields of the student's objects changed during the run, if that was recorded.
             Fields: scene.Fields.TopLevelFields.Any() ? new FieldData(Run, _texts.IndexOf, _excerpts).ToJson(scene) : null);
 
-        PageData.Suspect Suspect(TracedOperation operation) => new(
+        PageData.Suspect EncodeSuspect(TracedOperation operation) => new(
             Title: $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, scene.Index)}",
-            Steps: [.. focus.EventsOf(operation).Select(EventIndex)]);
+            Steps: [.. focus.EventsOf(operation).Select(PositionOf)]);
 
-        PageData.EvidenceRow Row(Evidence evidence) => new(
+        PageData.EvidenceRow EncodeRow(Evidence evidence) => new(
             At: PhraseFormatter.FormatTime(evidence.At),
             Node: _texts.IndexOfNode(evidence.Node),
             Text: evidence.Text + evidence.TextSuffix,
             Details: [.. evidence.DetailLines],
-            Event: EventIndex(EventOf(evidence)),
+            Event: PositionOf(EventOf(evidence)),
             Source: _excerpts.NumberOf(evidence.Source),
+            // Shown as "called from ..." after the Source line, so it makes no sense without that line.
             Outer: _excerpts.NumberOf(evidence.Source is null ? null : evidence.OuterCaller),
             Paths: [.. evidence.FieldPaths],
             evidence.Depth,
@@ -214,8 +233,8 @@ internal sealed class RunData
         TraceEvent EventOf(Evidence evidence) => evidence.DescribesTurn ? stepEvents.ResultOf(evidence.Event) : evidence.Event;
     }
 
-    // Returns the index of the event at which the student's code threw the exception that failed the run, or NoEvent.
-    private int ThrowIndex(FailureScene scene)
+    // Returns the position of the event at which the student's code threw the exception that failed the run, or NoEvent.
+    private int PositionOfThrow(FailureScene scene)
     {
         bool hasStudentFrame = Run.Failure?.Details.Split('\n').Any(StudentFrames.IsStudentFrame) == true;
         if (!hasStudentFrame)
@@ -223,9 +242,9 @@ internal sealed class RunData
 
         // Each await rethrows the exception, so there may be a series of Throw events just before the failure. Only the first of them has
         // the line that originally threw.
-        var latestFirst = scene.Index.Events.Take(EventIndex(scene.FirstSymptom)).Reverse();
-        var firstThrow = latestFirst.TakeWhile(happened => happened.Event == EventKind.Throw).LastOrDefault();
-        return EventIndex(firstThrow ?? scene.FirstSymptom);
+        var latestFirst = scene.Index.Events.Take(PositionOf(scene.FirstSymptom)).Reverse();
+        var firstThrow = latestFirst.TakeWhile(traced => traced.Event == EventKind.Throw).LastOrDefault();
+        return PositionOf(firstThrow ?? scene.FirstSymptom);
     }
 
     // Returns the evidence to select when the page opens, or null to select the failure's first symptom. If a single event broke a rule,
@@ -255,5 +274,5 @@ internal sealed class RunData
             : $"the scenario's call of {begin.Node}");
     }
 
-    private int EventIndex(TraceEvent happened) => happened.Id - FirstEventId;
+    private int PositionOf(TraceEvent traced) => traced.Id - FirstEventId;
 }

@@ -3,20 +3,28 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes what the instructor gets from grading a class: the gradebook, the overview page, the students' reports, and the file to
-/// import into the learning platform. It also words the warnings and notes that go with them.</summary>
+/// <summary>Writes the files that an instructor gets from grading a class, and words the messages that go with them.</summary>
 /// <remarks>
-/// <para>The gradebook is Labs's own table of results, <c>gradebook.csv</c>. The <i>grade file</i> is the platform's table, which gets only
-/// the final scores. Each of the <c>rows</c> is one submission, with its result and a grade for each of its authors.</para>
-/// <para>Apart from the preview, the files are written only after all grading, so they come out the same if the batch is interrupted and
-/// resumed. The gradebook and <c>inputs.csv</c> must be written last.</para>
-/// <para>A grade is <i>incomplete</i> if it was made with a copy of the course that lacks the hidden scenarios. Such a grade must not reach
-/// the platform. <c>request.MissingPoints</c> is positive if this run uses such a copy.</para>
+/// <para>The input is a list of <c>rows</c>, one per submission, each with a result and a grade for each author. The output is a report for
+/// each student, an overview page, and two tables. The <i>gradebook</i> is Labs's own table, <c>gradebook.csv</c>. The <i>grade file</i> is
+/// the table of a learning platform such as Canvas, and gets only the final scores.</para>
+/// <para>To add a message, choose its place by where it should appear:</para>
+/// <list type="bullet">
+/// <item>At the top of the overview, and on the console even with <c>--quiet</c>: <see cref="Warnings"/>.</item>
+/// <item>Under "Check before you upload" in the overview, and on the console, also in a dry run: <see cref="ChecklistNotes"/>.</item>
+/// <item>Only on the console, after grading: <c>consoleLines</c> in the public <c>Write</c>. To show such a line at the top of the overview
+/// too, also pass it to <see cref="Overview"/>.</item>
+/// <item>In a student's report: the report's <c>PolicyNotes</c>.</item>
+/// </list>
+/// <para>A change must keep two rules. Apart from the preview, files are written only after all grading, so that they come out the same if
+/// the batch is killed and resumed. And a grade that lacks the instructor's hidden scenarios is <i>incomplete</i>, and must not reach the
+/// platform. <c>request.MissingPoints</c> is positive if this run lacks them. Run <c>BatchTests</c>, <c>GradeFileTests</c> and
+/// <c>TermTests</c>.</para>
 /// </remarks>
 internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder results)
 {
     // A warning or a note that this run grades parts of the lab that are not due; null if it doesn't.
-    private readonly UndueParts? _undueParts = UndueParts.Of(request);
+    private readonly UndueParts? _unduePartsMessage = UndueParts.Of(request);
 
     /// <summary>The table of grades that the instructor has exported from the learning platform, to be filled in; null if there is
     /// none.</summary>
@@ -30,6 +38,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     public required string Inputs { get; init; }
 
     /// <summary>The lines of a warning about the options that an earlier run had, but this run lacks.</summary>
+    /// <remarks>This property and the next are settable, because the writer is created before their values are known.</remarks>
     public IReadOnlyList<string> DroppedOptions { get; set; } = [];
 
     /// <summary>The warnings about rows of <c>decisions.csv</c> that have no effect, which go into the <see cref="Checklist"/>.</summary>
@@ -37,7 +46,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
-        DroppedOptions.Concat(_undueParts is { IsWarning: true } ? [_undueParts.Text] : []).Concat(GradeFile?.Warnings ?? []);
+        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : [])
+            .Concat(GradeFile?.Warnings ?? []);
 
     /// <summary>Refuses an input file that the batch would overwrite, such as an export saved as <c>canvas.csv</c> in the results
     /// folder.</summary>
@@ -63,7 +73,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     /// <summary>Builds the list of scores that the instructor should check, as far as it is known without running trials.</summary>
     public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) =>
-        new(rows, GradesWithoutSubmission(rows)) { Notes = ChecklistNotes(filled: null) };
+        new(rows, GradesWithoutSubmission(rows)) { Notes = ChecklistNotes(filledFile: null) };
 
     /// <summary>Returns one message about the grades that are or will be incomplete, or nothing if all are complete.</summary>
     public IEnumerable<string> IncompleteWarning(IReadOnlyList<GradedSubmission> rows)
@@ -83,10 +93,11 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         foreach (var row in rows.Where(row => row.Result is not null && !results.FolderOf(row.Submission).HasResult))
         {
             var report = request.BuildReport(row);
-            Write(row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
+            Write(
+                row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
         }
 
-        results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filled: null));
+        results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filledFile: null));
     }
 
     /// <summary>Writes the final files of a class, and returns the lines to print about them.</summary>
@@ -94,37 +105,41 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     {
         results.DeleteTemporaryFiles();
         var withoutSubmission = GradesWithoutSubmission(rows);
-        // Fill makes a copy in memory. Its Problems name the scores that could not be entered.
-        var filled = GradeFile?.Fill(ScoresForGradeFile(rows, withoutSubmission), Teams(rows));
-        var notes = new Checklist(rows, withoutSubmission) { Notes = [.. ChecklistNotes(filled), .. filled?.Problems ?? []] }
-            .Lines().ToList();
+        // 1. Fill in a copy of the grade file in memory, and build the checklist. Problems names the scores that could not be entered.
+        var filledFile = GradeFile?.Fill(ScoresForGradeFile(rows, withoutSubmission), Teams(rows));
+        var consoleLines = new Checklist(rows, withoutSubmission)
+        {
+            Notes = [.. ChecklistNotes(filledFile), .. filledFile?.Problems ?? []]
+        }.Lines().ToList();
 
-        // Tell the instructor what has changed since the last run, whose gradebook is still in the folder.
+        // 2. Tell the instructor what has changed since the last run, whose gradebook is still in the folder.
         string gradebook = Gradebook.ToCsv(rows, withoutSubmission);
         var seenInEarlierRun = rows.Where(WasSeenInEarlierRun).Select(row => row.Submission.Name).ToHashSet();
-        notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: seenInEarlierRun));
+        consoleLines.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: seenInEarlierRun));
         var rescored = ClassChanges.Rescored(results.LastGradebook(), gradebook);
         // An upgrade can change which commit of a Git clone counts by default. Say so if that is why scores have changed.
         string[] aboutClones = [.. new ReleaseNotices(request, results).AboutDefaultForClones(rows, rescored)];
-        notes.AddRange(aboutClones);
+        consoleLines.AddRange(aboutClones);
 
+        // 3. Write the reports, the grade file and the overview.
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.BuildReport(row))).ToList();
-        foreach (var (row, report) in graded) Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
-        if (filled is not null) results.Write(filled.Name, filled.Content);
+        foreach (var (row, report) in graded)
+            Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
+        if (filledFile is not null) results.Write(filledFile.Name, filledFile.Content);
         if (FeedbackPath is not null)
         {
-            notes.AddRange(new FeedbackFolder(FeedbackPath, results).Write(graded, request.Rules.Authorship.Roster));
+            consoleLines.AddRange(new FeedbackFolder(FeedbackPath, results).Write(graded, request.Rules.Authorship.Roster));
         }
-        string[] outdated = WarningsAboutOutdatedFiles([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
-        notes.AddRange(outdated);
-        results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filled));
+        string[] outdated = WarningsAboutOutdatedFiles([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filledFile);
+        consoleLines.AddRange(outdated);
+        results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filledFile));
 
-        // Replace the old gradebook only after the reports. If this run is killed earlier, the next run still has the old gradebook to
-        // compare with, and so finds all changes.
+        // 4. Replace the old gradebook only now. If this run is killed earlier, the next run still has the old gradebook to compare with,
+        //    and so finds all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);
-        // This file marks the batch as finished.
+        // 5. Last, mark the batch as finished. Parallel runs (--shard) write this file too, so WriteShared uses a unique temporary file.
         results.WriteShared(ResultsLayout.Inputs, Inputs);
-        return notes;
+        return consoleLines;
     }
 
     // Leaves out incomplete grades. If this run lacks the hidden scenarios, that includes the grades of students without a submission.
@@ -135,8 +150,9 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
     ];
 
-    // A submission may have several versions (uploads or commits), of which one counts. If an earlier run already saw that version, then a
-    // change of sources in the gradebook is not a resubmission. Both PastRecord and Rules.Seen come from the records of earlier runs.
+    // Whether an earlier run already knew the upload or commit that now counts. Suppose that a student has uploaded twice, and the
+    // instructor now picks the first upload. The gradebook then shows other sources, but the student has not resubmitted. Either of two
+    // records of earlier runs is enough to show this.
     private bool WasSeenInEarlierRun(GradedSubmission row) =>
         row.CountedVersion.PastRecord is not null || request.Rules.Seen.WasSeen(row.Submission.Name, row.CountedVersion);
 
@@ -145,8 +161,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     {
         var authorship = request.Rules.Authorship;
         var canvas = new CanvasComments(rows, authorship.Roster);
-        // Teammates may each have their own copy of a submission. Authorship finds the copies within the roster's teams, and CanvasComments
-        // finds those of a Canvas group. All copies get the same key, the first of their names.
+        // Teammates may each have a copy of one submission: within a team of the roster (authorship), or within a Canvas group (canvas).
+        // The first list includes the submission itself, so "copies" is never empty. A team's key is the first of the copies' names.
         return from row in rows
                let copies = authorship.CopiesOf(row.Submission).Concat(canvas.CopiesOf(row))
                from grade in row.Grades
@@ -156,13 +172,13 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     // Warns about the files that earlier runs made from the grades and that this run hasn't rewritten, since these may be out of date.
     // "reported" names the submissions that got a report in this run.
-    private string[] WarningsAboutOutdatedFiles(string[] reported, string gradebook, FilledGradeFile? filled)
+    private string[] WarningsAboutOutdatedFiles(string[] reported, string gradebook, FilledGradeFile? filledFile)
     {
         var oldResults = results.NamesWithResult().Except(reported);
         var oldReports = FeedbackPath is null ? [] : new FeedbackFolder(FeedbackPath, results).Reported().Except(reported);
         return
         [
-            .. results.OutdatedGradeFiles(filled),
+            .. results.OutdatedGradeFiles(filledFile),
             // OutputLog remembers what was made from these results, such as course totals and other feedback folders.
             .. new OutputLog(results).StaleWarnings(gradebook, FeedbackPath),
             .. NameList.SentenceIfAny($"These folders in {results.Folder} have old results, which no longer count", oldResults),
@@ -171,9 +187,9 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         ];
     }
 
-    // The general remarks at the end of the checklist. "filled" is null if there is no grade file, and in a dry run or a preview.
-    private string[] ChecklistNotes(FilledGradeFile? filled) =>
-        [.. IneffectiveDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filled), AboutLateness()];
+    // The general remarks at the end of the checklist. "filledFile" is null if there is no grade file, and in a dry run or a preview.
+    private string[] ChecklistNotes(FilledGradeFile? filledFile) =>
+        [.. IneffectiveDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filledFile), AboutLateness()];
 
     private IEnumerable<string> FewerTrials()
     {
@@ -181,11 +197,12 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             yield return $"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it. {ResultsLayout.CopyAdvice}.";
     }
 
-    private IEnumerable<string> WhereScoresGo(FilledGradeFile? filled)
+    private IEnumerable<string> WhereScoresGo(FilledGradeFile? filledFile)
     {
-        if (filled is not null)
-            return filled.Notes;
+        if (filledFile is not null)
+            return filledFile.Notes;
 
+        // Nothing has been filled in, so say where the scores will go.
         return [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."];
     }
 
@@ -199,7 +216,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     {
         int points = request.Scenarios.Sum(scenario => scenario.Points) + request.MissingPoints;
         if (request.Suite.CoverageOf(request.Scenarios) is { } coverage) yield return $"These grades cover {coverage.Describe(points)}.";
-        if (_undueParts is { IsWarning: false }) yield return _undueParts.Text;
+        if (_unduePartsMessage is { IsWarning: false }) yield return _unduePartsMessage.Text;
     }
 
     // Says what the students' reports reveal of secret seeds and hidden scenarios.
@@ -221,12 +238,13 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         request.Rules.GradesWithoutSubmission(maxScore: rows.Max(row => row.Result?.MaxScore));
 
     private string Overview(
-        IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> withoutSubmission, string[] notices, FilledGradeFile? filled) =>
+        IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> withoutSubmission, string[] notices,
+        FilledGradeFile? filledFile) =>
         new OverviewPage(request.Suite.Suite.Lab, rows, withoutSubmission, request.Rules)
         {
             Notices = [.. Warnings, .. notices, .. IncompleteWarning(rows), .. new ReleaseNotices(request, results).AfterGrading(rows)],
-            Checks = ChecklistNotes(filled),
-            Problems = filled?.Problems ?? [],
+            Checks = ChecklistNotes(filledFile),
+            Problems = filledFile?.Problems ?? [],
         }.Render();
 
     // Writes the student's report, and the instructor's page about the failures. "pictures" maps the name of a failed scenario to the path

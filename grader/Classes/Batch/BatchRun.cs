@@ -8,17 +8,22 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Grades the submissions of a class of students for <c>labs batch</c>, several at a time.</summary>
 /// <remarks>
-/// <para>A run grades <c>request.AssignedSubmissions</c>, which is the whole class unless <c>--shard</c> or <c>--only</c> selects a share.
-/// The submissions that <c>--only</c> names (<c>NamedSubmissions</c>) are graded afresh. Without that option, valid stored results are
-/// reused.</para>
-/// <para>One thread grades a submission from start to end (<see cref="SubmissionGrading"/>). If the grader itself fails on a submission,
-/// that submission gets no result, and the others are not affected.</para>
-/// <para>A change must preserve this: a batch keeps all its state in files, so it can be killed and resumed. A submission's
-/// <c>result.json</c> is written last, by renaming a temporary file. Until then, a journal keeps the finished trials, so a kill loses only
-/// those that were running. <c>grader/tests/kills</c> checks this.</para>
-/// <para>Each subfolder of <c>Classes</c> uses only those before it in this list: <c>Values</c> (names, times and points), <c>Rosters</c>
-/// (students), <c>Import</c> (who submitted what), <c>Policy</c> (scores), <c>Results</c> (files), and then the commands' own folders,
-/// <c>Course</c>, <c>Copies</c> and <c>Batch</c>.</para>
+/// <para>A submission has one or more <i>versions</i> (uploads or commits), of which one counts. Suppose that a student uploads
+/// twice:</para>
+/// <list type="number">
+/// <item><see cref="Run"/> gives the submission to one thread, which grades each version that may count, unless a valid result is stored.
+/// Each version's result gets a file of its own. The result that counts is also written to <c>result.json</c>.</item>
+/// <item><see cref="ReadGradedRows"/> reads those files, and turns them into the submission's <i>row</i> of the gradebook.</item>
+/// </list>
+/// <para>Every row comes from <see cref="CourseRules.ComputeGrades"/>, which runs no trials. It takes the points from <c>countedResult</c>,
+/// and applies rules such as the late penalty. It repeats the choice of a version, for which <c>storedResultOf</c> supplies the other
+/// versions' results. If <c>countedResult</c> is null, the row shows the state given as <c>absence</c>.</para>
+/// <para>A run grades the whole class, unless <c>--shard</c> or <c>--only</c> selects a share (<c>AssignedSubmissions</c>). The submissions
+/// that <c>--only</c> names (<c>NamedSubmissions</c>, otherwise null) are graded afresh.</para>
+/// <para>A change must keep two rules. If the grader itself fails on a submission, the others are not affected. And all state is in files,
+/// so that a batch can be killed and resumed: a journal keeps the finished trials, and <c>result.json</c> is written last, atomically. Run
+/// <c>BatchTests</c> and <c>grader/tests/kills</c>.</para>
+/// <para>For the order in which the subfolders of <c>Classes</c> may use each other, see <c>DependencyTests</c>.</para>
 /// </remarks>
 internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
 {
@@ -50,10 +55,8 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         // The full grading tries these submissions again.
         Failed.Clear();
 
-        // ComputeGrades runs no trials. It applies the course's rules, such as the late penalty, to the given result, and returns the
-        // submission's row for the gradebook. "absence" is the state that the row shows if the result is null.
         return [.. request.AssignedSubmissions.Select(one =>
-            request.Rules.ComputeGrades(one, previews[one.Name], absence: GradeState.Failed))];
+            request.Rules.ComputeGrades(one, countedResult: previews[one.Name], absence: GradeState.Failed))];
     }
 
     /// <summary>Grades this run's submissions, reusing the stored results that are still valid.</summary>
@@ -64,11 +67,10 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         {
             bool wasReused = false;
             var result = TryGrade(submission, () => grading.Run(submission, out wasReused, stop));
-            // A submission may have several versions (uploads or commits), of which one counts. ComputeGrades repeats that choice, for
-            // which it looks up the results of the other versions.
+            // After a failure, read no stored results, as in RowOf. The cause may be a damaged file, which would throw again here.
             finished(
                 request.Rules.ComputeGrades(
-                    submission, result, storedResultOf: result is null ? null : results.FolderOf(submission).ReadResult,
+                    submission, countedResult: result, storedResultOf: result is null ? null : results.FolderOf(submission).ReadResult,
                     absence: GradeState.Failed),
                 wasReused);
         },
@@ -86,6 +88,7 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         var changed = request.AssignedSubmissions.Where(submission =>
         {
             cancel.ThrowIfCancellationRequested();
+            // This checks only the version that counts by default, even if the course's rules have chosen another.
             return !Failed.ContainsKey(submission.Name) && submission.DefaultVersion.CheckIfChanged();
         });
         return NameList.SentenceIfAny("These submissions were changed or removed while the batch ran",
@@ -93,19 +96,20 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             .Select(note => $"{note} Their scores and times are for the sources at its start. A resume reads them again.");
     }
 
-    // Predicts whether Run will have to run trials for a submission. This serves only the estimate of the time; ResultCache makes the real
-    // decision.
+    // Predicts whether Run will have to run trials for a submission. This serves only the estimate of the time, so a wrong answer changes
+    // no grade. ResultCache makes the real decision; keep the places searched here in step with its FindReusable.
     private bool NeedsTrials(ClassSubmission submission)
     {
         var folder = results.FolderOf(submission);
         if (request.NamedSubmissions is not null || !folder.HasResult) return true;
         try
         {
-            // ReadResult() reads result.json, the result that counted in the last run. ReadResult(version) reads one version's own file.
+            // ReadResult() reads result.json. As a delegate, it is the overload that reads a given version's own file.
             var stored = folder.ReadResult();
             var row = request.Rules.ComputeGrades(submission, stored, storedResultOf: folder.ReadResult);
 
-            // PastRecord is what earlier runs have recorded about the version.
+            // The version that counts now may have a result in three places: result.json, if it also counted last time; its own file, if
+            // another version did; or the record of its students' work in earlier runs.
             LabResult?[] candidates = [stored, folder.ReadResult(row.CountedVersion), row.CountedVersion.PastRecord?.LatestResult];
             // A version whose sources are lost can't be graded, so it keeps its old result, the StandInResult.
             bool hasUsableResult = row.CountedVersion.StandInResult is not null
@@ -120,21 +124,21 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
         }
     }
 
-    // A row normally has the submission's stored result. In the two cases below it gets none, because the stored result may be for the
-    // wrong sources.
+    // A row normally has the result in result.json. In the two cases below it gets none, because that may be for the wrong sources.
     private GradedSubmission RowOf(ClassSubmission submission)
     {
         // 1. The grader has just failed on the submission.
         if (Failed.ContainsKey(submission.Name))
             return request.Rules.ComputeGrades(submission, countedResult: null, absence: GradeState.Failed);
 
-        // 2. The submission has new work, but --only has skipped it.
+        // 2. --only names other submissions, and this one has new work. Only result.json is in doubt then. The versions' own files are
+        //    still read, to choose the version that counts.
         var folder = results.FolderOf(submission);
         var row = request.Rules.ComputeGrades(
             submission, countedResult: folder.ReadResult(), storedResultOf: folder.ReadResult, absence: GradeState.NotGraded);
         bool hasNewWork = row.Result is { } old && (row.AwaitsResult || !row.CountedVersion.IsSourceOf(old));
-        bool wasSkipped = request.NamedSubmissions?.Contains(submission) == false && hasNewWork;
-        return wasSkipped
+        bool hasSkippedNewWork = request.NamedSubmissions?.Contains(submission) == false && hasNewWork;
+        return hasSkippedNewWork
             ? request.Rules.ComputeGrades(submission, countedResult: null, storedResultOf: folder.ReadResult, absence: GradeState.NotGraded)
             : row;
     }

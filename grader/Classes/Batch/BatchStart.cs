@@ -3,16 +3,22 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Starts or resumes a batch (the grading of one lab for a whole class) in a results folder, and refuses a run whose results would
-/// not be comparable with those already there.</summary>
+/// <summary>Makes sure that all students in a results folder are graded alike, by refusing a run whose settings don't fit the results that
+/// are already there.</summary>
 /// <remarks>
-/// <para>The folder records the <see cref="BatchSettings"/> of earlier runs in <see cref="ResultsFolder.SettingsHistory"/>, with one entry
-/// for each release of Labs and each version of the suite. What happens on a resume depends on what has changed:</para>
-/// <list type="bullet">
-/// <item>An option for the trials, such as the seeds: the run is refused, and needs a new folder.</item>
-/// <item>The suite's code, within one release: the run is refused unless it has <c>--regrade</c>.</item>
-/// <item>The release, or only the points: the run is accepted, and adds an entry.</item>
+/// <para>An instructor grades a class (a <i>batch</i>) in several runs on one folder, as late work arrives. The folder keeps a history of
+/// <see cref="BatchSettings"/>. Each entry has the release of Labs, hashes of the test suite with and without its points, and the options:
+/// lab, seeds, trials, scenarios, time limit, and substitutes for earlier labs. A later run goes through these checks, in order:</para>
+/// <list type="number">
+/// <item>It lacks the hidden scenarios with which the folder was graded: <see cref="ProtectCompleteResults"/> refuses it. The command calls
+/// that method before it writes anything. <see cref="Open"/> does the remaining checks.</item>
+/// <item>It has other options, such as another <c>--seed</c>: it is refused, and needs a new folder.</item>
+/// <item>It has the same settings as an entry: it is accepted.</item>
+/// <item>Only the suite's points have changed: it is accepted, and adds an entry.</item>
+/// <item>The release or the suite's code is new: it adds an entry if it passes <see cref="RequireRegradeWithinRelease"/> and
+/// <see cref="RefuseOtherParts"/>.</item>
 /// </list>
+/// <para>Check a change with <c>BatchTests</c>, <c>KeptResultsTests</c> and <c>TermTests</c>.</para>
 /// </remarks>
 internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
 {
@@ -27,14 +33,15 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     /// <exception cref="InputException">The folder has such results.</exception>
     public void ProtectCompleteResults()
     {
-        // A handout usually knows the points of the hidden scenarios that it lacks (MissingPoints). One that was made before they were
-        // written doesn't, so also suspect any copy that has neither reference solutions nor hidden scenarios.
-        bool mayLackHidden = !request.Course.Catalog.HasSolutions && !Suite.Scenarios.Any(scenario => scenario.IsHidden);
-        if (request.MissingPoints == 0 && !mayLackHidden)
+        // There are two signs of a handout. Usually it knows that it lacks hidden scenarios worth, say, 15 points, and MissingPoints is
+        // then 15. But if the instructor added the hidden scenarios after making the handout, MissingPoints is 0. So also suspect any copy
+        // of the course that has neither reference solutions nor hidden scenarios.
+        bool looksLikeHandout = !request.Course.Catalog.HasSolutions && !Suite.Scenarios.Any(scenario => scenario.IsHidden);
+        if (request.MissingPoints == 0 && !looksLikeHandout)
             return;
 
         var stored = results.NamesWithResult().Select(name => new SubmissionFolder(results, name).ReadResult()).OfType<LabResult>();
-        // A result's HiddenPoints are the MissingPoints of the run that graded it, so 0 is taken to mean complete.
+        // Despite its name, HiddenPoints counts the points that were missing when the result was graded. So 0 is taken to mean complete.
         var complete = stored.Where(result => result.Lab == _settings.Lab && result.HiddenPoints == 0);
         if (!complete.Any(HasScenariosThatSuiteLacks))
             return;
@@ -52,36 +59,39 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     {
         // For a new batch, this creates the folder and writes the first entry. Otherwise, it throws unless "resume" is set.
         results.Open(_settings.ToString(), resume);
+        // Check 2: the options must agree with every entry.
         foreach (var earlier in results.SettingsHistory)
         {
             if (_settings.DifferenceFrom(earlier) is { } difference) throw AnotherBatch(difference, $"\n  then: {earlier}\n  now:  {_settings}");
         }
 
+        // Check 3. A new batch returns here too, since its entry has just been written.
         if (results.SettingsHistory.Contains(_settings))
             return;
 
-        // DifferenceFrom compares the scenarios only within one release and one version of the suite's code. If either is new, check the
-        // scenarios in other ways.
+        // Checks 4 and 5. A new release or new test code can change the hash of the scenarios although the options are the same. So
+        // DifferenceFrom has then compared neither the scenarios nor the time limit, and the scenarios are checked in other ways.
         if (!results.SettingsHistory.Any(_settings.HasSameReleaseAndCode))
         {
-            RefuseChangedSuite();
+            RequireRegradeWithinRelease();
             RefuseOtherParts();
         }
 
         results.AppendSettings(_settings);
     }
 
+    // If this suite knows that it lacks points, any complete result has more than it can grade. Otherwise, the result must show a hidden
+    // scenario that the suite doesn't have.
     private bool HasScenariosThatSuiteLacks(LabResult complete) =>
         request.MissingPoints > 0 || complete.Tests.Any(test => test.IsHidden && Suite.Find(test.Name) is null);
 
-    // An upgrade of Labs may change the suite, and the old results are then kept. But if this release has already graded with other tests,
-    // the instructor has changed them, and must regrade so that all students get the same tests.
-    private void RefuseChangedSuite()
+    // Call this only if no entry has both this release and this test code. If no entry has this release, Labs was upgraded, and the old
+    // results are kept. If one has, the instructor has changed the tests, and must regrade so that all students get the same tests.
+    private void RequireRegradeWithinRelease()
     {
         if (request.Regrade || !results.SettingsHistory.Any(settings => settings.Release == Release.Current))
             return;
 
-        // AllCounted reads the stored result of each submission.
         string cause = request.MissingPoints == 0 && request.ReusePolicy.AllCounted().Any(result => result.HiddenPoints > 0)
             ? $"{results.Folder} was graded without the hidden scenarios"
             : $"the suite of {_settings.Lab} has changed since {results.Folder} was graded";
@@ -92,6 +102,7 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     // scenarios, which differs between two suites anyway. So a stored result must show which parts were graded.
     private void RefuseOtherParts()
     {
+        // Any stored result will do, because these checks have kept the earlier runs to the same choice of parts.
         if (request.ReusePolicy.AllCounted().FirstOrDefault() is not { } stored)
             return;
 
@@ -100,8 +111,8 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
         var partsNow = request.Scenarios.Select(scenario => scenario.Part).ToHashSet();
         int pointsNow = request.MissingPoints + request.Scenarios.Sum(scenario => scenario.Points);
 
-        // More parts with the same total of points mean that the suite has gained a part, such as an optional one, and not that the
-        // instructor has selected more.
+        // Suppose that parts A and B gave 100 points then, and A, B and C give 100 now. C then has no points, or has got them from the
+        // others. Take that as a change of the suite, because selecting a further part with points would have raised the total.
         bool hasOnlyGainedParts = partsThen.IsSubsetOf(partsNow) && stored.MaxScore + stored.HiddenPoints == pointsNow;
         if (!partsThen.SetEquals(partsNow) && !hasOnlyGainedParts)
             throw AnotherBatch($"other scenarios (--part {string.Join(',', partsThen.Order(StringComparer.Ordinal))})", details: "");
