@@ -2,20 +2,28 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Gathers all versions of a submission (its uploads, folders and commits) and attaches a <see cref="Lateness"/> to each, so that
-/// <see cref="CountedWork"/> can choose the version that counts. It grades nothing.</summary>
-/// <remarks>The versions come from three places:
+/// <summary>Gathers everything that a student has handed in for a lab (uploads, folders and commits), and works out how late each is, so
+/// that <see cref="CountedWork"/> can choose the version that counts.</summary>
+/// <remarks>
+/// <para>The input is <see cref="SubmittedVersion"/>s, which only describe sources. Each is wrapped in a <see cref="WorkVersion"/>, which
+/// adds its lateness and can be graded on demand. Nothing is graded here.</para>
+/// <para>For example, Ana uploads on Monday, and a run saves that work. On Wednesday she uploads again, which replaces Monday's work on the
+/// platform. Her teammate Bo has uploaded different sources, but the instructor has chosen Ana's submission. The resulting
+/// <see cref="VersionList"/> has:</para>
 /// <list type="bullet">
-/// <item>The submission itself, and its <i>copies</i>: the teammates' submissions with identical sources.</item>
-/// <item>The records of earlier runs, which may have uploads that the current download of the class's submissions lacks.</item>
-/// <item>The same students' <i>overruled</i> submissions, which the instructor has rejected in favor of this one. Their versions don't
-/// compete, and are kept only to notice better work among them.</item>
+/// <item><c>HandedIn</c>, the uploads that may count: Wednesday's, and normally also Monday's, the <i>replaced</i> upload.</item>
+/// <item><c>Recorded</c>, all work that earlier runs saved, whether or not it may count. This is where Monday's upload comes from.</item>
+/// <item><c>Answers</c>, the instructor's choices, each with the versions that it excludes. Here that is Bo's <i>overruled</i> submission.
+/// It can't count, but the instructor is asked again if Bo later uploads better work.</item>
 /// </list>
+/// <para>The roster has only the time of each student's latest upload, so the three kinds of work use different <see cref="TeamTimes"/>
+/// methods. Wednesday's upload gets Ana's time, Bo's upload gets his, and recorded work gets neither. Check a change with
+/// <c>NewDownloadTests</c>, <c>AnswerTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
-/// <param name="times">Calculates a version's lateness from the submission times and extensions of the whole team.</param>
-/// <param name="stored">The work that earlier runs recorded. It is null only in tests.</param>
-/// <param name="seen">Tells whether a version arrived before or after a decision of the instructor.</param>
-internal sealed class VersionCollector(Authorship authorship, TeamTimes times, WorkArchive? stored, VersionRounds seen, int maxScore)
+/// <param name="archive">The work that earlier runs recorded. It is null only in tests.</param>
+/// <param name="seen">Tells whether a version arrived before or after a choice of the instructor.</param>
+/// <param name="maxScore">The lab's maximum points.</param>
+internal sealed class VersionCollector(Authorship authorship, TeamTimes times, WorkArchive? archive, VersionRounds seen, int maxScore)
 {
     /// <summary>Whether a result was produced by grading this version's sources.</summary>
     /// <remarks>Tests import classes without opening any sources. Such a version has neither a hash nor a refusal (a reason why it couldn't
@@ -28,43 +36,42 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, W
     /// <param name="lastResult">The result that counted in the last run, or null. It has the submission time used in that run.</param>
     public VersionList Collect(ClassSubmission submission, VersionResults results, LabResult? lastResult, AttemptPolicy policy)
     {
-        // CopiesOf includes the submission itself.
+        // The submission itself, and any submissions of teammates with identical sources.
         ClassSubmission[] teamCopies = [.. authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
-        var recorded = Recorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(authorship.StudentsOf)], results);
-        // MayCount marks an upload that a newer one has replaced, but that may still compete. VersionFinder decides whether it does, and
-        // applies the instructor's choices and the policy (the option --attempts).
+        var recorded = ReadArchive([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(authorship.StudentsOf)], results);
+        // Of the recorded work, offer the replaced uploads that are still eligible. VersionFinder merges them with today's download, adds
+        // the commits of clones, and applies the instructor's choices and the policy (the option --attempts).
         var replaced = recorded.FindAll(version => version.PastRecord is { MayCount: true });
 
         var versions = new VersionFinder(submission, teamCopies, LatenessOf, results, seen).Find(replaced, policy);
-        // An "answer" is a choice of the instructor, together with the versions that it excludes.
         return versions with { Recorded = recorded, Answers = [.. versions.Answers, .. AnswersThatOverrule(submission, results)] };
 
         Lateness LatenessOf(SubmittedVersion version) =>
-            times.LatenessOf(submission, teamCopies, version, TimeWhenGraded(submission, version, lastResult));
+            times.LatenessOf(submission, teamCopies, version, SubmissionTimeInLastRun(submission, version, lastResult));
     }
 
     /// <summary>Lists the work that earlier runs recorded for some submissions and students. The versions are only for inspection: asking
     /// to grade one does nothing.</summary>
     public List<WorkVersion> RecordedWithoutGrading(IReadOnlyList<string> submissions, RosterStudent[] team) =>
-        Recorded(submissions, team, new VersionResults(maxScore, grade: _ => null));
+        ReadArchive(submissions, team, new VersionResults(maxScore, grade: _ => null));
 
-    // Returns the submission time that the last run used for this version, or null if that is unknown. A result is matched to a version
-    // only by its sources. So if there are several uploads, folders or commits, the time could belong to another version with the same
-    // sources. Labels has one entry for each upload or folder that was found.
-    private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult)
+    // If the same sources had an earlier time in the last run, they were handed in again or the Git history was rewritten. Passing that
+    // time on lets the grader ask before it raises the penalty.
+    // Returns null if there are several uploads or folders (Labels), or for a commit that is not checked out. A result is matched only by
+    // its sources, so its time could then belong to another version with the same sources.
+    private static DateTimeOffset? SubmissionTimeInLastRun(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult)
     {
         bool isOnlyVersion = submission.Labels.Count < 2 && !version.IsCommitNotCheckedOut;
         return isOnlyVersion && IsResultOf(lastResult, version) ? lastResult?.HandedInAt : null;
     }
 
-    private List<WorkVersion> Recorded(IReadOnlyList<string> submissions, RosterStudent[] team, VersionResults results) =>
+    private List<WorkVersion> ReadArchive(IReadOnlyList<string> submissions, RosterStudent[] team, VersionResults results) =>
     [
-        .. from version in stored?.Read(submissions, team) ?? []
+        .. from version in archive?.Read(submissions, team) ?? []
            select new WorkVersion(times.LatenessOfRecorded(version, team), () => version, results) { PastRecord = version.PastRecord },
     ];
 
-    // Returns an answer for each submission that this submission overrules, with all versions of the overruled submission. If such a
-    // version arrived after the instructor's decision and could get more points, the instructor is asked again.
+    // Returns an entry of Answers for each overruled submission, such as Bo's. The entry excludes all versions of that submission.
     private IEnumerable<InstructorAnswer> AnswersThatOverrule(ClassSubmission submission, VersionResults results)
     {
         RosterStudent[] team = [.. authorship.StudentsOf(submission)];

@@ -1,35 +1,42 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Works out which of a student's attempts (uploads) the instructor meant when entering a submission time for the whole
-/// submission. Such a hand-entered time is called an <i>override</i>.</summary>
+/// <summary>Works out which of a student's uploads the instructor meant when entering a submission time beside the student's
+/// name.</summary>
 /// <remarks>
-/// <para>For example, the instructor waives Ana's delay by entering a time in the row <c>ana</c> of <c>decisions.csv</c>. Then Ana uploads
-/// again. The override must stay with the first upload, or else the new one would count as on time, too.</para>
-/// <para>Attempts are identified by the hash of their sources, and <see cref="AttemptLog"/> lists those that earlier runs saw. The
-/// <i>default version</i> is usually the latest attempt. The first of these rules that applies decides:</para>
+/// <para>Such a time is an <i>override</i>. For example, Ana's upload A is late, and a run of the grader logs it. The instructor forgives
+/// the delay with the row <c>ana,,2026-10-05 23:59</c> in <c>decisions.csv</c>. Then Ana uploads B. The override must stay with A, or else
+/// B would count as on time, too.</para>
+/// <para>The code calls an upload an <i>attempt</i>, and identifies it by the hash of its sources. The <i>default</i> is the attempt that
+/// gets the override if this class returns null. That is the latest attempt, unless it is empty or the instructor has ruled it out. The
+/// first of these rules that applies decides:</para>
 /// <list type="number">
-/// <item>An attempt's own row, such as <c>lab.zip~3f2a91c</c>, claims the override. That attempt gets it.</item>
-/// <item>An earlier run has bound the override to an attempt (<see cref="TimeBindings"/>). The override stays there.</item>
-/// <item>The default version is in the log, so the instructor could have seen it. It gets the override.</item>
-/// <item>A logged attempt for which the time is plausible gets the override. If there is none, the default version does.</item>
+/// <item>A second row names the attempt, as in <c>lab.zip~3f2a91c,counts</c>. That attempt gets the override.</item>
+/// <item>An earlier run has read the override, and has bound it to an attempt's hash. The override stays there. In the example, this picks
+/// A if the grader ran between the override and B.</item>
+/// <item>The default is in the log, so the instructor could have seen it, and it has no override of its own. The default gets the override.
+/// This picks A before B arrives, but B if a run logged B before the override was entered.</item>
+/// <item>A logged attempt for which the time is plausible gets the override, or else the default does. This picks A if the override and B
+/// are both new in this run.</item>
 /// </list>
-/// <para>The result may be a guess, and <see cref="CandidateAttempts"/> later checks whether the instructor must be asked. The commits of a
-/// Git clone are not attempts, and <see cref="CandidateCommits"/> deals with them.</para>
+/// <para>Only rule 1 is certain. After the other rules, <see cref="CandidateAttempts"/> checks whether the instructor must be asked. Check
+/// a change with <c>KeptAttemptTests</c>, <c>NewDownloadTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
 internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, TimeBindings bindings, Deadline? deadline)
 {
-    /// <summary>Finds the attempt that a submission's override is for, unless it simply goes to the default version.</summary>
+    /// <summary>Finds the attempt that a submission's override is for.</summary>
     /// <param name="submission">The submission's name.</param>
-    /// <param name="downloaded">The hashes of the download's versions, the default version first.</param>
-    /// <returns>The attempt; null if there is no override, or if it is left to the default version.</returns>
+    /// <param name="downloaded">The hashes of the sources in today's download of the submission, the default first. An attempt with several
+    /// folders of sources has a hash for each.</param>
+    /// <returns>The attempt, with a scope that says how certain the result is. Rules 1 and 2 may return the default, too. Null if there is
+    /// no override, or if no rule picks out a hash, so that the default gets the override.</returns>
     public OverrideTarget? FindUnlessDefault(string submission, IReadOnlyList<string> downloaded)
     {
         if (decisions.TimeOf(submission) is not { } time)
             return null;
 
         var attempts = LoggedAttemptsOf(submission, downloaded);
-        // The scope Sources marks the result as certain.
-        if (FindClaimedByOwnRow(attempts, time) is { } named)
+        // Rule 1. The instructor has named the exact sources, so no other attempt can be meant.
+        if (FindNamedBySecondRow(attempts, time) is { } named)
             return new OverrideTarget(named.Hash, time, OverrideScope.Sources);
 
         // Rule 2. A time can be bound to several hashes, as when one upload has several folders. Prefer a hash that is in the download.
@@ -37,12 +44,15 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         string? hash = boundHashes.Length > 0
             ? downloaded.Concat(attempts.Select(attempt => attempt.Hash)).FirstOrDefault(boundHashes.Contains)
             : GuessForNewOverride(attempts, time, defaultHash: downloaded[0]);
+        // Rule 2 finds nothing if the bound sources are neither downloaded nor logged. The default then gets the override, but TimeDoubts
+        // notices that the time is bound to other sources, and asks the instructor.
         if (hash is null)
             return null;
 
-        // Both scopes mark a guess. With Submission an earlier attempt may have been meant, and with Postponement a later attempt.
+        // This is a guess, and the scope says where to look for alternatives: among the later attempts for Postponement, and among the
+        // earlier attempts for Submission.
         var target = attempts.Find(attempt => attempt.Hash == hash);
-        return new OverrideTarget(hash, time, Postpones(time, target) ? OverrideScope.Postponement : OverrideScope.Submission);
+        return new OverrideTarget(hash, time, IsLaterThanLogged(time, target) ? OverrideScope.Postponement : OverrideScope.Submission);
     }
 
     // Lists the logged attempts in order of preference: those still in the download, in its order, and then the rest, latest first.
@@ -53,9 +63,11 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return [.. stillDownloaded.Union(latestFirst)];
     }
 
-    // Rule 1. An attempt's own row is named by its LabelWithHash. The row claims the override if it repeats the time. Failing that, it does
-    // so if it says 'counts' (ChoiceOf), and the override confirms the attempt's time or makes a late attempt earlier.
-    private LoggedAttempt? FindClaimedByOwnRow(List<LoggedAttempt> attempts, Moment time) =>
+    // Looks at the rows that name exact sources, such as lab.zip~3f2a91c (LabelWithHash). Such a row identifies the attempt if:
+    // - it has the same time as the override; or, failing that,
+    // - it chooses the attempt to count (ChoiceOf is not null), and the override confirms the attempt's time or makes a late attempt
+    // earlier.
+    private LoggedAttempt? FindNamedBySecondRow(List<LoggedAttempt> attempts, Moment time) =>
         attempts.Find(attempt => decisions.TimeOf(attempt.LabelWithHash) == time)
         ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LabelWithHash) is not null && ConfirmsOrReducesLateness(time, attempt));
 
@@ -79,9 +91,9 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
 
         // Any time is plausible if the instructor entered it in answer to the grader's question about this submission, or is correcting an
         // earlier override of this attempt.
-        bool answersQuestion = decisions.AnswersWithTime(attempt.Submission);
+        bool wasAskedForTime = decisions.AnswersWithTime(attempt.Submission);
         bool hadAnotherOverride = bindings.HadOverride(attempt.Submission, attempt.Hash);
-        return ConfirmsOrReducesLateness(time, attempt) || answersQuestion || hadAnotherOverride;
+        return ConfirmsOrReducesLateness(time, attempt) || wasAskedForTime || hadAnotherOverride;
     }
 
     private bool ConfirmsOrReducesLateness(Moment time, LoggedAttempt attempt)
@@ -95,9 +107,8 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return InstantOf(time) == logged || (isLate && InstantOf(time) < logged);
     }
 
-    // Whether the override is later than the attempt's logged time, which suggests that it may be meant for a later attempt. The log has no
-    // seconds, so the difference must be at least a minute.
-    private bool Postpones(Moment time, LoggedAttempt? attempt) =>
+    // The log has no seconds, so the override must be at least a minute later than the attempt's logged time.
+    private bool IsLaterThanLogged(Moment time, LoggedAttempt? attempt) =>
         attempt?.At is { } logged && InstantOf(logged).AddMinutes(1) <= InstantOf(time);
 
     private DateTimeOffset InstantOf(Moment time) => time.ToInstant(deadline?.Zone ?? Zones.OfMachine);

@@ -2,19 +2,26 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Picks out the submission times in the roster and the grade file that refer to a downloaded version of a student's work, and not
-/// to some other upload.</summary>
+/// <summary>Reads a student's submission time from the class's spreadsheets, leaving out times that belong to another upload than the one
+/// being graded.</summary>
 /// <remarks>
-/// <para>Each author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file (the learning
-/// platform's export that receives the scores). Either file may be a grading worksheet from Moodle.</para>
-/// <para>A row has only one time (<c>HandedInAt</c>), that of the student's latest upload when the file was exported. For example, Ana
-/// uploads on Monday and on Wednesday. A worksheet from Tuesday is the roster, and a worksheet from Thursday is the grade file. If the
-/// download seems to have Monday's work, the grade file's row refers to a <see cref="NewerUpload"/>, and is dropped. Otherwise the roster's
-/// row refers to an older upload, and is dropped instead.</para>
+/// <para>A student can have two <i>rows</i>, each a <see cref="RosterStudent"/>: one in the roster, and one in the grade file (the learning
+/// platform's export that receives the scores). Either file may be a <i>worksheet</i> exported from Moodle, which has the time of the
+/// student's latest upload. But the two files and the submissions may have been downloaded on different days.</para>
+/// <para>For example, the roster says that Ana uploaded on Monday, and the grade file says Wednesday:</para>
+/// <list type="bullet">
+/// <item>Both are worksheets. The roster is assumed to be as old as the downloaded work, so Wednesday's upload is missing from the download
+/// (<see cref="NewerUpload"/>). Only Monday is kept.</item>
+/// <item>At least one is a worksheet, and an earlier run saw Monday with different sources. So the downloaded work is the newer upload, and
+/// only Wednesday is kept.</item>
+/// <item>The instructor wrote one or both, and nothing shows that there were two uploads. Both times are kept.</item>
+/// </list>
+/// <para><see cref="VersionTimes"/> uses the latest time that is kept, and the instructor is asked if another would give a different score.
+/// So dropping a row wrongly can hide a question. Check a change with <c>NewerUploadTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
 internal sealed class RosterTimes
 {
-    /// <summary>How messages cite a time that an earlier run read, but that today's files no longer have.</summary>
+    /// <summary>The source to cite in messages for a time that an earlier run read, but that today's files no longer have.</summary>
     public const string EarlierWorksheet = "an earlier worksheet";
 
     private readonly SubmittedVersion _version;
@@ -22,8 +29,9 @@ internal sealed class RosterTimes
     private readonly DateTimeZone _zone;
     private readonly TimeBindings _bindings;
 
+    /// <param name="authors">The authors' rows in the roster.</param>
     /// <param name="zone">The time zone to assume for times that were written without one.</param>
-    /// <param name="bindings">Records which sources each roster time belonged to in earlier runs.</param>
+    /// <param name="bindings">The record of earlier runs, which says with which sources each time was first seen.</param>
     public RosterTimes(SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
     {
         (_version, _authors, _zone, _bindings) = (version, authors, zone, bindings);
@@ -38,10 +46,10 @@ internal sealed class RosterTimes
     /// <summary>The authors' rows in the roster and the grade file, except those that refer to an older or a newer upload.</summary>
     public IReadOnlyList<RosterStudent> Rows { get; }
 
-    /// <summary>The version's times, the latest first.</summary>
+    /// <summary>The times that apply to the version, the latest first, each with its source for messages.</summary>
     public IReadOnlyList<SourcedTime> Times { get; }
 
-    /// <summary><see cref="Times"/> in the form that <see cref="TimeBindings"/> stores.</summary>
+    /// <summary>The same times as keys of <see cref="TimeBindings"/>, under which a run records the sources that they belong to.</summary>
     public IEnumerable<DeclaredTime> Declared => Times.Select(time => DeclaredOf(time.At));
 
     /// <summary>The hash of the version's sources.</summary>
@@ -49,8 +57,9 @@ internal sealed class RosterTimes
 
     private IEnumerable<RosterStudent> RowsAboutDownload(RosterStudent author, NewerUpload? newerUpload)
     {
+        // Start with the author's rows in both files. Drop those about a newer upload, and then those about an older one.
         var rows = author.Rows().ToList();
-        // Downloaded is the time of the older work that the download has instead of the newer upload.
+        // newerUpload.Downloaded is the time of the work that we do have (Monday in the first example), not of the missing upload.
         if (newerUpload is not null) rows.RemoveAll(row => IsLater(row.HandedInAt, newerUpload.Downloaded.At));
         return rows.Where(row => !rows.Exists(other => IsAboutEarlierUpload(row, than: other)));
     }
@@ -71,8 +80,9 @@ internal sealed class RosterTimes
 
     private List<SourcedTime> TimesIn(IReadOnlyList<RosterStudent> rows, NewerUpload? newerUpload)
     {
-        // A row has only the time of the latest attempt. It doesn't apply to a commit that is not checked out, or to an earlier attempt for
-        // which the download has a time or a late mark.
+        // A row has the time of the latest upload. That doesn't apply to a commit that is not checked out, or to an earlier upload for
+        // which the download has a time, or Canvas's flag for late or on time. Any other earlier upload does get the row's time, although
+        // it may really have arrived sooner.
         if (_version is { IsCommitNotCheckedOut: true } or { AttemptsAgo: > 0, IsTimedByDownload: true })
             return [];
 

@@ -1,16 +1,20 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides whose submission times and extensions apply to a team's work, because a team gets one score although each member may
-/// upload separately.</summary>
+/// <summary>Works out how late a team's work is, given that the team gets one score but each member may upload separately.</summary>
 /// <remarks>
-/// <para>If teammates' submissions have identical sources, they are <i>copies</i>, and the earliest copy's time counts for the whole team.
-/// If the sources differ, the instructor chooses one submission, which <i>overrules</i> the others. The roster's times for an overruled
-/// submission must then not be applied to the chosen one.</para>
-/// <para>So a <see cref="Lateness"/> takes two lists of students. The <i>authors</i> are those whose submission times in the roster refer
-/// to the version at hand (an upload, a folder or a commit). The <i>team</i> is everyone who shares the score, and all of their extensions
-/// apply.</para>
+/// <para>For example, Ana and Bo are a team. Ana uploads on Monday and Bo on Wednesday, and the roster has both times.</para>
+/// <list type="bullet">
+/// <item>If the sources are identical, the two submissions are <i>copies</i>. The earliest copy counts for both students, so even for Bo's
+/// submission, <see cref="LatenessOf"/> returns the lateness of Ana's upload.</item>
+/// <item>If the sources differ, the instructor must choose. Say that Ana's submission is chosen, and so <i>overrules</i> Bo's. Bo now gets
+/// its points, but his Wednesday in the roster belongs to his own upload, and must not make Ana's late.</item>
+/// </list>
+/// <para>This is why a <see cref="Lateness"/> takes two lists of students. It reads submission times only from the roster rows of its
+/// <c>authors</c> (Ana), but extensions from the whole <c>team</c> (Ana and Bo). Nothing here changes any state. Check a change with
+/// <c>NewDownloadTests</c>, <c>NewerUploadTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
-/// <param name="bindings">Records which sources each time from the roster or the instructor belonged to in earlier runs.</param>
+/// <param name="authorship">Knows who gets each submission's points (<c>StudentsOf</c>), including teammates who didn't upload it.</param>
+/// <param name="bindings">The record of earlier runs, which is only read, to notice that new sources have come with an old time.</param>
 internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeBindings bindings, int maxScore)
 {
     /// <summary>Returns the lateness of one version of a submission, using the extensions of everyone who shares its score.</summary>
@@ -21,8 +25,9 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     {
         RosterStudent[] team = [.. copies.SelectMany(authorship.StudentsOf)];
 
-        // With copies, every version gets the earliest copy's time, except that a commit that is not checked out keeps its own. Submissions
-        // are treated as copies only if each has just one version that may count, its DefaultVersion. Any other version has been set aside.
+        // Submissions are copies only if each has just one version that may count, its DefaultVersion. So the earliest copy stands in for
+        // 'version', and the result may describe a teammate's upload. It is not checked against timeWhenGraded.
+        // The exception is a commit that is not checked out. It is not what the teammates have in common, so it keeps its own time.
         if (copies.Length > 1 && !version.IsCommitNotCheckedOut)
             return EarliestOf(copies, team);
 
@@ -34,8 +39,9 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     public Lateness LatenessOfOverruled(OverruledSubmission overruled, SubmittedVersion version, RosterStudent[] team) =>
         new(overruled.Submission.Name, version, overruled.TimedStudents, team, deadline, bindings);
 
-    /// <summary>Returns the lateness of work that an earlier run recorded. It passes no authors, because the times in today's roster don't
-    /// refer to such work.</summary>
+    /// <summary>Returns the lateness of work that an earlier run recorded.</summary>
+    /// <remarks>There are no authors, because the times in today's roster don't refer to such work. The version's label takes the place of
+    /// the submission's name in any question about its time.</remarks>
     public Lateness LatenessOfRecorded(SubmittedVersion version, RosterStudent[] team) =>
         new(version.Label, version, authors: [], team, deadline, bindings);
 
@@ -63,6 +69,7 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
 
     private Lateness EarliestOf(ClassSubmission[] copies, RosterStudent[] team)
     {
+        // Each copy is timed by the roster rows of all students who get its points. WithoutOverruled is not applied here.
         var earliestFirst = copies
             .Select(copy => new Lateness(copy.Name, copy.DefaultVersion, authorship.StudentsOf(copy), team, deadline, bindings))
             .OrderBy(SortKeyOf)
@@ -72,13 +79,14 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
         if (!costsPoints)
             return earliest;
 
-        // The earliest known time costs points, but a copy without a time could be earlier still. If such a copy raises a question about
-        // its time, return it, so that the instructor is asked. With othersHaveTimes: false, a missing time alone raises no question. It
-        // takes some other sign, such as an unreadable time.
+        // The earliest known time costs points, but a copy without a time could be earlier still. For example, Ana's copy is late, and the
+        // time of Bo's can't be read. Returning Bo's copy makes the grader ask the instructor for its time.
+        // A copy that merely has no time must not be returned, because it would count as on time. With othersHaveTimes: false, FindQuestion
+        // returns null for such a copy.
         return earliestFirst.Find(copy => copy.At is null && copy.FindQuestion(maxScore, othersHaveTimes: false) is not null) ?? earliest;
     }
 
-    // Leaves out the members whose times in the roster refer to an overruled submission.
+    // Leaves out the members whose times in the roster belong to an overruled submission (its TimedStudents), like Bo in the example.
     private RosterStudent[] WithoutOverruled(ClassSubmission submission, IEnumerable<RosterStudent> team)
     {
         var timedElsewhere = authorship.OverruledBy(submission).SelectMany(overruled => overruled.TimedStudents);

@@ -3,27 +3,36 @@ namespace Labs.Grader.Classes;
 /// <summary>Turns a missing or doubtful submission time, or a doubtful extension, into a question for the instructor, so that the grader
 /// never has to guess a late penalty.</summary>
 /// <remarks>
-/// <para>A version (an upload, a folder or a commit) can have times from the roster, the download, and Git. <c>times.All</c> lists them,
-/// and the first is the <i>time that counts</i>. Conflicting evidence usually raises a question only if it would lead to a different score.
-/// The checks run in order, and only the first problem is reported, together with a fix. The usual fix is an <i>override</i>: a time
-/// entered in <c>decisions.csv</c>, which replaces all other evidence.</para>
-/// <para>The learning platform Canvas exports no times, only a late mark. <c>version.IsLate</c> is that mark, and is null on other
-/// platforms.</para>
+/// <para>For example, the deadline is midnight, the roster says 23:50, and the download says 00:10. The two times give different scores, so
+/// the instructor is asked. With 23:50 and 23:55, nobody is asked. The usual answer is an <i>override</i>: a time entered in
+/// <c>decisions.csv</c>, which replaces all other evidence.</para>
+/// <para><c>times.All</c> lists the evidence, and its first entry is the <i>time that counts</i>. Every parameter <c>at</c> must be that
+/// time. <see cref="Lateness.FindQuestion"/> calls <see cref="WithoutTime"/> if the list is empty. Otherwise it reports the first problem
+/// that these checks find, of which 1 to 3 are <see cref="AboutTime"/> and 4 is <see cref="AboutExtensions"/>:</para>
+/// <list type="number">
+/// <item>The time is stale: the sources have changed since an earlier run read it.</item>
+/// <item>Other evidence gives another score, or the time looks like a typo.</item>
+/// <item>The learning platform (Canvas or Moodle) disagrees about whether the work is late.</item>
+/// <item>An extension can't be read, or looks like a typo.</item>
+/// </list>
+/// <para>A new check must also be covered by <see cref="ScoreUpperBound"/>. Test with <c>CourseRulesTests</c> and
+/// <c>TermTruthTests</c>.</para>
 /// </remarks>
 /// <param name="name">The submission's name.</param>
-/// <param name="classDeadline">The class's deadline, including any penalty-free late days that the student spends on this lab.</param>
-/// <param name="teamDeadline">The same deadline, moved by the team's longest extension.</param>
+/// <param name="classDeadline">The deadline without extensions, against which dates and extensions are checked for plausibility.</param>
+/// <param name="teamDeadline">The deadline with the team's longest extension, from which the score is computed. In both deadlines, the
+/// penalty already allows for any free late days that the student spends on this lab.</param>
 internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionTimes times, Deadline classDeadline, Deadline teamDeadline)
 {
     private const string EnterTimeFix = $"write its time in the column 'submitted' of {Decisions.FileName}";
 
-    // A date that is further than this from the deadline probably has the wrong year, or its day and month swapped.
+    // A heuristic: a date that is further than this from the deadline probably has the wrong year, or its day and month swapped.
     private static readonly TimeSpan DistanceMax = TimeSpan.FromDays(180);
 
     /// <summary>The points of the scenarios, before the late penalty.</summary>
     public required int Score { get; init; }
 
-    /// <summary>What is left of <see cref="Score"/> after the penalty for the time that counts.</summary>
+    /// <summary>The current score, which must equal <c>teamDeadline.ScoreAfterPenalty(Score, at)</c> if there is a time.</summary>
     public required decimal ScoreAfterPenalty { get; init; }
 
     private bool CostsPoints => ScoreAfterPenalty < Score;
@@ -32,12 +41,13 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     /// <param name="othersHaveTimes">Whether most submissions have a time, which makes a missing time suspicious.</param>
     public OpenQuestion? WithoutTime(bool othersHaveTimes)
     {
+        // Canvas exports no times, and only marks work as late or on time. IsLate is that mark, and is null on other platforms.
         if (version.IsLate == false)
             return null;
 
-        // An "unread" cell is a cell of the roster that may hold a time, but was not read as one. It brings its own Problem and Fix texts.
-        var unread = times.RosterRows.SelectMany(row => row.UnreadTimes).FirstOrDefault();
-        string fix = unread is null ? EnterTimeFix : $"{EnterTimeFix}; or {unread.Fix}";
+        // If a cell of the roster should have held the time but gave none, offer correcting that cell as a second fix.
+        var unreadCell = times.RosterRows.SelectMany(row => row.UnreadTimes).FirstOrDefault();
+        string fix = unreadCell is null ? EnterTimeFix : $"{EnterTimeFix}; or {unreadCell.Fix}";
 
         // The submission has an override, but that was entered for an earlier upload, which this upload has replaced.
         if (version.OverrideRows.OfReplaced is { } old)
@@ -47,10 +57,10 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return Ask("is marked as late, but the time is unknown", fix);
 
         if (version.Uploads is [{ UnreadTime: { } text }, ..])
-            return AskForTime($"{name}'s submission time '{text}' can't be read", fix);
+            return AskWithSentence($"{name}'s submission time '{text}' can't be read", fix);
 
-        if (unread is not null)
-            return Ask($"has no known time, but {unread.Problem}", fix);
+        if (unreadCell is not null)
+            return Ask($"has no known time, but {unreadCell.Problem}", fix);
 
         if (version.Git is not null)
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
@@ -62,23 +72,26 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     /// <summary>Returns the question about the time that counts (<paramref name="at"/>), or null if nothing speaks against it.</summary>
     public OpenQuestion? AboutTime(DateTimeOffset at)
     {
-        // An earlier run saw this time with different sources, so the student has changed the work, and the time is probably stale.
+        // An earlier run saw this time with different sources, so the student has changed the work, and the time is probably stale. The fix
+        // depends on where the time came from:
+        // - an override: enter a new time, or delete the earlier run's record to confirm the old time;
+        // - the roster: the same, or export a newer roster;
+        // - an override for a whole Git clone, which doesn't say which commit it is for: move it to that commit's row.
         if (times.BoundToOtherSources is { } old)
         {
             string fix = $"{EnterTimeFix}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
             if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
-            // The override was entered for a whole Git clone, so it doesn't say which commit it is for.
             if (times.Override.CommitWithCloneOverride is not null)
                 fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Override.RowToAsk}";
             return Ask($"has changed since its time {old.ClockText} was read from the {old.Origin}", fix);
         }
 
         if (DescribeContradiction(at) is { } problem)
-            return AskForTime(problem, EnterTimeFix);
+            return AskWithSentence(problem, EnterTimeFix);
 
         return DescribeConflictingMark(at) is { } mark
-            ? AskForTime($"{name}'s submission time is {times.All[0]}, but {mark}", EnterTimeFix)
+            ? AskWithSentence($"{name}'s submission time is {times.All[0]}, but {mark}", EnterTimeFix)
             : null;
     }
 
@@ -88,9 +101,9 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     public OpenQuestion? AboutExtensions(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
     {
         // First look for a cell that may grant an extension, but could not be read with certainty.
-        var unread = team.SelectMany(row => row.UnreadExtensions).FirstOrDefault(cell => CouldHelp(cell.Value, at));
-        if (unread is not null)
-            return new OpenQuestion(QuestionKind.Score, $"{name} is late, but {unread.Problem}", unread.Fix, DecisionRowNames: []);
+        var unreadCell = team.SelectMany(row => row.UnreadExtensions).FirstOrDefault(cell => CouldHelp(cell.Value, at));
+        if (unreadCell is not null)
+            return new OpenQuestion(QuestionKind.Score, $"{name} is late, but {unreadCell.Problem}", unreadCell.Fix, DecisionRowNames: []);
 
         // Skip Moodle's rows. They list a due date for every student, extended or not, and Moodle's late marks are checked separately.
         foreach (var row in team.Where(row => !row.IsFromMoodle))
@@ -117,18 +130,19 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (AboutExtensions(at, team) is not null)
             return Score;
 
-        // The only evidence is a commit's date, and the Git history suggests one other time, as after a rebase. Take the better of the two.
+        // The Git history suggests one other time, as after a rebase, so take the better of the two. AboutTime can be skipped: the commit's
+        // date is the only evidence here, so there is no roster time, override or late mark to dispute.
         if (times.DoubtAboutCommit is { } doubt)
             return Math.Max(ScoreAfterPenalty, teamDeadline.ScoreAfterPenalty(Score, doubt.At));
 
         return AboutTime(at) is null ? ScoreAfterPenalty : Score;
     }
 
-    // Like AskForTime, but begins the sentence with the submission's name.
-    private OpenQuestion Ask(string problem, string fix) => AskForTime($"{name} {problem}", fix);
+    // Asks for the time with a sentence whose subject is the submission, as in "ana is marked as late".
+    private OpenQuestion Ask(string problem, string fix) => AskWithSentence($"{name} {problem}", fix);
 
-    // The question adds a row (RowToAsk) to decisions.csv, in which the instructor can enter the time.
-    private OpenQuestion AskForTime(string sentence, string fix) =>
+    // Also adds a row for this version to decisions.csv, in which the instructor can enter the time.
+    private OpenQuestion AskWithSentence(string sentence, string fix) =>
         new(QuestionKind.Score, sentence, fix, [times.Override.RowToAsk]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreAfterPenalty(Score, other) != ScoreAfterPenalty;
@@ -149,8 +163,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         // really was that late.
         bool isLongBefore = classDeadline.End - at > DistanceMax;
         bool isLongAfter = at - classDeadline.End > DistanceMax && times.Override.Time is null;
-        // Look for typos only in times that the instructor may have typed: a time from the roster or an override for the upload (Declared),
-        // or an override that names the exact sources (IsTiedToSources).
+        // Look for typos only in times that the instructor may have typed. Declared has the roster's times, or an override in a row such as
+        // 'ana' or 'lab.zip'. IsTiedToSources covers an override in a row for the exact sources, such as 'lab.zip~3f2a91c'.
         if ((times.Declared.Any() || times.Override.IsTiedToSources) && (isLongBefore || isLongAfter))
             return $"{name}'s submission time is {first}, which is more than {DistanceMax.Days} days from the deadline";
 
@@ -180,8 +194,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.IsLate == true && isClearlyOnTime)
             return "Canvas marks it as late";
 
-        // LateMark is Moodle's text about the delay. It is empty for on-time work, and null in rows that are not Moodle's. Max therefore
-        // picks a non-empty mark if there is one.
+        // Take any non-empty mark among the team's rows, such as "2 days late". Max does that because strings sort after "", Moodle's mark
+        // for on-time work. The result is null if no row is Moodle's.
         if (times.RosterRows.Max(row => row.LateMark) is not { } lateMark)
             return null;
 
@@ -196,11 +210,11 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     private bool DelayChangesScore(string lateMark) =>
         Extension.SumIn(lateMark) is { } delay && ChangesScore(classDeadline.End + delay) && ChangesScore(teamDeadline.End + delay);
 
-    // Whether an unread cell could raise the score. "unread" is the extension that the cell seems to grant, or null if it can't be parsed.
-    private bool CouldHelp(Extension? unread, DateTimeOffset at)
+    // Whether a doubtful cell could raise the score. apparentExtension is what the cell seems to grant, or null if it can't be parsed.
+    private bool CouldHelp(Extension? apparentExtension, DateTimeOffset at)
     {
-        if (unread is not null)
-            return classDeadline.WithExtensions([unread]).ScoreAfterPenalty(Score, at) > ScoreAfterPenalty;
+        if (apparentExtension is not null)
+            return classDeadline.WithExtensions([apparentExtension]).ScoreAfterPenalty(Score, at) > ScoreAfterPenalty;
 
         // If the team has a readable extension, take that as the answer to what the unparsable cell means.
         bool isExtended = teamDeadline.End > classDeadline.End;

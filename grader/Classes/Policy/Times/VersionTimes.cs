@@ -2,18 +2,27 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Determines when one version of a submission (an upload, a folder or a Git commit) was handed in, by collecting all the evidence
-/// in order of precedence. The late penalty is based on the first time in the list.</summary>
+/// <summary>Determines when a student's upload, folder or Git commit was handed in, by listing all the evidence in order of
+/// precedence.</summary>
 /// <remarks>
-/// <para>An <i>override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
-/// (<see cref="TimeOverride"/>).</para>
-/// <para>Without an override, the order is: the roster's time, the time in the download of the submissions, the time in the platform's
-/// receipt, and the commit's date. Times that the same sources had in earlier runs are listed, too. If any listed time would give a
-/// different score than the first, <see cref="TimeDoubts"/> asks the instructor. For example, if the roster says 23:50 and the download
-/// 00:10, a deadline at midnight raises a question. If both times give the same penalty, 23:50 simply counts.</para>
-/// <para>Overrides and the roster's times are <i>declared</i> times: unlike the others, they don't automatically change when the student's
-/// sources do. So that new work can't inherit an old time, <see cref="TimeBindings"/> <i>binds</i> each declared time to the hash of the
-/// sources that it was first seen with.</para>
+/// <para>The first job is <see cref="All"/>, whose first time decides the late penalty. The order is: the roster, the download of the
+/// submissions, the platform's receipt, and last the commit's date, which is left out if better evidence makes it irrelevant. For example,
+/// if the roster says 23:50 and the download 00:10, then 23:50 counts. If the two would give different scores, <see cref="TimeDoubts"/>
+/// asks the instructor. An <i>override</i>, a time that the instructor has entered in <c>decisions.csv</c>, replaces the whole list.</para>
+/// <para>The second job is to keep new work from inheriting an old time. If Ana uploads again, the download's time changes with her
+/// sources, but an old roster still says 23:50. So each run <i>binds</i> the times that can go stale (<see cref="Declared"/>) to the hash
+/// of the sources, and a later run notices a mismatch (<see cref="BoundToOtherSources"/>). Which times can go stale depends on the
+/// override's row:</para>
+/// <list type="bullet">
+/// <item>No override, or a row for a commit (<c>ana~3f2a91c</c>): the roster's times. Only in these cases is <c>IsOfUpload</c>
+/// false.</item>
+/// <item>A row for the submission or a file (<c>ana</c> or <c>lab.zip</c>): the override, because the next upload may have that
+/// name.</item>
+/// <item>A row for the exact sources (<c>lab.zip~3f2a91c</c>, <c>IsTiedToSources</c>): none.</item>
+/// </list>
+/// <para>Take care with <see cref="Declared"/> and <see cref="CloneWithRelevantDate"/>: they also decide whether a clone's earlier commits
+/// compete for the score (<see cref="IsTimedOnlyByCommit"/>). Check a change with <c>NewDownloadTests</c>, <c>PulledCloneTests</c> and
+/// <c>TermTruthTests</c>.</para>
 /// </remarks>
 /// <param name="submission">The submission's name.</param>
 /// <param name="authors">The students who have handed in the version.</param>
@@ -43,17 +52,17 @@ internal sealed class VersionTimes(
     /// <summary>The times from the roster, even if an override replaces them.</summary>
     public IEnumerable<DeclaredTime> DeclaredInRoster => _roster.Declared;
 
-    /// <summary>The declared times that apply to this version, and that could pass to other sources with the next download.</summary>
+    /// <summary>The version's times that would stay the same if the student handed in new sources, and so must be bound.</summary>
     public IEnumerable<DeclaredTime> Declared
     {
         get
         {
-            // A specific commit, work from an earlier run, and an override that names a hash all refer to sources that can't change.
+            // Nothing can go stale if the sources can't change: a specific commit, work that an earlier run saved (PastRecord), or sources
+            // whose hash the override names.
             bool hasFixedSources = version.IsCommitNotCheckedOut || version.PastRecord is not null || Override.IsTiedToSources;
             if (hasFixedSources)
                 return [];
 
-            // IsOfUpload is true for any override except one that was entered for a specific commit.
             return Override is { IsOfUpload: true, Row: { } row, Time: { } at }
                 ? [new DeclaredTime(row, at, DeclaredTime.FromDecision)]
                 : DeclaredInRoster;
@@ -73,11 +82,11 @@ internal sealed class VersionTimes(
     {
         get
         {
-            // A stale time from the roster needs no binding to be noticed if the version has evidence of its own, because TimeDoubts
-            // compares the two. An override for the upload hides that evidence, so then only the binding can reveal that the sources have
-            // changed.
-            bool onlyBindingCanTell = Override.IsOfUpload || !HasOwnEvidence;
-            return onlyBindingCanTell ? Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash)) : null;
+            // The binding is needed only if nothing else would reveal the new sources. If the roster still says Monday but the download
+            // says Wednesday, TimeDoubts compares the two times anyway. That fails if an override for the upload has replaced both, or if
+            // there is no second time to compare.
+            bool needsBinding = Override.IsOfUpload || !HasOwnEvidence;
+            return needsBinding ? Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash)) : null;
         }
     }
 
@@ -91,7 +100,7 @@ internal sealed class VersionTimes(
     {
         get
         {
-            // The download's time or late mark, or an override for the upload, makes the commit's date irrelevant.
+            // The commit's date is irrelevant if the download has a time or Canvas's late mark, or if the upload has an override.
             if (version.IsTimedByDownload || Override.IsOfUpload)
                 return null;
 
@@ -101,8 +110,8 @@ internal sealed class VersionTimes(
 
             // Work is committed before it is handed in, so the commit's date matters only if the roster has no time, or if the commit is
             // later than the roster's times and so contradicts them.
-            bool isAfterRoster = _roster.Times.All(time => time.At.ToInstant(zone) < committedAt);
-            return isAfterRoster ? clone : null;
+            bool isRosterSilentOrEarlier = _roster.Times.All(time => time.At.ToInstant(zone) < committedAt);
+            return isRosterSilentOrEarlier ? clone : null;
         }
     }
 
@@ -113,7 +122,7 @@ internal sealed class VersionTimes(
         if (version.At is { } downloaded)
             times.Add(new SourcedTime(downloaded, version.PastRecord is null ? "the download" : "an earlier download"));
 
-        // The platform Blackboard adds a receipt file with the time to each upload.
+        // The platform Blackboard adds a receipt with the time to each attempt. The attempt's files (Uploads) share it, so any will do.
         if (version.Uploads is [{ ReceiptAt: { } receipt }, ..])
             times.Add(new SourcedTime(receipt, "its receipt"));
 
@@ -133,6 +142,7 @@ internal sealed class VersionTimes(
     // saw with these same sources: the code may have been on time although the worksheet says otherwise.
     private IEnumerable<SourcedTime> TimesOfEarlierWorksheets()
     {
+        // _roster.Times is sorted with the latest time first.
         if (!RosterRows.Any(row => row.IsFromMoodle) || _roster.Times is not [var latest, ..])
             return [];
 

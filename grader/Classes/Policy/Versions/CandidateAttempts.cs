@@ -1,15 +1,20 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the other attempts (uploads) that the instructor may have meant when entering a submission time for a student's whole
-/// submission.</summary>
+/// <summary>Finds the other uploads that the instructor may have meant when entering a submission time beside a student's name.</summary>
 /// <remarks>
-/// <para>Such a time is an <i>override</i>. It names no attempt, so the grader applies it to one attempt, its <i>target</i>. The other
-/// attempts that it could be meant for are the <i>candidates</i>. If that guess affects the score, the instructor is asked.</para>
-/// <para>Usually an override makes its target less late, and the candidates are earlier attempts that were late, too. For example, Ana
-/// uploads an hour late, and again two days later. After a run has seen both uploads, the instructor enters the deadline as her time, to
-/// forgive the hour. The override goes to her latest upload, and her first upload is a candidate.</para>
-/// <para>A <i>postponement</i> is an override that makes its target later. That is unusual, and the time may really be that of a later
-/// attempt, so the later attempts are the candidates.</para>
+/// <para>Such a time is an <i>override</i>. It names no upload (an attempt, in the code), so the grader has applied it to one attempt, the
+/// <i>target</i>. The other attempts that it could be meant for are the <i>candidates</i>. There are two cases:</para>
+/// <list type="bullet">
+/// <item>Usually the override makes the target less late. Ana uploads an hour late, and again two days later. After a run has seen both
+/// uploads, the instructor enters the deadline as her time, to forgive the hour. The target is her latest upload, and the candidates are
+/// earlier attempts that were late, too.</item>
+/// <item>Rarely, the override postpones the target. If the target is from Monday and the override says Wednesday, the time may be meant for
+/// an upload from Thursday. So the candidates are later attempts.</item>
+/// </list>
+/// <para><see cref="Find"/> lists the candidates cheaply, and <see cref="Grade"/> then grades them to see whether the guess affects the
+/// score. Rules that concern only uploads belong here. Rules that also hold for Git commits belong in <see cref="SubmissionOverride"/>:
+/// comparing times and points, and the limit of three candidates. Check a change with <c>KeptAttemptTests</c> and
+/// <c>TermTruthTests</c>.</para>
 /// </remarks>
 internal static class CandidateAttempts
 {
@@ -20,8 +25,8 @@ internal static class CandidateAttempts
         if (lateness.WithoutOverride.At is { } ownTime)
             return ownTime;
 
-        // The attempt has no time except perhaps an override. An override that names this very attempt is unambiguous, so it counts as the
-        // attempt's own time.
+        // Only an override can supply a time now, and lateness.At is that time, if any. It is the attempt's own if its row names this
+        // attempt, as in 'lab.zip'. It is not if its row names the whole submission, as in 'ana' (MayBeForOtherAttempt).
         return lateness.Times.Override.MayBeForOtherAttempt ? null : lateness.At;
     }
 
@@ -29,7 +34,7 @@ internal static class CandidateAttempts
     /// <param name="target">Any attempt. The list is empty unless its time is the override for the whole submission.</param>
     public static List<WorkVersion> Find(WorkVersion target, IEnumerable<WorkVersion> attempts)
     {
-        // MayBeForOtherAttempt is true if the attempt has the whole submission's override. Lateness.At is then the override's time.
+        // Times.Override is the override that this attempt ended up with. Go on only if it came from the whole submission's row.
         if (!target.Lateness.Times.Override.MayBeForOtherAttempt || target.Lateness.At is not { } overrideTime)
             return [];
 
@@ -53,9 +58,10 @@ internal static class CandidateAttempts
         if (!changesPoints && !IsPostponed(target))
             return [];
 
-        // There is no need to ask if another version counts, and none of these attempts could beat it. The override could remove the whole
-        // penalty, so their scores before the penalty are compared with the counted version's points after it. The Recall methods only read
-        // the results that are already known.
+        // There is no need to ask if another version counts, and none of these attempts could beat it even with its whole penalty removed.
+        // So compare their scores before the penalty with the counted version's points after it. That version was selected without late
+        // days.
+        // A missing result errs towards asking: an attempt's Score is then the maximum, and null points make the comparison false.
         var all = EarliestFirst(candidates.Append(target));
         bool noneCanWin = !all.Contains(counted) && all.TrueForAll(attempt => attempt.Recall().Score <= counted.RecallPoints(lateDays: 0));
         return noneCanWin ? [] : all;
@@ -63,8 +69,8 @@ internal static class CandidateAttempts
 
     private static List<WorkVersion> LaterCandidates(WorkVersion target, DateTimeOffset overrideTime, List<WorkVersion> others)
     {
-        // Skip the attempts that have an override of their own. FirstFewAfter keeps the first few attempts whose own time is after the
-        // override's time, or unknown. It takes only a few, because each will be graded.
+        // Skip the attempts to which any row of decisions.csv already gives a time. Of the rest, keep the first few whose own time is after
+        // the override's time, or unknown.
         var later = others.Where(attempt => IsEarlier(target, than: attempt) && TimeOverride.OfUpload(attempt.LoadSources()) is null);
         return [.. new SubmissionOverride(target, overrideTime, OwnTimeOf).FirstFewAfter(later)];
     }
@@ -75,14 +81,15 @@ internal static class CandidateAttempts
         // is then on time too. Nor are there any unless the override moves the target into an earlier day or hour of the penalty
         // (ReducesLateness).
         bool targetMayBeLate = target.Lateness.WithoutOverride is { At: null } or { Days: > 0 };
-        var timeOverride = new SubmissionOverride(target, overrideTime, OwnTimeOf);
-        if (!targetMayBeLate || !timeOverride.ReducesLateness)
+        var sharedRules = new SubmissionOverride(target, overrideTime, OwnTimeOf);
+        if (!targetMayBeLate || !sharedRules.ReducesLateness)
             return [];
 
         var earlier = others.Where(attempt => IsEarlier(attempt, than: target) && WouldBeForgiven(attempt, target, overrideTime));
-        return [.. timeOverride.FirstFewAfter(earlier)];
+        return [.. sharedRules.FirstFewAfter(earlier)];
     }
 
+    // LoadSources is cheap for an attempt, whose sources have already been read.
     private static List<WorkVersion> EarliestFirst(IEnumerable<WorkVersion> attempts) =>
         [.. attempts.OrderByDescending(attempt => attempt.LoadSources().AttemptsAgo)];
 
@@ -102,8 +109,9 @@ internal static class CandidateAttempts
         if (OwnTimeOf(attempt) is { } ownTime)
             return target.Lateness.IsAfterClassDeadline(ownTime);
 
-        // Canvas only marks an attempt as late, and gives no times. So an override after the deadline usually just supplies the missing
-        // time of the latest attempt, and only an override before the deadline looks like an excuse.
+        // Canvas only marks an attempt as late, and gives no times, so the grader has to ask for the time of late work.
+        // - An override after the deadline is probably just that missing time, for the latest attempt.
+        // - An override before the deadline excuses a delay, which could be this attempt's.
         return attempt.LoadSources().IsLate == true && !target.Lateness.IsAfterClassDeadline(overrideTime);
     }
 }

@@ -2,22 +2,24 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Works out which version of a submission counts for the score, what the instructor must be asked first, and what the submission
-/// would get with shared late days.</summary>
+/// <summary>Decides which of a student's uploads or commits counts for a lab's score, and whether the instructor must be asked something
+/// first.</summary>
 /// <remarks>
-/// <para>A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders within an upload, and commits. Given the
-/// list of those that may count, <see cref="GradeAndChoose"/> takes three steps:</para>
-/// <para>1. <see cref="VersionChoice"/> selects one version, and names any <i>rivals</i>: versions that should perhaps count
-/// instead.</para>
-/// <para>2. <see cref="VersionQuestions"/> turns a rival or an unclear time into a question, which holds back the score until the
-/// instructor answers it.</para>
-/// <para>3. If there is no question, both steps are repeated for each number of <i>shared late days</i>. These are penalty-free days that a
-/// student can spend on any lab. Each day may let a later version win, and it is not yet known how many days this lab will get.</para>
-/// <para>Within one penalty period, usually a day, a commit that compiles supersedes its ancestors. Otherwise <c>--attempts best</c> would
-/// have to grade each student's whole history. Uploads don't supersede each other in this way.</para>
-/// <para>Grading a version may take minutes, so a version must be graded only if it can change the score. In this folder, a public method
-/// may start grading only if its name begins with <c>Grade</c>; <c>Recall</c> methods use the results fetched so far. The dry run, the real
-/// grading and the gradebook all use this code, and differ only in how they supply the results.</para>
+/// <para>The decision depends on <i>shared late days</i>: penalty-free days that a student can spend on any lab. They are allotted later,
+/// when the course total is computed, so this class works out the points for every useful number of days.</para>
+/// <para>For example, the version with the most points counts, and each late day costs 10 %. Ana's punctual upload scores 85 of 100, and
+/// her second upload, two days late, scores 100. <see cref="GradeAndChoose"/> takes three steps:</para>
+/// <list type="number">
+/// <item><see cref="VersionChoice"/> selects a version without late days. That is the first upload, because 85 beats 80. It also names any
+/// <i>rivals</i>: versions that should perhaps count instead.</item>
+/// <item><see cref="VersionQuestions"/> turns a rival or an unclear time into a question, which holds back the score.</item>
+/// <item>If there is no question, both steps are repeated with one late day, and with two. The second upload then wins, so
+/// <see cref="WithLateDays"/> has the points 90 and 100.</item>
+/// </list>
+/// <para>Grading a version may take minutes, so grade only what can change the score. In this folder, a public method may start grading
+/// only if its name begins with <c>Grade</c>; <c>Recall</c> methods use the results fetched so far. The dry run, the real grading and the
+/// gradebook all use this code, and differ only in how they supply the results. Check a change with <c>VersionChoiceTests</c> and
+/// <c>TermTruthTests</c>.</para>
 /// </remarks>
 internal sealed class CountedWork
 {
@@ -52,20 +54,22 @@ internal sealed class CountedWork
 
     /// <summary>Chooses a version for each number of late days, grading only the versions that can affect the outcome.</summary>
     /// <param name="submission">The submission's name.</param>
+    /// <param name="results">The cache through which every version in <paramref name="versions"/> is graded.</param>
     /// <param name="othersHaveTimes">Whether most of the class's submissions have a time, which makes a missing time suspicious.</param>
     public static CountedWork GradeAndChoose(
         string submission, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
     {
-        // The order of these steps matters. They share one limit on the number of graded commits, and each step sees whether the earlier
-        // steps have found a result missing.
+        // The order of these steps matters, because they all change 'results'. It grades at most VersionResults.CommitsMax commits, first
+        // come, first served. It also remembers that a result was missing, which suppresses some later questions.
         var questions = new VersionQuestions(submission, versions, results, policy, othersHaveTimes);
         var selection = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
-        // An override is a submission time that the instructor has entered. The first question is which version it was meant for.
+        // If the instructor has entered a submission time by hand (an override), first settle which version it was meant for.
         var question = questions.GradeAndAskAboutOverride(selection) ?? questions.GradeAndAsk(selection, lateDays: 0);
         var withLateDays = question is null ? GradeWithLateDays(versions, policy, questions) : LateDayScores.None;
 
-        // A question that arises only with late days normally holds back the course total, and not this lab's score. But a 0 must not be
-        // published while another version could still get points, so in that case ask right away.
+        // A question that arises only with late days normally leaves this lab's score alone, and holds back just the student's total over
+        // all labs. But if the lab's score is 0 and the question is about rivals, another version could still get points. That 0 must not
+        // be published, so ask right away. Null points are a missing result, and not a 0.
         if (withLateDays.HasRivals && selection.Counted.RecallPoints(lateDays: 0) == 0)
             question = withLateDays.Question;
 
@@ -92,18 +96,19 @@ internal sealed class CountedWork
                 return new LateDayScores(points, question with { Problem = problem }) { HasRivals = selection.Rivals.Count > 0 };
             }
 
-            // The points are null if the result is missing, as in a dry run.
+            // If the result is missing, as in a dry run, 0 fills the day's place in the list.
             points.Add(selection.Counted.RecallPoints(days) ?? 0);
         }
 
         return new LateDayScores(points, Question: null);
     }
 
-    // Returns how many days late the latest relevant version is, since more late days than that change nothing.
+    // Returns how many days late the latest relevant version is, since more late days than that change nothing. A version is relevant if it
+    // can count (HandedIn and CompetingCommits), or if it can raise a question.
     private static int MaxDaysLate(VersionList versions)
     {
         // Two kinds of work can't count, but may raise a question once there are enough late days:
-        // - versions that arrived after the instructor's answer (a choice of the version that counts), and that the answer excludes;
+        // - uploads and commits that a choice of the instructor (an answer) excludes, but that arrived after that choice;
         // - commits that were fetched into a clone, but not pulled.
         var newerThanAnswer = versions.Answers
             .SelectMany(answer => answer.ExcludedVersions.HandedIn.Concat(answer.ExcludedVersions.AllCommits).Where(answer.Predates));

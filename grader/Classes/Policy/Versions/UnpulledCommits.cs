@@ -3,23 +3,30 @@ namespace Labs.Grader.Classes;
 /// <summary>Finds out whether <c>git pull</c> would change the score of a clone whose upstream commits were fetched, but not
 /// pulled.</summary>
 /// <remarks>
-/// <para>Labs never changes a clone, so it has to ask the instructor to pull. To ask only when it matters, this class predicts which
-/// upstream commits would compete for the score after a pull, and grades those that are early enough to make a difference. The prediction
-/// must agree with the rules of <see cref="VersionChoice"/> and <see cref="CommitVersions.Competing"/>:</para>
-/// <para>- Under <c>--attempts best</c>, the last commit of each <i>period</i> competes, and the most points win. A period is a span with a
-/// constant late penalty, usually a day. If that commit has no work or doesn't compile, the commit before it takes its place.</para>
-/// <para>- Under the other policies, the latest commit counts.</para>
-/// <para>Points are after the late penalty. Every method named <c>Grade...</c> may take minutes for each commit, so check
-/// <c>PointsUpperBound</c> first: the points that a perfect solution with the same lateness would get.</para>
+/// <para>Labs never changes a clone, so it has to ask the instructor to pull. To ask only when it matters, this class predicts the score
+/// after a pull. Under most policies, the latest commit would simply count.</para>
+/// <para>Under <c>--attempts best</c>, the history is cut into <i>periods</i> with a constant late penalty: all time before the deadline,
+/// and then usually each late day. The last commit of each period competes, and the most points after the penalty win. For example, the
+/// checked-out commit is on time and gets 80 points:</para>
+/// <list type="bullet">
+/// <item>An unpulled commit that is also on time gets 60. It would become the last commit of that period, so a pull would lower the score,
+/// unless the last commit of another period also gets 80.</item>
+/// <item>An unpulled commit that is a day late gets 90 after the penalty. A pull would raise the score. With 60, it would not
+/// matter.</item>
+/// </list>
+/// <para>The prediction must agree with <see cref="VersionChoice"/> and <see cref="CommitVersions.Competing"/>. <c>TermTruthTests</c>
+/// checks that a fetch raises a question exactly if a pull would change the score, and <c>PulledCloneTests</c> has small examples.</para>
+/// <para>Every method named <c>Grade...</c> may take minutes for each commit. So first rule out commits by <c>PointsUpperBound</c>, the
+/// points that a perfect solution with the same lateness would get.</para>
 /// </remarks>
 /// <param name="counted">The version that counts without a pull.</param>
-/// <param name="lateDays">The shared late days that the student spends on this lab.</param>
+/// <param name="lateDays">The penalty-free days that the student spends on this lab.</param>
 internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted, int lateDays)
 {
     // The latest first.
     private readonly List<WorkVersion> _unpulled = [.. clone.Unpulled];
 
-    // The last commit of each period, on all branches.
+    // The last commit of each period. A period can have several, one on each branch.
     private List<WorkVersion> PeriodEnds => field ??= clone.PeriodEndsByDate();
 
     /// <summary>Returns the unpulled commits that would change the points, or that might because they have no result yet.</summary>
@@ -28,12 +35,13 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         if (_unpulled.Count == 0)
             return [];
 
-        // If the counted version has no result yet, as in a dry run, assume that it gets the most it can.
+        // RecallPoints never grades, and is null if there is no result yet, as in a dry run. Then assume the most points possible.
         decimal points = counted.RecallPoints(lateDays) ?? counted.PointsUpperBound(lateDays);
-        return policy == AttemptPolicy.Best ? GradeEachPeriod(points) : GradeLatest(points);
+        return policy == AttemptPolicy.Best ? GradeToPredictBest(points) : GradeToPredictLatest(points);
     }
 
-    // Returns the latest commit that has work and is not known to be refused, as for a compile error; null if there is none.
+    // Returns the latest commit that would compete, or null. Like the real search, this passes over a commit that has none of the student's
+    // work or is rejected, as for a compile error (IsUnfinished).
     private static WorkVersion? GradeToFindLatestUsable(List<WorkVersion> latestFirst)
     {
         foreach (var commit in latestFirst)
@@ -46,33 +54,37 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
     }
 
     // Predicts a pull under the policies other than 'best'. The latest commit would count, whether it gets more points or fewer.
-    private List<WorkVersion> GradeLatest(decimal points)
+    private List<WorkVersion> GradeToPredictLatest(decimal points)
     {
         var latest = _unpulled[0];
         // Don't ask the instructor to pull work that is too late for any points.
         if (latest.PointsUpperBound(lateDays) <= 0)
             return [];
 
+        // This is null if grading gives no result, as in a dry run, so that the commit is reported.
         decimal? pointsAfterPull = latest.GradeForPoints(lateDays);
         return pointsAfterPull == points ? [] : [latest];
     }
 
-    // Under the policy 'best', the last commit of each period would compete after a pull.
-    private List<WorkVersion> GradeEachPeriod(decimal points)
+    // Predicts a pull under the policy 'best'. For each period, it asks whether the pull could lower the score, and whether it could raise
+    // it.
+    private List<WorkVersion> GradeToPredictBest(decimal points)
     {
         var lateness = clone.CheckedOut.Lateness;
-        // Lateness.At is the time that counts, which the instructor may have overridden. Within each group, the latest commit stays first.
+        // Group by the time that counts (Lateness.At), which the instructor may have entered by hand. Within each group, the latest commit
+        // stays first.
         var earliestPeriodFirst = _unpulled.GroupBy(commit => lateness.PeriodOf(commit.Lateness.At ?? commit.CommittedAt)).Reverse();
         List<WorkVersion> scoreChanging = [];
         foreach (var period in earliestPeriodFirst)
         {
-            // A commit supersedes the earlier commits of its period, even if it gets fewer points. So in the period of a checked-out commit
-            // that counts, a pull can also lower the score. In any other period, only better commits matter.
-            bool replacesCounted = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
-            var commits = period.Where(commit => replacesCounted || commit.PointsUpperBound(lateDays) > points).ToList();
+            // A pull can lower the score only by superseding the checked-out commit, if that commit counts and has points to lose. Its
+            // period is taken from Git's date, ignoring any time entered by hand. In that period every commit matters, and in the others
+            // only the commits that could beat the points.
+            bool mayLowerScore = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
+            var commits = period.Where(commit => mayLowerScore || commit.PointsUpperBound(lateDays) > points).ToList();
             var latestUsable = GradeToFindLatestUsable(commits);
-            if (replacesCounted && latestUsable is not null) scoreChanging.AddRange(GradeReplacement(latestUsable, points));
-            scoreChanging.AddRange(GradeBetter(latestUsable, commits, points));
+            if (mayLowerScore && latestUsable is not null) scoreChanging.AddRange(GradeToFindLoss(latestUsable, points));
+            scoreChanging.AddRange(GradeToFindGains(latestUsable, commits, points));
         }
 
         return [.. scoreChanging.Distinct()];
@@ -80,25 +92,26 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
 
     // Returns the commit that would supersede the counted version, as a list of one. The list is empty if the student would keep the
     // current points, either through this commit or through another competing commit.
-    private List<WorkVersion> GradeReplacement(WorkVersion replacement, decimal points)
+    private List<WorkVersion> GradeToFindLoss(WorkVersion replacement, decimal points)
     {
         if (replacement.RecallPoints(lateDays) == points)
             return [];
 
-        bool anotherKeepsPoints = GradeUntilAnyGets(points);
+        bool anotherKeepsPoints = GradeToSeeIfAnyKeeps(points);
         return anotherKeepsPoints ? [] : [replacement];
     }
 
     // Returns the commits of one period that would raise the score, or still could because their result is missing or their time is
-    // unclear. The latest usable commit is not the only one to check, because each parallel line of history has its own last commit.
-    private List<WorkVersion> GradeBetter(WorkVersion? latestUsable, List<WorkVersion> ofPeriod, decimal points)
+    // unclear. Besides the latest usable commit, it checks the period's last commit on each branch, since all of those would compete.
+    private List<WorkVersion> GradeToFindGains(WorkVersion? latestUsable, List<WorkVersion> ofPeriod, decimal points)
     {
         WorkVersion[] latestIfAny = latestUsable is null ? [] : [latestUsable];
         return VersionSearch.GradeForWinners(latestIfAny.Union(ofPeriod.Intersect(PeriodEnds)), points, lateDays);
     }
 
-    // Returns whether any commit that would compete after a pull gets exactly these points.
-    private bool GradeUntilAnyGets(decimal points)
+    // Returns whether any commit that would compete after a pull gets exactly these points. More points would change the score, too, so
+    // they don't count as keeping it.
+    private bool GradeToSeeIfAnyKeeps(decimal points)
     {
         var competing = clone.AncestorsAmong(PeriodEnds).Concat(_unpulled.Intersect(PeriodEnds));
         foreach (var commit in competing.Where(commit => commit.PointsUpperBound(lateDays) >= points))

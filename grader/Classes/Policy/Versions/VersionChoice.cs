@@ -1,26 +1,26 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which of a student's attempts, folders or commits counts for the score, and which others the instructor must be asked
+/// <summary>Decides which of a student's uploads, folders or commits counts for the score, and which others the instructor must be asked
 /// about.</summary>
 /// <remarks>
-/// <para>Those others are <i>rivals</i>: versions that should perhaps count instead. For example, Ana's latest upload doesn't compile, but
-/// the upload before it would get points. The choice has three steps:</para>
+/// <para>Those others are <i>rivals</i>: versions that should perhaps count instead. The choice has three steps:</para>
 /// <list type="number">
-/// <item>Depending on the <see cref="AttemptPolicy"/>, select the latest version or the <see cref="BestVersion"/>, and find its
-/// rivals.</item>
+/// <item>Select the latest or the best version, depending on the <see cref="AttemptPolicy"/>, and find its rivals. For example, Ana's
+/// latest upload doesn't compile, but the upload before it would get points, and so is a rival.</item>
 /// <item>If there are rivals, add better work on unmerged branches to them.</item>
-/// <item>If there are none, check the instructor's <i>answers</i>: earlier choices of a version in <c>decisions.csv</c>. Better work that
-/// has arrived since an answer becomes a rival.</item>
+/// <item>If there are none, check whether the instructor's <i>answers</i>, earlier choices in <c>decisions.csv</c>, still hold. Say that
+/// the instructor chose Ana's first upload, with 60 points. All her other uploads have then been moved out of <c>versions</c>, into the
+/// answer's <c>ExcludedVersions</c>. If she later uploads work worth 90 points, it is excluded too, but the instructor never saw it. So it
+/// becomes a rival.</item>
 /// </list>
-/// <para>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both select the latest version. They differ
-/// only in that <c>Latest</c> doesn't look for rivals among earlier attempts and commits.</para>
 /// <para>Points are after the late penalty. Every method named <c>Grade...</c> may take minutes, whereas <c>Recall...</c> only reads the
-/// results that are known so far.</para>
+/// results that are known so far. Only a limited number of commits are graded, so reordering the <c>Grade...</c> calls can change the
+/// outcome. <c>VersionChoiceTests</c> checks the choice, the rivals, and which versions are graded.</para>
 /// </remarks>
 internal static class VersionChoice
 {
     /// <summary>Selects a version and finds its rivals, grading only the versions that can affect the outcome.</summary>
-    /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
+    /// <param name="lateDays">The penalty-free days, from an allowance for all labs, that the student spends on this lab.</param>
     public static VersionSelection GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
         var search = SearchIn(versions, policy, lateDays);
@@ -46,41 +46,48 @@ internal static class VersionChoice
     // The instructor has to choose anyway, so the question also offers any better work on unmerged branches.
     private static VersionSelection GradeToAddBranches(VersionSelection selection, VersionSearch search, decimal points)
     {
-        // GradeBranches picks and grades a few commits of those branches. GradeForWinners keeps the versions that beat the points, or still
-        // could because their result is missing or their time is unclear.
+        // Sample the commits of those branches, and keep the commits that beat the points. Here and below, GradeForWinners also keeps a
+        // version that still could, because its result is missing or its time is unclear.
         var onBranches = search.GradeForWinners(search.GradeBranches(points), points);
         return selection with { Rivals = [.. selection.Rivals.Union(onBranches)] };
     }
 
+    // This is the only difference between the policies Ask and Latest. For Latest, the list is cut down to the folders of the latest upload
+    // and any later work on unmerged branches, so earlier uploads and commits never become rivals.
     private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
         new(policy == AttemptPolicy.Latest ? versions.OnlyLatest() : versions, lateDays);
 
-    // An answer covers only the versions that Labs had seen when it was given. Of the versions that it excludes, this returns the newer
-    // ones that beat the chosen version's points, or still could.
+    // Returns the versions that the answer excludes, that arrived after it, and that beat the chosen version's points or still could.
     private static List<WorkVersion> GradeNewerWork(InstructorAnswer answer, VersionSearch excluded, WorkVersion chosen, decimal points)
     {
         var newer = excluded with { Includes = version => version != chosen && answer.Predates(version) };
-        // Try the uploads and the competing commits, then a few commits of unmerged branches, and then the last few ancestors of the
-        // checked-out commit.
+        // Grading every commit would take too long, so sample from three places:
+        // 1. the uploads, and the last commit of each late day or other span with a constant penalty;
+        // 2. the latest commits of unmerged branches;
+        // 3. the commits just before the checked-out one.
+        // The best version of the first search is discarded, because the instructor is shown every version that beats the points.
         var (_, tried) = newer.GradeContenders(chosen);
         var onBranches = newer.GradeBranches(points);
         var earlier = newer.GradeEarlier(points);
         return newer.GradeForWinners(tried.Union(onBranches).Union(earlier), points);
     }
 
+    // Step 1 for the policies Ask and Latest.
     private static VersionSelection GradeAndChooseLatest(VersionSearch search)
     {
         var latest = search.Versions.Latest;
         decimal? points = latest.GradeForPoints(search.LateDays);
         List<WorkVersion> rivals = [];
-        // HandedIn has the attempts and their folders, and begins with the latest version.
+        // Check the other uploads and folders for signs that the student meant one of them, as when the latest upload lacks some files.
         foreach (var other in search.Versions.HandedIn.Skip(1))
         {
             bool mayBeMeantInstead = UploadDoubts.GradeToCompare(other, latest, search.LateDays);
             if (mayBeMeantInstead) rivals.Add(other);
         }
 
-        // Null points mean that there is no result yet, as in a dry run. The latest version is then assumed to get some points.
+        // Stop here unless the points are known to be 0. They are null without a result, as in a dry run.
+        // The rivals so far come from UploadDoubts, which '--attempts best' doesn't consult. So assume that this option would settle them,
+        // without running its search. A wrong guess costs only a useless suggestion.
         if (points is not 0)
             return new VersionSelection(latest, rivals) { BestWouldSettle = true };
 
