@@ -7,22 +7,33 @@ namespace Labs.Grader.Commands;
 /// <summary>Finds the class-wide choices that the instructor must still make before <c>labs batch</c> can grade a class.</summary>
 /// <remarks>
 /// <para>A wrong guess about a time zone, the teams or a column of the roster would change many scores without anybody noticing. So the
-/// batch refuses to run instead. To spare the instructor several failed attempts, all problems are collected first. A doubt about a single
-/// student doesn't stop the batch, and becomes an <see cref="OpenQuestion"/>.</para>
-/// <para>Each <c>About...</c> method returns one problem with the options that would solve it. Those with a nullable result also detect the
-/// problem, and return null if it is absent. <see cref="MissingOptionsError"/> prints all problems in one message, which ends with a
-/// corrected command line to paste. "The command" in the texts below means that line.</para>
-/// <para>Students are read from two kinds of <i>source</i>, each a CSV file or a workbook. The <i>roster</i> is the table of students. The
-/// <i>grade file</i> comes from a platform such as Canvas, and has a column for each assignment; Labs fills in this lab's. Labs reads only
-/// one sheet of a workbook, and only the columns whose headings it knows or <c>--roster-column FIELD=HEADING</c> explains.</para>
+/// batch refuses to run, lists all problems at once, and proposes a corrected command line. For example (shortened):</para>
+/// <code>
+/// nothing was graded, because the scores depend on things that only you can state:
+///   - The roster has groups. Pass --teams yes if each is a team with one score, or --teams no ...
+///   - The deadline has a penalty, but no time zone. The command adds this machine's zone, Europe/Berlin, ...
+/// Choose the command with the right --teams, check the other options at its end, and run it:
+///   labs batch ... --teams yes --deadline '2026-10-15 23:59 Europe/Berlin, 10% a day'
+///   labs batch ... --teams no --deadline '2026-10-15 23:59 Europe/Berlin, 10% a day'
+/// </code>
+/// <para>Each <c>About...</c> method builds one item of that list, with its <i>answers</i>: the alternative sets of command-line options
+/// that would solve it. Above, the first item has two answers and the second has one. A nullable result is null if its problem is absent.
+/// <see cref="MissingOptionsError"/> then formats the message.</para>
+/// <para>Students are read from the roster, and from the <i>grade file</i>, which comes from a platform such as Canvas and has a column for
+/// each assignment. Labs reads one sheet of each file, and only the columns whose headings it knows or <c>--roster-column FIELD=HEADING</c>
+/// explains. It asks about the rest only if that could change a score.</para>
+/// <para>Add a check here only for a doubt about the whole class. A doubt about one student must not stop the batch, and becomes an
+/// <see cref="OpenQuestion"/>. Check a change with <c>MissingOptionTests</c>.</para>
 /// </remarks>
-/// <param name="rows">All submissions of the class, with the course's rules applied. They are only needed to tell who was late.</param>
+/// <param name="rows">All submissions, with the course's rules applied, to tell who was late. It is lazy because a run that grades
+/// only a share of the class must compute it specially, and it is needed only if there is unread input.</param>
 internal sealed class MissingOptions(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
 {
     private const int CellLengthMax = 40;
 
-    // Decides which of the columns and sheets that Labs has not read could change a score. Only those are worth asking about.
-    private readonly UnreadInput _unread = new(settings, rules, rows);
+    // Picks the unread columns and sheets that could change a score. For example, any cell of a late student could be an extension, but a
+    // column 'Major' is harmless while all students are on time and work alone.
+    private readonly UnreadInput _unreadInput = new(settings, rules, rows);
 
     /// <summary>The value of <c>--deadline</c>, which is either the rule itself or the name of a file with the rule; null if
     /// omitted.</summary>
@@ -35,16 +46,21 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private bool LacksTimes => rules.Deadline is { HasPenalty: true } && !rules.HasAnyTime;
 
     /// <summary>Lists what is missing, the most consequential choice first.</summary>
-    /// <remarks>The order matters: the message offers alternative commands only for the first problem that has several answers.</remarks>
+    /// <remarks>The order matters. The first problem that has several answers gets one command line for each. All other problems contribute
+    /// only their first answer.</remarks>
     public IReadOnlyList<MissingOption> Find()
     {
+        // A source is the roster or the grade file. If the submission times are missing, any unread sheet may hold them, and so matters.
         MissingOption[] sheetProblems =
-            [.. settings.Roster.Sources.Where(source => _unread.SheetsMatter(source, mayAnyoneBeLate: LacksTimes)).Select(AboutSheets)];
+        [
+            .. settings.Roster.Sources.Where(source => _unreadInput.SheetsMatter(source, mayAnyoneBeLate: LacksTimes)).Select(AboutSheets)
+        ];
         // An unknown column that contains dates probably holds the missing submission times. AboutTimes proposes to read them from there.
-        var timesColumn = LacksTimes ? _unread.FindColumnOfTimes() : null;
-        // Get one example cell from each of the other unknown columns that could change a score. Until timesColumn is read, any student may
-        // be late, so any of these columns could hold an extension that matters.
-        var cells = _unread.ColumnsThatMatter(mayAnyoneBeLate: timesColumn is not null).Where(cell => cell.Column != timesColumn).ToList();
+        var timesColumn = LacksTimes ? _unreadInput.FindColumnOfTimes() : null;
+        // Get one example cell from each of the other unknown columns that could change a score. If there is a timesColumn, reading it may
+        // make any student late, so any of these columns could hold an extension that matters. Otherwise only known lateness counts.
+        var cells = _unreadInput.ColumnsThatMatter(mayAnyoneBeLate: timesColumn is not null)
+            .Where(cell => cell.Column != timesColumn).ToList();
         MissingOption?[] all =
         [
             AboutGradeColumn(),
@@ -52,12 +68,13 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             AboutTeams(),
             AboutZone(),
             LacksTimes ? AboutTimes(timesColumn, mayBeInOtherSheet: sheetProblems.Length > 0) : null,
-            // "Columns" describes the header of one table, so comparing it picks the cells that come from this source.
+            // Report each file's columns separately. "Columns" is the parsed header of one file, so it identifies the file of a cell.
             .. settings.Roster.Sources.Select(source => AboutColumns(source, cells.FindAll(cell => cell.Column.Columns == source.Columns))),
         ];
         return [.. all.OfType<MissingOption>()];
     }
 
+    // Builds "--NAME VALUE" for an answer. Path is only for values that name a file.
     private static StoredOption Option(string name, string value) => new(name, value, Path: null);
 
     // Builds "--roster-column ignore=HEADING". With a heading from RosterOptions.HeadingOfSheet, the option ignores a whole sheet.
@@ -67,17 +84,18 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 
     private static MissingOption AboutSheets(RosterSource source)
     {
-        // "read" is the name of the sheet that was read, and "unread" has the names of the others.
-        var (file, columns, read, unread) = source;
-        string problem = $"Labs reads only one sheet of {file}. Besides '{read}', it has {Quoted(unread)}, where there may be extensions, "
+        // readSheet is null only for a text file, which has no unread sheets and so never gets here.
+        var (file, columns, readSheet, unreadSheets) = source;
+        string problem =
+            $"Labs reads only one sheet of {file}. Besides '{readSheet}', it has {Quoted(unreadSheets)}, where there may be extensions, "
             + "times or teams. Copy any that count for this lab into";
 
-        // TakesScores marks the grade file. --roster-sheet doesn't apply to that file, so the only answer is to ignore the other sheets.
-        StoredOption[] ignoring = [.. unread.Select(RosterOptions.HeadingOfSheet).Select(IgnoreOption)];
-        if (columns.Options.TakesScores) return new($"{problem} '{read}', and have the other sheets ignored.", [ignoring]);
+        // Only the grade file takes scores. --roster-sheet doesn't apply to that file, so the only answer is to ignore its other sheets.
+        StoredOption[] ignoring = [.. unreadSheets.Select(RosterOptions.HeadingOfSheet).Select(IgnoreOption)];
+        if (columns.Options.TakesScores) return new($"{problem} '{readSheet}', and have the other sheets ignored.", [ignoring]);
 
         // Offer the sheet that was read, and then every other sheet whose header looks like that of a roster.
-        var rosterSheets = unread.Where(sheet => RosterHeader.IsIn(Table.Read(file, sheet), columns.Options)).Prepend(read!);
+        var rosterSheets = unreadSheets.Where(sheet => RosterHeader.IsIn(Table.Read(file, sheet), columns.Options)).Prepend(readSheet!);
         return new($"{problem} the roster's sheet, and name that sheet with --roster-sheet.", [.. rosterSheets.Select(SheetOption)]);
 
         static StoredOption[] SheetOption(string sheet) => [Option("roster-sheet", sheet)];
@@ -120,21 +138,21 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private MissingOption? AboutGradeColumn()
     {
         var columns = settings.Roster.GradeFileColumns;
-        // There is nothing to ask if there is no grade file, if this lab's column (Assignment) has been found, if --grade-column is given,
-        // or if the file has no assignments to choose from.
+        // Ask only if there is a grade file, this lab's column (Assignment) was not found in it, --grade-column is not given, and the file
+        // has at least one assignment to choose from.
         if (columns is not { Assignment: null, Options.GradeColumn: null, Sheet: { Assignments: [_, ..] } sheet }) return null;
 
         // The heading may have changed since the last run, for example with the maximum points, so it is not compared literally.
         var lastFilled = BatchInputs.FilledColumnIn(Results) is { } heading
             ? GradeColumn.FindByOldHeading(sheet.Assignments, heading)
             : null;
-        var labs = columns.Options.Labs;
+        var labNames = columns.Options.Labs;
         string history = lastFilled is null ? "" : $" The last run filled '{PlainText.Line(lastFilled.Heading)}'.";
         // False sorts before true, so the column that the last run filled is offered first.
         var lastFilledFirst = sheet.Assignments.OrderBy(column => column != lastFilled);
         // NameAmong gives the assignment's name, or its number if several assignments have that name.
         return new(
-            $"It is not stated which assignment of the grade file gets the scores for {labs.Title}, and an import overwrites that "
+            $"It is not stated which assignment of the grade file gets the scores for {labNames.Title}, and an import overwrites that "
                 + $"assignment's grades. Name it with --grade-column.{history}",
             [.. lastFilledFirst.Select(column => (StoredOption[])[Option("grade-column", column.NameAmong(sheet.Assignments))])]);
     }
@@ -149,6 +167,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         if (rules.Deadline is not { HasPenalty: true, Due: { Zone: null } due }) return null;
         // Clock is the due date and time as written. If the zone has no name, its offset from UTC at that time is used.
         string zone = Zones.NameOfMachineZone(due.Clock);
+        // GivenDeadline is not null here, because rules.Deadline was parsed from it.
         string where = File.Exists(GivenDeadline) ? $" in {GivenDeadline}" : "";
         return new(
             $"The deadline{where} has a penalty, but no time zone. The command adds this machine's zone, {zone}, so correct that if "
@@ -164,8 +183,8 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 internal sealed record MissingOption(string Problem, IReadOnlyList<StoredOption[]> Answers)
 {
     /// <summary>The name of the repeatable option <c>--roster-column</c>.</summary>
-    /// <remarks>New values replace all those that the results folder remembers, so a command that adds a value must repeat the
-    /// others.</remarks>
+    /// <remarks>An answer lists only the values to add. <see cref="MissingOptionsError"/> repeats the current values in the command,
+    /// because giving this option replaces all values that the results folder remembers.</remarks>
     public const string RosterColumn = "roster-column";
 
     /// <summary>The name of <c>--forget</c>, whose value names an option to switch off.</summary>

@@ -8,7 +8,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Implements <c>grade --verify</c>, which detects a forged or wrong result file by grading the submission again.</summary>
 /// <remarks>
 /// <para>Trials are deterministic, so the same submission and seeds must give the same result. This class takes the settings for the rerun
-/// from the file, and prints how the two results compare. It runs no trials itself, and the file is untrusted input.</para>
+/// from the untrusted file, and prints how the file's result (<c>stored</c>) compares with the rerun's (<c>now</c>).</para>
 /// <para>The caller takes these steps in order, and stops at the first obstacle:</para>
 /// <list type="number">
 /// <item><see cref="CheckHidden"/> and <see cref="NeedsOtherRelease"/> decide whether the file can be verified here at all.</item>
@@ -16,31 +16,40 @@ namespace Labs.Grader.Grading;
 /// <item><see cref="ProvenanceDifferences"/> checks that the rerun grades the same code with the same tests.</item>
 /// <item>The caller runs the trials, and gives the result to <see cref="PrintComparison"/>.</item>
 /// </list>
-/// <para>A file of an earlier release may differ in some ways, and still be right. <see cref="ReleaseDifferences"/> excuses those.
-/// Throughout, <c>stored</c> means the file's result, and <c>now</c> that of the rerun. A result's <c>Tests</c> are its scenarios, and its
-/// <c>Framework</c> is the release of Labs that wrote it.</para>
+/// <para>An honest file from an earlier release of Labs (its <c>Framework</c>) may differ from the rerun. So before the comparison,
+/// <see cref="ReleaseDifferences.Excuse"/> copies some values from the file into the rerun's result, and those go unchecked:</para>
+/// <code>
+/// The file is from                                     Taken from the file
+/// a later or a very old release (NeedsOtherRelease)    (the file is refused)
+/// this release                                         nothing
+/// an earlier release (IsOfEarlierRelease)              the release, the suite's hash, notes, the wording of messages
+///   and the lab's tests have changed (HasLabChanged)   also each scenario's name, part, advice, maximum points and number of trials
+///   and a scenario's seeds give other runs (MayDiffer) also all of that scenario's result but its score, if the verdict matches
+/// </code>
+/// <para>Never take a verdict or a score from the file, or a forgery would pass. Check a change with <c>VerifyTests</c> and
+/// <c>EarlierGradingTests</c>.</para>
 /// </remarks>
-internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWriter output)
+internal sealed class ResultVerifier(SavedResult resultFile, BuiltSuite suite, TextWriter output)
 {
     private const int ShownDifferencesMax = 20;
 
-    // The most trials of one scenario that StoredTrialsOf accepts from the untrusted file.
+    // The most trials of one scenario that StoredTrialsOf accepts from the untrusted file. An inferred --trials is not checked against it.
     private const int TrialsMax = 1_000_000;
 
     private const string ReleasesHint = "grader/reference/compatibility.md lists the releases";
 
-    private readonly LabResult _file = saved.Result;
-    private readonly ReleaseDifferences _releases = new(saved.Result, suite);
+    private readonly LabResult _stored = resultFile.Result;
+    private readonly ReleaseDifferences _releases = new(resultFile.Result, suite);
 
     /// <summary>The seed from which the file's trial seeds were derived. If they came from a secret, this is only an id for them.</summary>
-    public ulong BaseSeed => _file.BaseSeed;
+    public ulong BaseSeed => _stored.BaseSeed;
 
     /// <summary>The scenarios of the file, in its order.</summary>
     /// <exception cref="InputException">The lab doesn't have one of them.</exception>
     public IReadOnlyList<Scenario> Scenarios => field ??= FindScenarios();
 
     /// <summary>Whether the file's release is later than this one, or so old that all its seeds give other runs today.</summary>
-    public bool NeedsOtherRelease => !Release.HasSameTrials(_file.Framework);
+    public bool NeedsOtherRelease => !Release.HasSameTrials(_stored.Framework);
 
     /// <summary>Checks that the file and the lab either both have the hidden scenarios, or both lack them.</summary>
     /// <remarks>The <i>handout</i>, which students get, normally lacks the hidden scenarios, and knows only their points.</remarks>
@@ -48,15 +57,15 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     public void CheckHidden()
     {
         // HiddenPoints counts the points of hidden scenarios that are absent. So it is positive only in a handout and in its results.
-        if (_file.HiddenPoints > 0 && suite.Suite.Scenarios.Any(scenario => scenario.IsHidden))
+        if (_stored.HiddenPoints > 0 && suite.Suite.Scenarios.Any(scenario => scenario.IsHidden))
             throw new InputException("the result was graded in a handout, without the hidden scenarios; verify it in that handout, or grade the submission here without --verify");
-        if (_file.Tests.Any(test => test.IsHidden) && suite.Suite.Lab.Parts.Any(part => part.HiddenPoints > 0))
+        if (_stored.Tests.Any(test => test.IsHidden) && suite.Suite.Lab.Parts.Any(part => part.HiddenPoints > 0))
             throw new InputException("the result includes hidden scenarios, which this handout lacks; only the instructor's course can verify it");
     }
 
     public void PrintNeededRelease()
     {
-        string release = PlainText.Line(_file.Framework, most: 100);
+        string release = PlainText.Line(_stored.Framework, most: 100);
         output.WriteLine($"Not verified: this file needs release {release}, which graded it.");
         output.WriteLine($"  framework: \"{release}\" in the file, \"{Release.Current}\" now");
         output.WriteLine($"In this release, the same seeds {(Release.IsNewerThanCurrent(release) ? "may " : "")}produce different trials; {ReleasesHint}.");
@@ -66,21 +75,24 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     /// <exception cref="InputException">The file's numbers of trials are inconsistent.</exception>
     public GradeRequest WithTrialsOfFile(GradeRequest request)
     {
-        IEnumerable<(Scenario Scenario, TestResult Stored)> pairs = Scenarios.Zip(_file.Tests);
+        IEnumerable<(Scenario Scenario, TestResult Stored)> pairs = Scenarios.Zip(_stored.Tests);
         // If the lab's tests have changed since the file's release, their default numbers of trials at that time are unknown. So each
         // scenario simply runs as many trials as the file has.
         if (_releases.HasLabChanged)
             return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, StoredTrialsOf) };
 
         // The file doesn't record the --trials option, so it is inferred from the scenarios that ran to their end.
-        var inference = new PlannedTrials(saved);
+        var inference = new PlannedTrials(resultFile);
         var planned = request with { Trials = inference.Infer(Scenarios) };
-        // A student's own grade cuts a scenario short once it has lost its points. The rerun may end it after equally many failures.
+        // A student's own grade cuts a scenario short once it has lost its points. For example, 20 trials were planned, but the file has
+        // only 7, of which 3 failed. The rerun plans 20, too, but EarlyEnds stops it at its third failure, provided that the points are
+        // lost by then. For an honest file, that is after the same 7 trials. So find the failed scenarios with fewer trials than planned.
         var endedEarly = pairs.Where(pair => inference.StatesEndAsLost(pair.Stored, planned.TrialsOf(pair.Scenario)));
         return planned with
         {
             EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed),
-            // Old releases could also cut short a scenario that had not yet lost its points. Such a scenario runs only the file's trials.
+            // This overrides Trials, and normally repeats the planned number. But old releases could cut short a scenario that had not yet
+            // lost its points. EarlyEnds can't reproduce that, so such a scenario runs only as many trials as the file has.
             TrialsByScenario = pairs.ToDictionary(
                 pair => pair.Scenario.Name,
                 pair => _releases.Trials.MayHaveEndedByOldRule(pair.Stored) ? pair.Stored.Trials : planned.TrialsOf(pair.Scenario)),
@@ -90,18 +102,17 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     /// <summary>Lists the differences in what is graded, such as the submission's hash. Any of them makes a rerun pointless.</summary>
     /// <param name="now">Today's result. It needs no finished trials.</param>
     public IReadOnlyList<Difference> ProvenanceDifferences(GradeRequest request, LabResult now) =>
-        // Excuse copies the file's value into today's result wherever two releases may rightly differ.
-        ResultComparison.ProvenanceDifferences(saved, _releases.Excuse(request.Submission, now));
+        ResultComparison.ProvenanceDifferences(resultFile, _releases.Excuse(request.Submission, now));
 
     /// <summary>Prints that the file is not verified because of some differences.</summary>
-    public void PrintNotVerified(IReadOnlyList<Difference> differences) => PrintNotVerified(differences, shown: differences);
+    public void PrintNotVerified(IReadOnlyList<Difference> differences) => PrintMismatch(differences, shown: differences);
 
     /// <summary>Prints whether the rerun had the same result, and returns the exit status.</summary>
     /// <returns>Here, <c>Passed</c> means verified and <c>PointsLost</c> not verified, whatever the submission's score is.</returns>
     public int PrintComparison(GradeRequest request, LabResult now)
     {
         PrintWhatIsNotChecked(now);
-        var differences = ResultComparison.Differences(saved, _releases.Excuse(request.Submission, now));
+        var differences = ResultComparison.Differences(resultFile, _releases.Excuse(request.Submission, now));
         if (differences.Count == 0)
         {
             PrintVerified(now);
@@ -112,8 +123,8 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
         return ExitStatus.PointsLost;
     }
 
-    // Both results have the scenarios in the order of the file.
-    private IEnumerable<(TestResult Stored, TestResult Now)> PairedWith(LabResult now) => _file.Tests.Zip(now.Tests);
+    // A result's Tests are its scenarios. Both results have them in the order of the file.
+    private IEnumerable<(TestResult Stored, TestResult Now)> PairedWith(LabResult now) => _stored.Tests.Zip(now.Tests);
 
     private void PrintWhatIsNotChecked(LabResult now)
     {
@@ -124,31 +135,34 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
         if (_releases.HasLabChanged)
         {
             output.WriteLine(
-                $"The lab has changed since release {_file.Framework} gave {_file.Score} of {_file.MaxScore} points. "
+                $"The lab has changed since release {_stored.Framework} gave {_stored.Score} of {_stored.MaxScore} points. "
                 + "Each scenario's maximum points and number of trials were taken from the file; only that release can check them.");
         }
 
-        // MayDiffer means that the scenario, a rule or a limit has changed since the file's release, so a seed may give another run.
         int withOtherTrials = PairedWith(now).Count(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
         if (withOtherTrials > 0)
         {
             output.WriteLine(
-                $"Since release {_file.Framework}, the trials of {withOtherTrials} of these scenarios may have changed. "
+                $"Since release {_stored.Framework}, the trials of {withOtherTrials} of these scenarios may have changed. "
                 + "Of these, only the verdicts were compared; only that release can repeat their trials.");
         }
     }
 
     private void ExplainDifferences(GradeRequest request, LabResult now, IReadOnlyList<Difference> differences)
     {
-        var otherVerdicts = PairedWith(now)
+        // For an earlier release's file, list the differing verdicts in two groups. In a scenario that has changed since, the file may
+        // still be honest. In any other scenario, no known change explains the difference.
+        var withOtherVerdict = PairedWith(now)
             .Where(pair => _releases.IsOfEarlierRelease && pair.Stored.Verdict != pair.Now.Verdict)
             .ToList();
-        var changed = otherVerdicts.FindAll(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
+        var changed = withOtherVerdict.FindAll(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
         // A changed scenario with another verdict is listed below. Its counts and hashes are expected to differ, so leave them out.
         var shown = differences.Where(difference => !changed.Exists(pair => pair.Stored.Name == difference.Scenario));
-        PrintNotVerified(differences, [.. shown]);
-        PrintVerdicts($"These scenarios have changed since release {_file.Framework}, and now give other verdicts:", changed);
-        PrintVerdicts("These scenarios give other verdicts, although they are not marked as changed:", [.. otherVerdicts.Except(changed)]);
+        PrintMismatch(differences, shown: [.. shown]);
+        PrintVerdicts($"These scenarios have changed since release {_stored.Framework}, and now give other verdicts:", changed);
+        PrintVerdicts(
+            "These scenarios give other verdicts, although they are not marked as changed:",
+            [.. withOtherVerdict.Except(changed)]);
         if (differences.Any(difference => difference.Member == Difference.Tests))
             PrintAdvice(request, haveScenariosChanged: changed.Count > 0);
     }
@@ -159,21 +173,22 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
 
     private Scenario[] FindScenarios()
     {
-        Scenario[] found = [.. _file.Tests.Select(test => suite.Suite.Find(test.Name) ?? throw new InputException(
+        Scenario[] found = [.. _stored.Tests.Select(test => suite.Suite.Find(test.Name) ?? throw new InputException(
             $"{suite.Suite.Lab.Name} has no scenario '{test.Name}', which is in the result; use the lab as it was when release "
-            + $"{_file.Framework} graded it"))];
+            + $"{_stored.Framework} graded it"))];
         // A renamed scenario is also found by its former names, so two different names in the file can mean the same scenario.
         return found.CountBy(scenario => scenario.Name).FirstOrDefault(name => name.Value > 1) is { Key: { } duplicate }
             ? throw new InputException($"the result has the scenario {duplicate} twice, under two of its names")
             : found;
     }
 
-    // The totals can differ although the comparison found no difference. If the lab has changed, the comparison takes each scenario's
-    // maximum points from the file, where a forger could have moved points to the scenarios that passed.
-    private void PrintVerified(LabResult now) => output.WriteLine(now.Score == _file.Score && now.MaxScore == _file.MaxScore
+    // The totals can differ although the comparison found no difference, because a changed lab's maximum points are taken from the file. An
+    // honest old file then looks like one in which a forger has moved points to the scenarios that passed. Only the old release can tell
+    // them apart. So the file counts as verified, as grader/reference/compatibility.md documents, but the message gives today's score.
+    private void PrintVerified(LabResult now) => output.WriteLine(now.Score == _stored.Score && now.MaxScore == _stored.MaxScore
         ? "Verified: the second grading has the same result as the file."
         : "Verified: the verdicts are the same, but the points could not be checked. "
-            + $"Today's score differs: {now.Score} of {now.MaxScore}, not {_file.Score} of {_file.MaxScore}.");
+            + $"Today's score differs: {now.Score} of {now.MaxScore}, not {_stored.Score} of {_stored.MaxScore}.");
 
     private void PrintVerdicts(string heading, List<(TestResult Stored, TestResult Now)> tests)
     {
@@ -188,9 +203,10 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     {
         if (MayNeedSecret(request)) output.WriteLine("If the first grading used secret seeds, add --seed-secret.");
         if (haveScenariosChanged)
-            output.WriteLine($"To check the file's verdicts, verify with release {_file.Framework}; {ReleasesHint}.");
+            output.WriteLine($"To check the file's verdicts, verify with release {_stored.Framework}; {ReleasesHint}.");
         else if (_releases.HasLabChanged)
-            output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {ReleasesHint}.");
+            output.WriteLine(
+                $"A scenario may have been corrected since. To be sure, verify with release {_stored.Framework}; {ReleasesHint}.");
     }
 
     // Whether the user may have forgotten --seed-secret. A file doesn't say whether its base seed is a real seed or the id of a secret. The
@@ -198,11 +214,12 @@ internal sealed class ResultVerifier(SavedResult saved, BuiltSuite suite, TextWr
     private bool MayNeedSecret(GradeRequest request)
     {
         if (request.Secret is not null || BaseSeed == Seeds.OfLab(suite.Suite.Lab.Name)) return false;
-        return !Scenarios.Zip(_file.Tests).Any(
+        return !Scenarios.Zip(_stored.Tests).Any(
             pair => pair.Second.Failures.Any(failure => failure.Seed == Seeds.Derive(BaseSeed, pair.First.SeedName, failure.Trial)));
     }
 
-    private void PrintNotVerified(IReadOnlyList<Difference> differences, IReadOnlyList<Difference> shown)
+    // Lists only the "shown" differences, but chooses the hints from all of them. A Member is a top-level property of the JSON file.
+    private void PrintMismatch(IReadOnlyList<Difference> differences, IReadOnlyList<Difference> shown)
     {
         output.WriteLine("Not verified: the second grading differs from the file.");
         foreach (var difference in shown.Take(ShownDifferencesMax)) output.WriteLine($"  {difference.Line}");

@@ -10,16 +10,27 @@ namespace Labs.Grader.Grading;
 /// <summary>Prints the result of <c>grade</c> for a student: the points, one failure to fix first, an overview of the others, and a
 /// summary.</summary>
 /// <remarks>
-/// <para>A grade can take minutes, so it may call <see cref="PrintEarly"/>, on a worker's thread, as soon as it has found a failure. After
-/// all trials have stopped, it calls either <see cref="Print"/> or <see cref="PrintInterrupted"/>.</para>
-/// <para>The <i>first failure</i> is the one to fix first, normally the early one. Its full report appears only once:</para>
-/// <list type="bullet">
-/// <item>A terminal gets it early, so that the student can stop the grade and debug. The end shows only the title and reason.</item>
-/// <item>A log gets the title and reason early, and the full report at the end.</item>
-/// <item>Without an early failure, both get the full report at the end.</item>
-/// </list>
-/// <para>If later output pushes the reason off a terminal's screen, the title and reason are repeated before the summary. To detect that,
-/// the printed rows are counted, so everything after the failure must go through <see cref="PrintRows"/>.</para>
+/// <para>A grade can take minutes, so it may show one failure while the trials still run. A terminal then looks like this:</para>
+/// <code>
+/// First failure: A put needs the right version (part A)     PrintEarly
+///   (reason, timeline of events, commands)
+/// The grade goes on. Press Ctrl-C to stop here.
+/// (points of each part, warnings)                           Print, after all trials
+/// Start here: A put needs the right version (part A)
+///   (reason)
+///   3 of 20 trials failed. Its whole report is above.
+/// Then:
+///   (the other failures in brief)
+/// (advice, notes, summary)
+/// </code>
+/// <para>The failure to fix first gets its full report only once. A log gets only the title and reason early, and the full report under
+/// "Start here". Without an early failure, the full report is under "Start here" in a terminal, too. For the final report,
+/// <see cref="OverviewOf"/> chooses the failure, and <see cref="LinesOfFirstFailure"/> chooses its form.</para>
+/// <para><see cref="PrintEarly"/> runs at most once, on a worker's thread. The workers' threads are joined before <see cref="Print"/> or
+/// <see cref="PrintInterrupted"/> is called, so the fields need no lock.</para>
+/// <para>If later output pushes "Start here" off the screen, its title and reason are repeated before the summary. That depends on a count
+/// of rows, so everything after the failure must go through <see cref="PrintRows"/>. Check a change with <c>FirstFailureTests</c>,
+/// <c>GradeScreenTests</c> and <c>GradeTests</c>.</para>
 /// </remarks>
 /// <param name="catalog">The repository in which to write the <i>picture</i> of a failure, an HTML diagram of its run.</param>
 internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, GradeRequest request, GradeDetail detail)
@@ -41,10 +52,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private readonly ReportDestination _destination =
         request.Submission.InTerminal(catalog) with { RepositoryRoot = request.Secret is null ? catalog.Root : null };
 
-    // The failure that PrintEarly has shown, or null. A ShownFailure is a failure's report plus what a traced replay has revealed.
+    // The failure that PrintEarly has shown, with its timeline; null if none was shown early.
     private ShownFailure? _earlyFailure;
 
-    // The title and reason of the failure to fix first, with a count of the rows that were printed since.
+    // The lines to repeat if they scroll off, with a count of the rows printed since. It has no lines until PrintFailures sets it.
     private Reminder _reminder = new([]);
 
     /// <summary>Warnings that say how the repository differs from the course's handout, or what the course lacks.</summary>
@@ -58,7 +69,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     /// <param name="replay">Runs a trial again, traced.</param>
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
-        // The scenario is still running, so the report is made from this one trial, and has no count of failed trials.
+        // The scenario is still running, so make a provisional result from this one trial, numbered 0. Blank the report's sentence "N of M
+        // trials failed" (Count), because those numbers aren't known yet.
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Commands);
         _earlyFailure = Explain(ReportOf(test) with { Count = "" }, replay);
         // This saves the picture, saves the trial for a debugger and the next grade, and adds the picture's path and the shrink command to
@@ -78,6 +90,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             PrintText("");
             PrintWarnings();
+            // The short form needs no reminder, because only one line follows it. RemindIfScrolledOff then has nothing to repeat.
             if (_earlyFailure is not null && IsTerminal) PrintLines(Shortened(_earlyFailure.Lines(FailureOverview.StartHere)));
             else PrintFailures(result, replay: null);
             RemindIfScrolledOff();
@@ -105,6 +118,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             RemindIfScrolledOff();
         }
 
+        // The normal report is meant to fit one screen, so it gets short lines. --quiet and --verbose get one long line with the times.
         if (detail != GradeDetail.Normal) PrintText(summary.Line());
         else foreach (string line in summary.ShortLines()) PrintText(line);
     }
@@ -167,23 +181,24 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (string line in ReportLine.WrapProse(text)) PrintText(line);
     }
 
-    // Groups the scenarios that have run and didn't pass by their bug, and picks the failure to fix first. Returns null if there are none.
+    // Groups the failed and inconclusive scenarios by their bug, and picks the failure to fix first. Returns null if there are none.
     private FailureOverview? OverviewOf(LabResult result)
     {
         var tests = result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0);
-        FailureReport[] lost = [.. tests.Select(test => _destination.Adapt(ScenarioOf(test.Name), ReportOf(test)))];
-        if (lost.Length == 0) return null;
-        // Begin with the early failure if its scenario didn't pass. Otherwise begin with BugOrder's first bug, as the report files do.
-        int earlyIndex = Array.FindIndex(lost, report => report.Scenario == _earlyFailure?.Report.Scenario);
+        FailureReport[] notPassed = [.. tests.Select(test => _destination.Adapt(ScenarioOf(test.Name), ReportOf(test)))];
+        if (notPassed.Length == 0) return null;
+        // Begin with the early failure if its scenario didn't pass. Otherwise begin with the bug that the report files put first.
+        int earlyIndex = Array.FindIndex(notPassed, report => report.Scenario == _earlyFailure?.Report.Scenario);
         if (_earlyFailure is null || earlyIndex < 0)
         {
             string first = BugOrder.ListBugs(result.Tests)[0].Test.Name;
-            return new FailureOverview(lost) { First = lost.First(report => report.Scenario == first) };
+            return new FailureOverview(notPassed) { First = notPassed.First(report => report.Scenario == first) };
         }
 
-        // Keep the trial that was already shown, but with the scenario's final count of failed trials.
-        lost[earlyIndex] = _earlyFailure.Report with { Count = lost[earlyIndex].Count };
-        return new FailureOverview(lost) { First = lost[earlyIndex] };
+        // A scenario may have failed in several ways. Group it by the trial that the student has already seen, but with the final count of
+        // failed trials.
+        notPassed[earlyIndex] = _earlyFailure.Report with { Count = notPassed[earlyIndex].Count };
+        return new FailureOverview(notPassed) { First = notPassed[earlyIndex] };
     }
 
     // If 'replay' is null, no trial is run again, so the reports made here have no timeline of events.
@@ -197,13 +212,14 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         _reminder = new Reminder(Shortened(first));
         PrintLines(first);
         // The first group holds the first failure itself, and the scenarios that fail because of the same bug.
-        if (IsVerbose) PrintCountOfAlike(overview.GroupByBug()[0].Length - 1);
+        if (IsVerbose) PrintCountWithSameBug(overview.GroupByBug()[0].Length - 1);
         PrintText("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
         else if (overview.DescribeOthers() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Wrap));
     }
 
-    // Returns the full report of the failure to fix first, or only its short form if a terminal has already shown it early.
+    // Returns the full report of the failure to fix first, or only its short form if a terminal has already shown it early. The overview's
+    // reports have no timelines, so this either replays a trial or takes the timeline from _earlyFailure.
     private List<ReportLine> LinesOfFirstFailure(TestResult test, Func<TrialRequest, TrialResult>? replay)
     {
         if (_earlyFailure is null || _earlyFailure.Report.Scenario != test.Name)
@@ -228,18 +244,18 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private void PrintOtherBugs(FailureOverview overview, LabResult result, Func<TrialRequest, TrialResult>? replay)
     {
-        foreach (var (index, alike) in overview.OtherBugs().Index())
+        foreach (var (index, sameBug) in overview.OtherBugs().Index())
         {
             // Only the first few bugs are replayed for a timeline. The "+ 1" counts the first bug, which has already been printed.
             bool getsTimeline = index + 1 < FailureGroup.ExplainedMax;
-            var shown = Explain(ReportOf(TestOf(alike.First(), result)), getsTimeline ? replay : null);
+            var shown = Explain(ReportOf(TestOf(sameBug.First(), result)), getsTimeline ? replay : null);
             PrintLines(shown.Lines(prefix: "Then: ", IsVerbose));
-            PrintCountOfAlike(alike.Count() - 1);
+            PrintCountWithSameBug(sameBug.Count() - 1);
             PrintText("");
         }
     }
 
-    private void PrintCountOfAlike(int others)
+    private void PrintCountWithSameBug(int others)
     {
         if (others > 0) PrintText($"  the same in {Quantity.Count(others, "other scenario")}");
     }

@@ -9,12 +9,23 @@ namespace Labs.Grader.Grading;
 /// <summary>Prints the output of <c>replay</c> for one trial: its events in order, its result, and the explanation of its
 /// failure.</summary>
 /// <remarks>
-/// <para>A replay runs the trial twice (<see cref="TrialReplay"/>). The <i>graded</i> run is untraced, as in a grade, and gives the result.
-/// The <i>traced</i> run gives the events. The report warns if the two are not the same run, which it tells by their <i>trace hashes</i>:
-/// fingerprints of the events, which even an untraced run has.</para>
-/// <para>All output must go through the two private <c>Print</c> methods. They count the rows, so that <see cref="PrintReminder"/>, which
-/// must be called last, knows whether the result has scrolled off the screen. Text from the submission or from a file is untrusted, and
-/// <see cref="PlainText"/> makes it safe to print.</para>
+/// <para>Recording events can change a run, for example if the student's logging has side effects. So a replay runs the trial twice. The
+/// <i>graded</i> run records nothing, as in a grade, and gives the result. The <i>traced</i> run gives the events. <see cref="Print"/>
+/// combines the two:</para>
+/// <code>
+/// A_put_needs_the_right_version, seed 0x...
+/// (the events)                                    traced
+/// Details: (a stack trace, if any)                graded, with the traced run's line numbers
+/// Failed at 0.008000 s of virtual time: (reason)  graded
+/// (explanation of the failure, advice)            traced
+/// Trace hash 0x..., 96 events, 12 calls.          graded
+/// (a warning, if the runs differ)                 both
+/// </code>
+/// <para>The trace hash is a fingerprint of the events, which even the graded run has. If only the graded run fails, there is no
+/// explanation, and the warning shows the traced run's result.</para>
+/// <para>Call <see cref="Print"/> first and <see cref="PrintReminder"/> last. The other public methods add notes in between. All output
+/// must go through <see cref="PrintLine"/> or <see cref="PrintReportLines"/>, which count the rows for the reminder. They escape nothing,
+/// so pass text from the submission or from a file through <see cref="PlainText"/>. Check a change with <c>ReplayTests</c>.</para>
 /// </remarks>
 /// <param name="events">Filters the events and formats them as lines.</param>
 /// <param name="place">Converts the paths in a text into ones that the reader can open.</param>
@@ -47,45 +58,46 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     public void Print(Scenario scenario, TrialResult graded, TrialResult traced, ShownFailure shown, string? field)
     {
         var listed = field is null ? traced.Run.Trace : ChangesAndFaults(traced.Run, field);
-        Print($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
-        Print("");
+        PrintLine($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
+        PrintLine("");
         string? omissionNote =
             PrintEvents(listed, shown.Report.Diagnosis, mayCut: IsOnScreen && field is null && !events.HasFilter);
-        if (traced.Run.Trace.Count == 0) Print("No events were recorded.");
+        if (traced.Run.Trace.Count == 0) PrintLine("No events were recorded.");
 
         // A trace includes what the submission has printed, so that output needs a block of its own only if there is no trace.
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
         // Details is usually a stack trace. The graded run's code is optimized, which makes its line numbers inexact. So Merge takes the
         // stack trace from the traced run, unless the two runs have diverged.
         PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
-        Print("");
+        PrintLine("");
+        // Restart the count of rows, because only the rows from the result on can push it off the screen.
         _resultReminder = new Reminder(ResultOf(scenario, graded));
-        Print(_resultReminder.Lines);
+        PrintReportLines(_resultReminder.Lines);
         // Body is the failure's report without the reason, which the result has just shown.
-        if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
-        // Print the findings that cost no points.
+        if (traced.Run.Failure is not null) PrintReportLines(shown.Body(IsVerbose));
+        // Print the findings that cost no points. "failures" would suppress those that repeat a failure, but a replay shows them all.
         var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.FindAll(scenario, [traced])], failures: []);
-        Print([.. advice.SelectMany(block => block.Lines)]);
-        if (omissionNote is not null) Print(omissionNote);
+        PrintReportLines([.. advice.SelectMany(block => block.Lines)]);
+        if (omissionNote is not null) PrintLine(omissionNote);
         // If the trial's process was killed or died, there are neither figures to print nor a run to compare.
         if (AbortedTrials.IsAborted(graded)) return;
-        Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
+        PrintLine($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         WarnIfRunsDiffer(scenario, graded, traced);
     }
 
     /// <summary>Prints the warning that the trial may run differently now than in the release of Labs that recorded it.</summary>
     public void PrintCaveat(string caveat)
     {
-        Print("");
-        Print(caveat);
+        PrintLine("");
+        PrintLine(caveat);
     }
 
     /// <summary>Repeats the result if it has scrolled off the screen.</summary>
     public void PrintReminder()
     {
         if (!IsOnScreen || !_resultReminder.ScrollsOff(console, RowsAround)) return;
-        Print("");
-        Print(_resultReminder.Lines);
+        PrintLine("");
+        PrintReportLines(_resultReminder.Lines);
     }
 
     /// <summary>Says whether the replay of a <i>schedule</i>, the saved list of faults and delays of a shrunk trial, has reproduced the
@@ -94,33 +106,35 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     /// submission.</param>
     public void PrintComparison(ScheduleFile file, TrialResult graded, bool isOtherRelease)
     {
-        Print("");
+        PrintLine("");
         var (run, failure) = (graded.Run, graded.Run.Failure);
         // If the trace hashes match, don't compare the reasons, because a later release may word them differently.
         if (failure is not null && run.TraceHash == file.TraceHash && FailureReport.KindName(failure.Kind) == file.Kind)
-            Print("The run is the same as that of the file, event by event.");
+            PrintLine("The run is the same as that of the file, event by event.");
         else if (failure is not null && FailureReport.KindName(failure.Kind) == file.Kind && failure.Reason == file.Reason)
-            Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
+            PrintLine($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
-            Print($"The file recorded a different failure ({file.Kind}): {place.PathFor(PlainText.Line(file.Reason))}");
-        // A deviation is one fault or delay, and its key is its name. UnusedKeys are those of the file that never came up in this run.
+            PrintLine($"The file recorded a different failure ({file.Kind}): {place.PathFor(PlainText.Line(file.Reason))}");
+        // The file lists each fault or delay (deviation) under a key, such as "crash raft/1 #2". UnusedKeys are the listed keys that never
+        // came up in this run.
         if (run.UnusedKeys.Count == 0) return;
-        Print($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
-        foreach (string key in run.UnusedKeys) Print($"  {PlainText.Line(key)}");
+        PrintLine($"{run.UnusedKeys.Count:N0} of {file.Deviations.Count:N0} faults and delays in the file didn't happen:");
+        foreach (string key in run.UnusedKeys) PrintLine($"  {PlainText.Line(key)}");
     }
 
     /// <summary>Prints the steps of a <i>plan</i>, the saved operations and faults of a randomized trial, that the run never
     /// reached.</summary>
     public void PrintUnreached(TrialResult result)
     {
-        // A run records each step that it takes as a deviation, and lists the plan's other steps in UnusedKeys. A step can be in both: the
-        // instructor's hidden plan runs on every student's code, whose message types have other names. So compare by number, not by text.
+        // A plan's steps are listed and recorded like faults, under keys of the form "step NUMBER TEXT". The text may name a message type.
+        // If the plan was saved from another solution, this run may take the step but record it with its own type's name. The plan's key
+        // then looks unused although the step was reached. So compare the steps by number.
         var reached = PlanStep.In(result.Run.Deviations.Select(deviation => deviation.Key)).Select(step => step.Number);
         foreach (var step in PlanStep.In(result.Run.UnusedKeys).ExceptBy(reached, step => step.Number))
-            Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
+            PrintLine($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
     }
 
-    public void PrintPicture(string path) => Print($"To see it as a picture, open {path} in a browser.");
+    public void PrintPicture(string path) => PrintLine($"To see it as a picture, open {path} in a browser.");
 
     // Lists the changes of a field as events, merged with the faults of the nodes on which the field has changed.
     private static IReadOnlyList<TraceEvent> ChangesAndFaults(RunResult run, string field)
@@ -143,10 +157,10 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     private void PrintBlock(string title, string text)
     {
         if (text.Length == 0) return;
-        Print("");
-        Print(title);
+        PrintLine("");
+        PrintLine(title);
         foreach (string line in PlainText.Lines(text, most: 64 * 1024).TrimEnd('\n').Split('\n'))
-            Print($"  | {place.PathFor(line)}");
+            PrintLine($"  | {place.PathFor(line)}");
     }
 
     // Prints the events. If mayCut is true, a long list is cut to an excerpt. Returns a sentence that says so; null if all were printed.
@@ -155,23 +169,23 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         string[] all = [.. events.Format(listed, diagnosis)];
         if (!mayCut || all.Length <= EventLinesOnScreenMax)
         {
-            PrintLines(all);
+            PrintEventLines(all);
             return null;
         }
 
         // The trial may fail long after things went wrong. So end the excerpt at the first symptom: a server's wrong state, or else a
-        // client's wrong result, or else the failure.
+        // client's wrong result, or else the failure. Without a diagnosis, end it at the last event.
         var last = diagnosis?.Scene.FirstSymptom ?? listed[^1];
-        string[] shown =
+        string[] excerpt =
             [.. events.Format([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(EventLinesOnScreenMax)];
-        PrintLines(shown);
-        return $"Only the last {shown.Length} events up to {PhraseFormatter.FormatTime(last)} are listed above. "
+        PrintEventLines(excerpt);
+        return $"Only the last {excerpt.Length} events up to {PhraseFormatter.FormatTime(last)} are listed above. "
             + $"To see all, add --last {all.Length}, or redirect the output to a file.";
     }
 
-    private void PrintLines(string[] lines)
+    private void PrintEventLines(string[] lines)
     {
-        foreach (string line in lines) Print(place.PathFor(PlainText.Line(line, LineLengthMax)));
+        foreach (string line in lines) PrintLine(place.PathFor(PlainText.Line(line, LineLengthMax)));
     }
 
     private void WarnIfRunsDiffer(Scenario scenario, TrialResult graded, TrialResult traced)
@@ -180,20 +194,22 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         // match.
         if (HostMeter.HasEndedEarly(graded) || HostMeter.HasEndedEarly(traced))
         {
-            Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
+            PrintLine("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
             return;
         }
 
+        // Compare the verdicts, the kinds of failure and the trace hashes. The scenario is needed only to build reports to compare.
         if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
         if (AbortedTrials.IsAborted(traced))
         {
-            Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
+            // The grader itself words the reason of an aborted trial, so it needs no escaping.
+            PrintLine($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
             return;
         }
 
-        Print($"The second run, which kept its events, differed: trace hash {Seeds.Format(traced.Run.TraceHash)}.");
-        Print(ResultOf(scenario, traced));
-        Print("The reason may be a Log call with side effects, or code that behaves differently in each process.");
+        PrintLine($"The second run, which kept its events, differed: trace hash {Seeds.Format(traced.Run.TraceHash)}.");
+        PrintReportLines(ResultOf(scenario, traced));
+        PrintLine("The reason may be a Log call with side effects, or code that behaves differently in each process.");
     }
 
     // Returns the verdict and, unless the trial passed, its reason.
@@ -208,13 +224,13 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         return [new("", $"Failed{when}:", LineStyle.Title), .. reason];
     }
 
-    private void Print(string line)
+    private void PrintLine(string line)
     {
         _resultReminder.AddRows(ReportLine.CountRows([new("", line)]));
         console.Print(line);
     }
 
-    private void Print(List<ReportLine> lines)
+    private void PrintReportLines(List<ReportLine> lines)
     {
         _resultReminder.AddRows(ReportLine.CountRows(lines));
         console.Print(lines);
