@@ -2,20 +2,27 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Merges the attempts (uploads) of this run into the <see cref="AttemptLog"/>, so that later runs still know them if a newer
-/// download no longer contains them.</summary>
+/// <summary>Updates <c>attempts.csv</c>, the log of all uploads (attempts) seen so far, so that an upload and its time are not forgotten
+/// when the platform replaces it with a newer one.</summary>
 /// <remarks>
-/// <para>An attempt is <i>gone</i> if an earlier run saw it but the current download lacks it. The entries of gone attempts are kept, and
-/// those of downloaded attempts are written afresh below them, each submission's oldest attempt first. The order matters: later runs
-/// take an earlier row for an older attempt.</para>
-/// <para>Later runs trust a logged time without asking the instructor, so a time that is still in doubt must never be written. A time may
-/// come from an <i>override</i>, which the instructor enters in <c>decisions.csv</c>. An override in the row for a whole submission, such
-/// as <c>ana</c>, names no attempt, so the grader has to guess which attempt is meant.</para>
+/// <para>An attempt is <i>gone</i> if the log has it but the current download of the class lacks it. An <i>override</i> is a submission
+/// time that the instructor has entered in <c>decisions.csv</c>. For example, the instructor waives Ana's delay by entering 24 Oct 23:00 in
+/// the row <c>ana</c>. Ana then replaces her upload. In shortened form, the log changes like this:</para>
+/// <code>
+/// before   ana, lab.zip, 3f2a91c, 25 Oct 10:00
+/// after    ana, lab.zip, 3f2a91c, 24 Oct 23:00    gone: the entry stays, and takes over the override
+///          ana, lab.zip, 9b04e7d, 26 Oct 09:00    downloaded: the entry is written afresh in every run
+/// </code>
+/// <para>An attempt is identified by its submission and the hash of its sources. Its label, such as <c>lab.zip</c>, only tells apart
+/// attempts with the same hash.</para>
+/// <para>Later runs trust a logged time without asking the instructor, so never write a time that is still in doubt. They also take an
+/// earlier entry for an older attempt, so keep the order. <c>KeptAttemptTests</c> and <c>NewDownloadTests</c> exercise the log over several
+/// runs.</para>
 /// </remarks>
 /// <param name="log">The log as it was before the run.</param>
 internal sealed class AttemptLogWriter(AttemptLog log)
 {
-    // The file has one row per attempt and author. Despite its heading, "student" is the submission's name. "version" is the attempt's
+    // The file has one entry per attempt and author. Despite its heading, "student" is the submission's name. "version" is the attempt's
     // label, such as lab.zip. "late" is the mark that Canvas exports instead of a time, and is empty for other platforms.
     private static readonly string[] Header = ["student", "login", "version", "submission_hash", "handed_in", "late"];
 
@@ -25,10 +32,10 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     {
         List<CurrentAttempt> attempts =
         [
-            // HandedIn are the versions that may count. SetAside are those that the instructor has excluded by choosing another.
-            .. from row in rows
-               from work in row.HandedIn.Union(row.SetAside).OrderByDescending(work => work.LoadSources().AttemptsAgo)
-               select new CurrentAttempt(row, work, IsTimeSettled(work, row, maxScore)),
+            // List the versions that may count, and those that the instructor has chosen against, the oldest first.
+            .. from graded in rows
+               from work in graded.HandedIn.Union(graded.SetAside).OrderByDescending(work => work.LoadSources().AttemptsAgo)
+               select new CurrentAttempt(graded, work, IsTimeSettled(work, graded, maxScore)),
         ];
         var lines = UpdatedEntries(attempts).Select(CellsOf).Prepend(Header);
         return "\uFEFF" + CsvFile.Write(lines.Select(line => line.Select(CsvFile.EscapeFormula)));
@@ -41,29 +48,30 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     }
 
     // Whether the attempt's time is certain enough to be logged.
-    private static bool IsTimeSettled(WorkVersion work, GradedSubmission row, int maxScore)
+    private static bool IsTimeSettled(WorkVersion work, GradedSubmission graded, int maxScore)
     {
-        // If the time is the override for the whole submission, Find lists the other attempts that the instructor may have meant.
-        bool overrideMayBeForOtherAttempt = CandidateAttempts.Find(work, row.HandedIn).Count > 0;
+        // An override in the row for the whole submission names no attempt, so the instructor may have meant another one.
+        bool overrideFitsOtherAttempts = CandidateAttempts.Find(work, graded.HandedIn).Count > 0;
 
         // An override or a roster time is probably stale if an earlier run saw it together with different sources.
         bool mayBeStale = work.Lateness.Times.BoundToOtherSources is not null;
-        if (overrideMayBeForOtherAttempt || mayBeStale)
+        if (overrideFitsOtherAttempts || mayBeStale)
             return false;
 
-        // Any other doubt about the penalty raises a question for the instructor.
+        // Any other doubt shows as a question for the instructor. With othersHaveTimes: false, a time that is merely missing raises no
+        // question, and is logged as empty.
         return work.Lateness.FindQuestion(maxScore, othersHaveTimes: false) is null;
     }
 
-    // Collects the times that gone attempts get from the instructor's override for a whole submission, by names such as lab.zip~3f2a91c.
-    // The instructor may reuse that row of decisions.csv for the next attempt, so the log must preserve the time.
+    // The instructor may reuse the row 'ana' for Ana's next attempt. A gone attempt whose time comes from that row would then lose it, so
+    // the time must be copied into the log. This returns such times, by names such as lab.zip~3f2a91c.
     private static Dictionary<string, Moment?> OverridesOfGoneAttempts(List<CurrentAttempt> attempts)
     {
         Dictionary<string, Moment?> byLabelWithHash = [];
         foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.IsGone))
         {
             var lateness = attempt.Work.Lateness;
-            // Despite its name, MayBeForOtherAttempt says only that the time comes from the row for the whole submission.
+            // This tests only that the time comes from the row for the whole submission. IsTimeSettled has ruled out other attempts.
             if (lateness.Times.Override.MayBeForOtherAttempt) byLabelWithHash[attempt.Version.LabelWithHash] = lateness.Time;
         }
 
@@ -74,35 +82,39 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     {
         // The hash is empty if the sources couldn't be read. Such an attempt is not logged.
         var downloaded = attempts.FindAll(attempt => !attempt.IsGone && attempt.Version.Hash.Length > 0);
+        // Remove the old entries of the downloaded attempts, and append their new entries. Except and Union keep the order, and drop only
+        // entries that are equal in every column.
         var ofGoneAttempts = log.Entries.Except(downloaded.SelectMany(OldEntriesOf));
         var all = ofGoneAttempts.Union(downloaded.SelectMany(NewEntriesOf));
 
+        // A log entry and the version that was restored from it have the same LabelWithHash.
         var overrides = OverridesOfGoneAttempts(attempts);
         return all.Select(entry => entry with { At = overrides.GetValueOrDefault(entry.LabelWithHash, entry.At) });
     }
 
-    // Finds the logged rows of this attempt. The hash is not enough: on Canvas, a late upload of the same sources under another file name
+    // Finds the old entries of an attempt. The hash is not enough: on Canvas, a late upload of the same sources under another file name
     // is a separate attempt, which MayBeSameAttemptAs rules out.
     private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) => log.BySubmission[attempt.Row.Submission.Name]
         .Where(entry => entry.Hash == attempt.Version.Hash && entry.MayBeSameAttemptAs(attempt.Version));
 
     private IEnumerable<LoggedAttempt> NewEntriesOf(CurrentAttempt attempt)
     {
-        var (row, work, isTimeSettled) = attempt;
-        // While the time is in doubt, keep the time that was logged before, if any. Several attempts can have the same sources, so prefer
-        // the entry with this attempt's name (false sorts first).
+        var (graded, work, isTimeSettled) = attempt;
+        // While the time is in doubt, keep the time that was logged before, if any. MinBy prefers an old entry with this attempt's label,
+        // because false sorts before true. work.Name is what gets written as the label, but reading the log trims it.
         var at = isTimeSettled ? work.Lateness.Time : OldEntriesOf(attempt).MinBy(entry => entry.Label != work.Name.Trim())?.At;
         return
-            from login in row.Authors.Select(author => author.Login).DefaultIfEmpty("")
-            select new LoggedAttempt(row.Submission.Name, login, work.Name, attempt.Version.Hash, at, attempt.Version.IsLate);
+            from login in graded.Authors.Select(author => author.Login).DefaultIfEmpty("")
+            select new LoggedAttempt(graded.Submission.Name, login, work.Name, attempt.Version.Hash, at, attempt.Version.IsLate);
     }
 
-    // An attempt that this run has considered, whether downloaded or gone. Work has its time and penalty, and Version its sources.
+    // One attempt, downloaded or gone. Row is the whole submission that it belongs to. Work wraps Version, which has the hash and the
+    // label, and adds the time.
     private sealed record CurrentAttempt(GradedSubmission Row, WorkVersion Work, bool IsTimeSettled)
     {
         public SubmittedVersion Version => Work.LoadSources();
 
-        // PastRecord marks a version restored from the results folder. HandedIn and SetAside include such a version only if it is gone.
+        // Here, only a version that was restored from the results folder has a PastRecord.
         public bool IsGone => Version.PastRecord is not null;
     }
 }

@@ -2,24 +2,31 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Turns the results of trials into students' final scores, by applying the course's rules: which work counts, the late penalty,
-/// and the instructor's adjustments.</summary>
+/// <summary>Turns test results into students' final scores, by applying the course's rules: which work counts, the late penalty, and the
+/// instructor's adjustments.</summary>
 /// <remarks>
-/// <para>A student may have handed in several <i>versions</i>: uploads, folders or Git commits. The instructor settles unclear cases in
-/// <c>decisions.csv</c>, by choosing a version or by entering a submission time (an <i>override</i>). A score takes four steps:</para>
+/// <para>A student may have handed in several <i>versions</i>: uploads, folders or Git commits. Each submission passes through this class
+/// twice. For example, Ana has one commit from before the deadline, and one that is a day late:</para>
 /// <list type="number">
-/// <item><see cref="VersionCollector"/> lists the versions and gives each a submission time. An override takes precedence, followed by the
-/// roster, the download, a receipt and the commit's date (<see cref="VersionTimes"/>). If teammates handed in the same sources, the
-/// earliest time counts (<see cref="TeamTimes"/>).</item>
-/// <item><see cref="GradeAndChoose"/> picks the version that counts, and grades only the versions that could change the score.</item>
-/// <item><see cref="ComputeGrades"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the adjustments. Free late
-/// days that all labs share are spent later, by <c>labs course</c>.</item>
-/// <item><see cref="BetterWork"/> points out any other graded version that would get more points.</item>
+/// <item><see cref="GradeAndChoose"/> gives each version a submission time, has those graded that could change the score, and picks one.
+/// Say that the late commit wins, with 30 points less a penalty of 3. The caller stores the results.</item>
+/// <item><see cref="ComputeGrades"/> repeats that choice from the stored results, so a gradebook can be rewritten without running anything.
+/// It gives each author the 27 points plus any adjustments, and points out any other graded version that would get more.</item>
 /// </list>
-/// <para>These rules must never guess silently. If information is missing, the instructor is told, usually by an
-/// <see cref="OpenQuestion"/>, which leaves the score empty. Every score in a gradebook must come from
-/// <see cref="StudentGrade.Calculate"/>, which stores the explanation with the score so that the two can't disagree. <c>TermTruthTests</c>
-/// compares the scores with a simple independent calculation on randomly generated semesters.</para>
+/// <para>These rules must never guess silently. If information is missing, they usually raise a <i>question</i>, which holds back the score
+/// until the instructor answers it, typically in <c>decisions.csv</c>. The first line that fits says what an author gets:</para>
+/// <code>
+/// a question about who the authors are    no grade from this submission
+/// the author is excused                   Excused, no score
+/// the instructor has set the score        Graded, with that score
+/// no result, for a given reason           that reason, such as Failed, and no score
+/// a question about the score              Unresolved, no score
+/// no result yet                           NotGraded, no score
+/// otherwise                               Graded, with the result's points after the penalty and the adjustments
+/// </code>
+/// <para>Every score must come from <see cref="StudentGrade.Calculate"/>, which stores the explanation with the score so that the two can't
+/// disagree. After a change, run <c>TermTruthTests</c>, which compares the scores with an independent calculation on random
+/// semesters.</para>
 /// </remarks>
 internal sealed class CourseRules
 {
@@ -49,13 +56,14 @@ internal sealed class CourseRules
     /// <summary>The lab's maximum points, which are assumed for work that has no result yet.</summary>
     public required int MaxScore { get; init; }
 
-    /// <summary>Remembers which sources each roster time or override belongs to, so that newer work doesn't inherit the time.</summary>
+    /// <summary>Remembers which sources a time in the roster or <c>decisions.csv</c> is for, so that newer work can't inherit it.</summary>
     public TimeBindings TimeBindings { get; init; } = TimeBindings.None;
 
     /// <summary>Remembers which versions existed when the instructor chose one, so that newer work is noticed.</summary>
     public VersionRounds Seen { get; init; } = VersionRounds.None;
 
-    /// <summary>The work that earlier runs have recorded; null only in tests.</summary>
+    /// <summary>The results and sources that earlier runs have stored, from which replaced uploads are restored; null only in
+    /// tests.</summary>
     public WorkArchive? Stored { get; init; }
 
     /// <summary>The points of the scenarios.</summary>
@@ -65,9 +73,9 @@ internal sealed class CourseRules
     public AttemptPolicy AttemptsOption { get; init; }
 
     /// <summary>Whether any input says when some work was handed in, or whether it was late. If not, no penalty can apply.</summary>
-    /// <remarks>A time can come from the roster, the download (the platform's export of the class), a commit or an override. An unreadable
-    /// time (<c>UnreadTime</c>) counts too, because it raises a question rather than passing as on time. So does an override for an upload
-    /// that has since been replaced (<c>OfReplaced</c>).</remarks>
+    /// <remarks>Any hint is enough: a time in the roster, in the platform's download of the class or in <c>decisions.csv</c>, a late mark,
+    /// or a Git clone. Even an unreadable time counts, and so does a time that was entered for a since replaced upload, because these raise
+    /// a question instead of passing as on time.</remarks>
     public bool HasAnyTime =>
         Authorship.Roster.Members.SelectMany(member => member.Rows()).Any(row => row.HandedInAt is not null || row.UnreadTimes.Count > 0)
         || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(version =>
@@ -103,7 +111,8 @@ internal sealed class CourseRules
     }
 
     /// <summary>Computes the grades of a submission's authors from the results that already exist.</summary>
-    /// <remarks>This repeats the choice of <see cref="GradeAndChoose"/> with stored results only, so it runs no trials.</remarks>
+    /// <remarks>The points come from <paramref name="countedResult"/>, but the penalty from the version that is chosen here. Nothing checks
+    /// that the two belong together, so the caller must pass null if new work has arrived that was not graded.</remarks>
     /// <param name="countedResult">The result of the version that counts; null before the grading, or if the grader failed.</param>
     /// <param name="storedResultOf">Returns the stored result of any other version, or null if it has none.</param>
     /// <param name="absence">Why <paramref name="countedResult"/> is null, as a constant such as <see cref="GradeState.Failed"/>; null
@@ -119,33 +128,34 @@ internal sealed class CourseRules
 
         var work = GradeAndChoose(submission, LookUp, lastResult: countedResult);
         var result = WithRubric(countedResult);
-        int score = result?.Score ?? AssumedScoreOf(work.Counted.LoadSources());
+        int scoreOrAssumed = result?.Score ?? AssumedScoreOf(work.Counted.LoadSources());
 
-        // The row shows one question, preferably the one about the authors. A question about the score is moot if the instructor has set
-        // the score of every author.
+        // The outcome shows one question, preferably the one about the authors. While that is open, the list of authors is empty. A
+        // question about the score is moot if every author is excused or has a set score.
         var authorQuestion = Authorship.QuestionAbout(submission.Name);
-        var scoreQuestion = QuestionAboutScore(submission, work, score);
+        var scoreQuestion = QuestionAboutScore(submission, work, scoreOrAssumed);
         var authors = _authorsBySubmission[submission.Name].ToList();
         bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSetOrExcused);
-        var row = RowOf(submission, work, result) with
+        var outcome = OutcomeOf(submission, work, result) with
         {
             NoResultReason = result is null ? absence : null,
-            Facts = authorQuestion is null && scoreQuestion is null ? [.. ScoreFacts.OfSubmission(submission, work, score)] : [],
+            Facts = authorQuestion is null && scoreQuestion is null ? [.. ScoreFacts.OfSubmission(submission, work, scoreOrAssumed)] : [],
             Question = authorQuestion ?? (areAllScoresSet ? null : scoreQuestion),
         };
 
-        // While a question is open, an author gets a score only if the instructor has set it. The other authors wait for the answer.
-        int? points = scoreQuestion is null ? result?.Score : null;
+        // A question about the score withholds the result's points. Calculate still applies an excuse or a set score.
+        int? settledScore = scoreQuestion is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
-        string stateWithoutScore = row.NoResultReason ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
-        return row with
+        string stateWithoutScore = outcome.NoResultReason ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
+        return outcome with
         {
             Grades = [.. authors.Select(GradeOf)],
-            TeamGrade = authors.Count > 1 ? GradeOf(AsOneRecipient(authors, row)) : null,
+            TeamGrade = authors.Count > 1 ? GradeOf(AsOneRecipient(authors, outcome)) : null,
         };
 
         StudentGrade GradeOf(GradeRecipient author) => WithBetterWork(
-            StudentGrade.Calculate(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore),
+            StudentGrade.Calculate(
+                author, settledScore, maxScore, work, ScoreFacts.OfRecipient(outcome, author, Authorship), stateWithoutScore),
             work);
     }
 
@@ -164,6 +174,7 @@ internal sealed class CourseRules
     [
         // Skip a question that holds back no submission, if each student whom it concerns is excused or has a set score.
         .. Authorship.Questions.Where(question => !WithoutSubmission.IsSettledBySetScores(question)),
+        // The questions about authors are listed above. Several submissions can raise the same question, which is asked once.
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
         .. WithoutSubmission.Questions.Except(Authorship.Questions),
@@ -171,12 +182,14 @@ internal sealed class CourseRules
 
     // Represents a whole team, for the report that its members share. A member's own adjustments are private, so only those that apply to
     // every member are kept.
-    private static GradeRecipient AsOneRecipient(List<GradeRecipient> team, GradedSubmission row) =>
-        new(new Person(row.Names, []), Member: null, row.Submission)
+    private static GradeRecipient AsOneRecipient(List<GradeRecipient> team, GradedSubmission outcome) =>
+        new(new Person(outcome.Names, []), Member: null, outcome.Submission)
         {
             Adjustments = [.. team[0].Adjustments.Where(adjustment => team.TrueForAll(member => member.Adjustments.Contains(adjustment)))],
         };
 
+    // Whether the download, Git or the roster supplies a time. This is stricter than HasAnyTime, because it is to show whether times are
+    // normal in this class. Canvas's late marks, unreadable times and the instructor's corrections don't count.
     private bool HasTime(ClassSubmission submission) =>
         submission.DefaultVersion is { At: not null } or { Git: not null }
         || Authorship.StudentsOf(submission).Any(author => author.ListedTime() is not null);
@@ -188,13 +201,14 @@ internal sealed class CourseRules
     // code, or a clone without this lab's sources.
     private int AssumedScoreOf(SubmittedVersion version) => version.IsUnchanged || version.IsCloneWithoutLab ? 0 : MaxScore;
 
-    private GradedSubmission RowOf(ClassSubmission submission, CountedWork work, LabResult? result)
+    private GradedSubmission OutcomeOf(ClassSubmission submission, CountedWork work, LabResult? result)
     {
-        // An answer is the instructor's choice of a version, and lists the versions that it excludes. Its Submission is null if these
-        // belong to this submission, and otherwise names the competing submission.
+        // Collect the instructor's choices among this submission's own versions, and not those between two submissions. The versions that
+        // they exclude become SetAside, so that the log of attempts still records them.
         var ownAnswers = work.Versions.Answers.Where(answer => answer.Submission is null);
 
-        // Recorded is the work that earlier runs saw. Only work that is missing from the download can have MayCount or IsIgnored set.
+        // Collect the uploads that only earlier downloads had, and that may count or are ignored. They become Replaced, so that a decision
+        // that names one of them isn't reported as having no effect.
         var replaced = work.Versions.Recorded.Where(version => version.PastRecord is { MayCount: true } or { IsIgnored: true });
         return new GradedSubmission(submission, result)
         {

@@ -3,21 +3,30 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>One version of a student's work that may be graded, with its sources, its names, and the evidence of when it was handed
+/// <summary>One set of source files that could be graded as a student's solution, with its names and the evidence of when it was handed
 /// in.</summary>
 /// <remarks>
-/// <para>A submission can have several versions, of which one finally counts. They come from three places:</para>
-/// <list type="bullet">
-/// <item>The <i>download</i>, the platform's export of the class. Each <i>attempt</i> (the files that were handed in together) has a
-/// version for each folder with sources.</item>
-/// <item>A Git clone's history (<see cref="IsCommitNotCheckedOut"/>).</item>
-/// <item>The records of earlier runs (<see cref="PastRecord"/>).</item>
+/// <para>A student may have several uploads, folders and commits. This record gives them all one shape, so that they can be compared. It
+/// only carries facts: <see cref="VersionTimes"/> decides which time counts. A version is created in one of three ways:</para>
+/// <list type="number">
+/// <item><see cref="SubmissionOpener"/> finds it in the <i>download</i>, the platform's export of the class, and sets <see cref="Git"/> and
+/// <see cref="OverrideRows"/>. An <i>attempt</i>, the files that were handed in together, has a version for each folder with
+/// sources.</item>
+/// <item><see cref="CloneCommits"/> later derives a version from each other commit of a clone, on demand.</item>
+/// <item><see cref="WorkArchive"/> restores the work that earlier runs saw. Only these versions have a <see cref="PastRecord"/>.</item>
 /// </list>
-/// <para>The base record describes the sources: the <c>Hash</c> of their contents, the <c>Sources</c> and <c>Files</c> themselves, or a
-/// <c>Refusal</c> that says why they can't be read.</para>
-/// <para>This record only carries the possible submission times; <see cref="VersionTimes"/> decides between them. An <i>override</i>, a
-/// time that the instructor has entered in <c>decisions.csv</c>, replaces all other evidence (see <see cref="TimeOverride"/>). Without
-/// one, the order of precedence is the roster's time, <see cref="At"/>, a receipt's time, and the commit's date.</para>
+/// <para>The dangerous edits are those to the names. Later runs find work by the names that earlier runs have stored:</para>
+/// <code>
+/// name            example                  stored in
+/// Label           lab.zip                  decisions.csv, attempts.csv
+/// Hash            3f2a91c...               each result, attempts.csv, times.csv
+/// LabelWithHash   lab.zip~3f2a91c          decisions.csv
+/// Fingerprint     usually the ResultKey    versions.csv
+/// ResultKey       usually the Hash         memory only, except as the Fingerprint
+/// </code>
+/// <para><c>StoredAttemptsTests</c> and <c>StoredVersionsTests</c> check that the files of earlier releases still match.</para>
+/// <para>The inherited members, such as <c>Hash</c>, <c>Files</c> and <c>IsEmpty</c>, describe the sources themselves. <c>Refusal</c> is
+/// null unless the sources can't be read.</para>
 /// </remarks>
 internal sealed record SubmittedVersion : InspectedSources
 {
@@ -28,8 +37,7 @@ internal sealed record SubmittedVersion : InspectedSources
     public SubmittedVersion(string label, UserPath path, InspectedSources? found = null)
         : base(found ?? new InspectedSources()) => (Label, Path) = (label, path);
 
-    // Names. A typical version has the Label 'lab.zip', the Hash '3f2a91c...', and the LabelWithHash 'lab.zip~3f2a91c'. Its ResultKey is
-    // the hash, and so is its Fingerprint unless the sources are committed to a Git clone.
+    // Names.
 
     /// <summary>The name in messages and in <c>decisions.csv</c>: <c>lab.zip</c>, or <c>lab.zip/old</c> if the attempt has several
     /// versions.</summary>
@@ -43,14 +51,14 @@ internal sealed record SubmittedVersion : InspectedSources
     /// sources were not read.</summary>
     public string ResultKey => Hash.Length > 0 ? Hash : Label;
 
-    /// <summary>Identifies the sources in <see cref="VersionRounds"/>, the record of what earlier runs saw. Unlike the hash, a commit's
-    /// fingerprint is known without reading its files.</summary>
-    /// <remarks>A <c>Snapshot</c> is the group of commits that have exactly these sources; it is null if they are not committed.</remarks>
+    /// <summary>The key by which a run tells new sources from those that earlier runs saw (<see cref="VersionRounds"/>).</summary>
+    /// <remarks>Committed sources use a key from Git, because computing the hash would mean reading the files of every commit. A
+    /// <c>Snapshot</c> is the group of commits that have exactly these sources, and is null if the sources are not committed.</remarks>
     public string Fingerprint => Git?.Value.Snapshot?.Fingerprint ?? ResultKey;
 
     // Where the version comes from.
 
-    /// <summary>The folder or archive with the sources. It may be a planned copy, which doesn't exist until grading begins.</summary>
+    /// <summary>The folder or archive with the sources. If it is a copy, it may not be written until grading begins.</summary>
     public UserPath Path { get; }
 
     /// <summary>The number of later attempts; 0 in the latest one. The versions of one attempt share it.</summary>
@@ -59,11 +67,11 @@ internal sealed record SubmittedVersion : InspectedSources
     /// <summary>The attempt's files and folders at the top of the download.</summary>
     public IReadOnlyList<Upload> Uploads { get; init; } = [];
 
-    /// <summary>The names of these files and folders.</summary>
+    /// <summary>The names of the <see cref="Uploads"/>, such as <c>lab.zip</c>.</summary>
     public IEnumerable<string> Entries => Uploads.Select(upload => upload.Entry.Name);
 
     /// <summary>Reads the student's folder or archive again, and returns true if it no longer contains these sources. It always returns
-    /// false for an attempt that was not read in place.</summary>
+    /// false unless the attempt is a single folder or archive on the disk.</summary>
     public Func<bool> CheckIfChanged { get; init; } = () => false;
 
     /// <summary>The commit and history of the Git clone; null if the sources are not in a clone.</summary>
@@ -77,7 +85,10 @@ internal sealed record SubmittedVersion : InspectedSources
     /// <summary>Whether this is a clone without any sources of the lab, as when the student never pulled the update that adds it.</summary>
     public bool IsCloneWithoutLab => IsEmpty && Git?.Value.History is not null;
 
-    /// <summary>What earlier runs have recorded about this version; null unless <see cref="WorkArchive"/> has supplied it.</summary>
+    /// <summary>What earlier runs have recorded about this version; null for a version that comes straight from the download or a
+    /// clone.</summary>
+    /// <remarks>If the download still has the recorded work, the record is put on a copy of the downloaded version, and only adds a result.
+    /// If the work is gone, the record also stands in for the upload, in <see cref="LabelWithHash"/> and <see cref="IsLate"/>.</remarks>
     public RecordedWork? PastRecord { get; init; }
 
     /// <summary>The stored result to use if the sources are lost and so can't be graded again; otherwise null. Releases before 1.14.0 kept
@@ -90,6 +101,7 @@ internal sealed record SubmittedVersion : InspectedSources
     public Moment? At { get; init; }
 
     /// <summary>Whether Canvas, which gives no times, marks any file of the attempt as late; null for other platforms.</summary>
+    /// <remarks><c>Max</c> skips nulls and ranks true above false, so it is null only if no upload has a mark.</remarks>
     public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? PastRecord?.IsLate;
 
     /// <summary>Whether the download gives the version's submission time, or at least says whether it is late.</summary>
@@ -101,7 +113,8 @@ internal sealed record SubmittedVersion : InspectedSources
     /// <summary>Returns a name such as <c>lab.zip~3f2a91c</c>.</summary>
     public static string NameWithHash(string name, string hash) => $"{name.Trim()}~{hash[..Math.Min(hash.Length, IdLength)]}";
 
-    /// <summary>Whether a result is from release 1.0.0, which recorded no hash if a submission could not be run.</summary>
+    /// <summary>Whether a result has no hash because the grader's release (<c>Framework</c>) was 1.0.0, which recorded none if a submission
+    /// could not be run.</summary>
     public static bool LacksHash(LabResult result) => result is { SubmissionHash: "", Framework: "1.0.0" };
 
     /// <summary>Lists the fingerprint of these sources, and then that of each commit of their clone.</summary>

@@ -1,20 +1,32 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which of the times that the instructor has entered applies to one version of a student's work (an upload, a folder or
-/// a commit), and holds the result.</summary>
+/// <summary>Decides which of the submission times that the instructor has entered by hand applies to one version of a student's work (an
+/// upload, a folder or a commit), and holds the result.</summary>
 /// <remarks>
-/// <para>An <i>override</i> is a submission time in a row of <c>decisions.csv</c>, entered for example to waive a delay. It replaces all
-/// other evidence of when the work was handed in. Several rows can refer to the same version, and the first of these with a time
-/// wins:</para>
+/// <para>An <i>override</i> is a time in a row of <c>decisions.csv</c>, entered for example to waive a delay. It replaces all other
+/// evidence of when the work was handed in. Several rows can refer to the same version, and the first of these with a time wins:</para>
 /// <list type="number">
-/// <item>The row for the version's commit, such as <c>ana~3f2a91c</c>. It is ignored if the clone was uploaded to a platform that times
-/// its uploads, because the upload's time holds for all of its commits.</item>
+/// <item>The row for the version's commit, such as <c>ana~3f2a91c</c>.</item>
 /// <item>The row for the exact sources, such as <c>lab.zip~3f2a91c</c>.</item>
-/// <item>The row for the whole submission, such as <c>ana</c>, if it is meant for the version's <i>attempt</i> (upload).</item>
+/// <item>The row for the whole submission, such as <c>ana</c>, if it is meant for the version's attempt (upload).</item>
 /// <item>The row for the version's folder, such as <c>lab.zip/old</c>, and then the row for its file, such as <c>lab.zip</c>.</item>
 /// </list>
-/// <para>Rules 2 to 4 give the <i>upload's override</i>, which is known without running Git. In a clone whose commits are timed by their
-/// own dates, it goes to only one commit: the commit that the instructor has tied it to, or else the checked-out commit.</para>
+/// <para>Rules 2 to 4 give the <i>upload's override</i>. Typical results are:</para>
+/// <code>
+/// version                      time entered in    Scope        Row                RowToAsk
+/// latest upload, lab.zip       ana                Submission   ana                ana
+/// latest upload, lab.zip       lab.zip            Entry        ana                ana
+/// latest upload, lab.zip       lab.zip~3f2a91c    Sources      lab.zip~3f2a91c    lab.zip~3f2a91c
+/// earlier upload, old.zip      no row             None         null               old.zip
+/// any commit of a clone        ana~3f2a91c        Commit       ana~3f2a91c        ana~3f2a91c
+/// checked-out commit           ana                Clone        ana                ana~3f2a91c
+/// uncommitted files            ana                Entry        ana                ana
+/// </code>
+/// <para>The last three lines are for a clone that the instructor has pulled. A clone that was uploaded to a platform is treated like any
+/// other upload if the platform gives a time or a late mark (<c>IsTimedByDownload</c>). All its commits then share the upload's override,
+/// and rule 1 is skipped.</para>
+/// <para>An override must never spread to work that it wasn't meant for. <c>KeptAttemptTests</c> checks that for uploads, and
+/// <c>PulledCloneTests</c> for commits.</para>
 /// </remarks>
 internal sealed record TimeOverride
 {
@@ -25,7 +37,8 @@ internal sealed record TimeOverride
     /// <summary>The time that applies; null if the version has no override.</summary>
     public required Moment? Time { get; init; }
 
-    /// <summary>The row name that identifies this override, as in <c>times.csv</c>; null if there is no time.</summary>
+    /// <summary>The name under which later runs look up which sources this override belongs to; null if there is no time.</summary>
+    /// <remarks>It is stored in <c>times.csv</c>, so it must not change between releases.</remarks>
     public required string? Row { get; init; }
 
     /// <summary>What the override's row stands for, and thus whether the instructor may have meant another version.</summary>
@@ -34,8 +47,8 @@ internal sealed record TimeOverride
     /// <summary>The row in which the instructor should enter a time for this version, if the grader has to ask for one.</summary>
     public required string RowToAsk { get; init; }
 
-    /// <summary>Whether the upload's override names these exact sources, so that later work can't inherit it. This holds even if a commit's
-    /// row takes precedence.</summary>
+    /// <summary>Whether the upload's override has the scope <c>Sources</c>, so that later work can't inherit it. This holds even if rule 1
+    /// has won.</summary>
     public required bool IsTiedToSources { get; init; }
 
     /// <summary>Whether the time is the upload's override, rather than a commit's own.</summary>
@@ -83,14 +96,16 @@ internal sealed record TimeOverride
     public static Moment? OfUpload(SubmittedVersion version) => FindForUpload(version.OverrideRows).Time;
 
     /// <summary>Returns the upload's override if it passes to a commit that is not checked out, and otherwise null.</summary>
+    /// <remarks>This runs before <see cref="Resolve"/>. The result becomes the only time in the <c>OverrideRows</c> of the commit's
+    /// version. So in a pulled clone, the override reaches just one commit: the one that the instructor has tied it to, or else the
+    /// checked-out commit.</remarks>
     public static Moment? InheritedBy(Snapshot otherCommit, SubmittedVersion checkedOut, CommitDecisions decisions)
     {
         if (OfUpload(checkedOut) is not { } time) return null;
         return checkedOut.IsTimedByDownload || FindTiedCommit(time, decisions) == otherCommit ? time : null;
     }
 
-    // Rule 1. Without a time of its own, a commit gets the upload's override, unless the instructor has tied that to another commit.
-    // commit.Decisions are the rows about this commit, while commit.Commits.Decisions covers the whole clone.
+    // Applies rule 1, and falls back on the upload's override. A CloneState describes one commit, with the rows about it (Decisions).
     private static Finding FindForCommit(CloneState commit, Moment? ofUpload)
     {
         if (commit.Decisions.Select(decision => decision.At).FirstOrDefault(at => at is not null) is { } own)
@@ -99,6 +114,8 @@ internal sealed record TimeOverride
         if (ofUpload is null)
             return Finding.None;
 
+        // Only the checked-out commit has Commits, the whole clone with all its rows. That commit loses the override if it is tied to
+        // another. For any other commit, InheritedBy has already made the check, or ofUpload would be null.
         var tied = commit.Commits is { } commits ? FindTiedCommit(ofUpload, commits.Decisions) : null;
         return tied is null || tied == commit.Snapshot ? new(ofUpload, OverrideScope.Clone) : Finding.None;
     }
@@ -113,8 +130,9 @@ internal sealed record TimeOverride
         return Finding.None;
     }
 
-    // Returns the upload's override, usually unchanged. The exception is a clone with uncommitted sources that the download doesn't time.
-    // Such a clone is not one of several attempts, so its override gets the scope Entry, which leaves no doubt about what was meant.
+    // Returns the upload's override, with one correction for the uncommitted files of a pulled clone (the table's last line). The scopes
+    // Submission and Postponement mean that another attempt may have been meant, but such a clone has no attempts. So it gets the scope
+    // Entry, which raises no such doubt.
     private static Finding FindWithoutCommit(SubmittedVersion version, Finding ofUpload)
     {
         bool isAttempt = version.Git is null || version.IsTimedByDownload;
@@ -135,9 +153,8 @@ internal sealed record TimeOverride
             ?? nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.IsChoice));
     }
 
-    // Names the row for an upload's override. The attempt that the submission's row applies to goes by the submission's name (ana), even if
-    // its time is written beside the file's name. The other attempts (NeedsOwnRow) go by their labels (lab.zip). LabelWithHash
-    // (lab.zip~3f2a91c) names the exact sources.
+    // The submission's name (ana) stands for one attempt, usually the latest. That attempt goes by this name even if its time is written
+    // beside its file's name, and existing times.csv files depend on that. Every other attempt (NeedsOwnRow) goes by its label (old.zip).
     private static string RowOfUpload(string submission, SubmittedVersion version, OverrideScope scope)
     {
         if (scope == OverrideScope.Sources) return version.LabelWithHash;
@@ -146,7 +163,8 @@ internal sealed record TimeOverride
 
     private static string RowToAskForUpload(string submission, SubmittedVersion version, OverrideScope scope)
     {
-        // An existing override was for an upload that has since been replaced. Only the hash tells this version from that upload.
+        // The submission's row has the time of an upload that has since been replaced. The new upload may have the same file name, so only
+        // the hash tells the two apart.
         if (version.OverrideRows.OfReplaced is not null)
             return version.LabelWithHash;
 
@@ -187,6 +205,7 @@ internal enum OverrideScope
     /// attempt.</summary>
     Postponement,
 
-    /// <summary>The row stands for one file or folder of the download, such as <c>lab.zip</c>.</summary>
+    /// <summary>The row stands for one file or folder of the download, such as <c>lab.zip</c>, or for a clone's uncommitted
+    /// files.</summary>
     Entry,
 }

@@ -6,19 +6,28 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Calculates how late one version of a submission (an upload, a folder or a commit) is, and how many points that costs.</summary>
 /// <remarks>
-/// <para>It compares the version's submission time, which <see cref="VersionTimes"/> determines, with the team's deadline: the class's
-/// deadline, moved by the longest extension of any member. A student who works alone is a team of one. If the time or an extension is
-/// unclear in a way that affects the score, <see cref="TimeDoubts"/> produces a question for the instructor.</para>
-/// <para>The arithmetic of the penalty is in <see cref="Deadline"/>, whose <c>With</c> methods return modified copies. Several methods here
-/// take <c>lateDays</c>, the number of <i>shared late days</i> spent on this lab. These are penalty-free days from an allowance for the
-/// whole term. They reduce the penalty, but don't move the deadline.</para>
+/// <para>It joins a submission time (<see cref="VersionTimes"/>) with a <see cref="Deadline"/>, and yields a score, an explanation, or a
+/// question for the instructor if the evidence is unclear. There are two deadlines: the class's, and the team's, which is moved by the
+/// longest extension of any member. A student who works alone is a team of one.</para>
+/// <para>For example, a lab is due on 24 Oct at 23:59, each late day costs 10 %, and work that earns 30 points arrives on 26 Oct at
+/// 00:10:</para>
+/// <code>
+///                           Days   ScoreAfterPenalty
+/// as it is                  2      24
+/// an extension of one day   1      27    the team's deadline moves
+/// 15 minutes of grace       1      27    all work is treated as if it had arrived earlier
+/// one free day              2      27    nobody is charged for the first late day
+/// lateDays: 1               2      27    the same, but the student spends the day from an allowance for the whole term
+/// </code>
+/// <para>When you change the penalty, keep <see cref="ScoreUpperBound"/> and <see cref="PeriodOf"/> in step, or a student's best version
+/// may never be graded. Run <c>LatenessTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
 /// <param name="submission">The submission's name.</param>
-/// <param name="authors">The students whose submission times in the roster refer to this version. They may be only part of the team,
-/// because each member can upload separately.</param>
+/// <param name="authors">The students who uploaded this version, and whose submission times are looked up in the roster. They may be only
+/// part of the team, because each member can upload separately.</param>
 /// <param name="team">The students who share the version's score, and therefore their extensions.</param>
 /// <param name="classDeadline">The deadline without extensions, or null if the lab has none.</param>
-/// <param name="bindings">Records which sources each time from the roster or the instructor belonged to in earlier runs.</param>
+/// <param name="bindings">Reveals a stale time: one that an earlier run saw together with different source files.</param>
 internal sealed class Lateness(
     string submission,
     SubmittedVersion version,
@@ -31,13 +40,15 @@ internal sealed class Lateness(
     private readonly RosterStudent[] _teamRows = [.. team.SelectMany(member => member.Rows())];
     private readonly Deadline? _teamDeadline = classDeadline?.WithExtensions(team.SelectMany(member => member.Extensions));
 
-    /// <summary>The submission time that an earlier run used when it graded these sources, or null if it is unknown.</summary>
+    /// <summary>The submission time that an earlier run used when it graded the same files, or null if it is unknown.</summary>
+    /// <remarks>It never becomes the time that counts. It only raises a question if unchanged files now have a later, costlier
+    /// time.</remarks>
     public DateTimeOffset? TimeWhenGraded { get; init; }
 
     /// <summary>The version whose time is used. If teammates handed in the same sources, it may be a teammate's copy.</summary>
     public SubmittedVersion Version => version;
 
-    /// <summary>All evidence of the version's time; the first entry of its list <c>All</c> is the time that counts.</summary>
+    /// <summary>All evidence of when the version was handed in, in order of precedence.</summary>
     public VersionTimes Times => field ??= new(submission, version, authors, Zone, bindings) { TimeWhenGraded = TimeWhenGraded };
 
     /// <summary>The time that counts, as it was written, with or without a zone; null if it is unknown.</summary>
@@ -49,8 +60,9 @@ internal sealed class Lateness(
     /// <summary>The number of days late, counting a started day, after any extension. It is 0 if the time is unknown.</summary>
     public int Days => At is { } at ? DaysAt(at) : 0;
 
-    /// <summary>The lateness that an upload would have without its <i>override</i>, a time that the instructor has entered in
-    /// <c>decisions.csv</c> to replace all other evidence.</summary>
+    /// <summary>A copy that disregards the upload's <i>override</i>, a time that the instructor has entered in
+    /// <c>decisions.csv</c>.</summary>
+    /// <remarks>Use it only to read the time and the days late. It lacks <see cref="TimeWhenGraded"/>, so it may miss a question.</remarks>
     public Lateness WithoutOverride =>
         field ??= new(submission, version with { OverrideRows = OverrideRows.None }, authors, team, classDeadline, bindings);
 
@@ -70,20 +82,21 @@ internal sealed class Lateness(
     public decimal ScoreUpperBound(int score, int lateDays)
     {
         decimal afterPenalty = ScoreAfterPenalty(score, lateDays);
+        // No answer can raise the score if nothing was deducted. That includes work without a time, and a lab without a penalty.
         if (afterPenalty == score || At is not { } at || DoubtsAbout(score, lateDays) is not { } doubts)
             return afterPenalty;
 
         return doubts.ScoreUpperBound(at, _teamRows);
     }
 
-    /// <summary>Returns the <i>penalty period</i> of a time: the day or hour within which the penalty stays the same.</summary>
-    /// <remarks>All time before the deadline is one period. In a Git clone, the last commit of each period competes for the score. The
-    /// result is a pair, so that both the class's and the team's deadline begin a new period. With only the team's deadline, granting an
-    /// extension would merge periods, and the last commit before the class's deadline would no longer compete.</remarks>
+    /// <summary>Returns a key that is equal for times in the same late day or hour, or in all the time before the deadline.</summary>
+    /// <remarks>Grading every commit of a clone would take too long, so the commits are grouped by this key, and the last of each group is
+    /// considered. The key includes the class's deadline so that an extension can't cost points. With only the team's deadline, an
+    /// extension would merge groups, and the last commit before the class's deadline, which may be the best, would drop out.</remarks>
     public (LatePeriod? OfClass, LatePeriod? OfTeam) PeriodOf(DateTimeOffset at) =>
         (classDeadline?.LatePeriodOf(at), _teamDeadline?.LatePeriodOf(at));
 
-    /// <summary>Whether a time is late without any extension.</summary>
+    /// <summary>Whether a time is late without any extension. A time within the grace period is not late.</summary>
     public bool IsAfterClassDeadline(DateTimeOffset at) => classDeadline?.DaysLate(at) > 0;
 
     /// <summary>Returns a question for the instructor if the time or an extension is unclear, or null if the penalty is settled.</summary>
@@ -156,10 +169,12 @@ internal sealed class Lateness(
     // Returns the heading under which the instructor should review this score, or null if the work was plainly on time.
     private string? ReasonToCheck(int score, DateTimeOffset at, Deadline classDeadline)
     {
+        // Like the lab's gradebook, this ignores the term's allowance of late days, which is spent only in the course's total.
         if (ScoreAfterPenalty(score) < score)
             return ReviewReasons.Penalty;
 
-        // The work lost nothing although it came after the class's deadline, for example thanks to an extension or the grace period.
+        // The work lost nothing. Unlike IsAfterClassDeadline, this test removes the grace period, so that the instructor also sees work
+        // that only the grace period has saved.
         bool isAfterDeadline = (classDeadline with { GraceMinutes = 0 }).DaysLate(at) > 0;
         if (isAfterDeadline)
             return ReviewReasons.Waived;
@@ -172,7 +187,6 @@ internal sealed class Lateness(
     {
         string submitted = $"submitted {Write(at, classDeadline)} ({Times.All[0].Source})";
         string grace = classDeadline.GraceMinutes > 0 ? $", with {Count(classDeadline.GraceMinutes, "minute")} of grace" : "";
-        // FreeDays are penalty-free days that this lab gives to everybody. They don't include the shared late days here.
         string free = classDeadline.FreeDays > 0 ? $", with {Count(classDeadline.FreeDays, "free day")}" : "";
         return $"{InWords(Days)}: {submitted}; due {Write(classDeadline.End, classDeadline)}{grace}{free}";
     }
@@ -182,7 +196,8 @@ internal sealed class Lateness(
         if (teamDeadline.End <= classDeadline.End)
             return "no extension";
 
-        // Cite the extension that determines the team's deadline, with the file and line (Place) that granted it.
+        // Cite the extension that determines the team's deadline, with the file and line (Place) that granted it. There is always a match,
+        // because the team's deadline was computed from these rows. A tie affects only which row is cited.
         var extensions = _teamRows.SelectMany(row => row.Extensions, (row, extension) => (Extension: extension, row.Place));
         var longest = extensions.LastOrDefault(entry => classDeadline.WithExtensions([entry.Extension]).End == teamDeadline.End);
         return $"an extension {longest.Extension} ({longest.Place})";
