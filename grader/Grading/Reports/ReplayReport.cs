@@ -114,7 +114,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         else if (failure is not null && FailureReport.KindName(failure.Kind) == file.Kind && failure.Reason == file.Reason)
             PrintLine($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
-            PrintLine($"The file recorded a different failure ({file.Kind}): {place.PathFor(PlainText.Line(file.Reason))}");
+            PrintLine($"The file recorded a different failure ({PlainText.Line(file.Kind)}): {place.PathFor(PlainText.Line(file.Reason))}");
         // The file lists each fault or delay (deviation) under a key, such as "crash raft/1 #2". UnusedKeys are the listed keys that never
         // came up in this run.
         if (run.UnusedKeys.Count == 0) return;

@@ -65,6 +65,23 @@ public sealed class ShrinkTests
         Assert.That(File.Exists(Path.Combine(submission.Folder, "small.json")), Is.False);
     }
 
+    [Test]
+    public void The_control_characters_of_a_schedule_do_not_reach_the_terminal()
+    {
+        using var submission = EchoSubmission.Saying("return text;");
+        File.WriteAllText(Path.Combine(submission.Folder, "small.json"), $$"""
+            {
+              "schema": "labs-schedule/1", "lab": "echo", "scenario": "{{Scenario}}", "seed": "0x5", "servers": 3, "variation": 0,
+              "failure": { "kind": "\u001b[2J", "reason": "\u001b[2J" }, "traceHash": "0x0", "deviations": []
+            }
+            """);
+
+        var outcome = submission.Run("replay", "--schedule", "small.json");
+
+        Assert.That(outcome.Output, Does.Contain("The file recorded a different failure"));
+        Assert.That(outcome.Output.Contains('\u001b'), Is.False);
+    }
+
     [TestCase("{", "small.json, line 1: this is not valid JSON; create the file again with labs shrink")]
     [TestCase("""{"schema": "labs-schedule/1", "lab": "echo"}""", "small.json, line 1: failure is missing; write an object with kind and reason, or create the file again with labs shrink")]
     [TestCase(null, "small.json is a schedule of seed 0x0000000000000006, not 0x0000000000000005; remove the option, or give another schedule")]
