@@ -1,111 +1,110 @@
 namespace Labs.Testing;
 
-/// <summary>Generates the random steps of one trial, its <i>plan</i>, for a lab whose scenarios come from a declaration of its service or
-/// protocol (see <see cref="DeclaredSystem"/>).</summary>
+/// <summary>Makes up one random test run for a distributed system whose author has only declared its operations and the faults that it must
+/// survive (see <see cref="DeclaredSystem"/>).</summary>
 /// <remarks>
-/// <para>A plan has three phases: a start, a main part that one randomly chosen <see cref="IStrategy"/> generates, and an end that tests
-/// whether the data survives failovers and restarts. A few trials are <i>large</i>: they repeat steps many times, let a long time pass,
-/// lose many messages in a row, or use long texts (see <see cref="SearchScale"/>).</para>
-/// <para><c>Profile</c> has the settings of the scenario; the last and hardest scenario is the <i>final search</i>. <c>Scale</c> makes
-/// trials large, and has already chosen how this one grows (<c>Scale.Drawn</c>). <c>HasClients</c> is true for a service, and false for a
-/// protocol, which has only servers.</para>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once. Adding, removing or reordering a use of <c>Dice</c> changes the
-/// plan that a seed produces, and then <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
+/// <para>The run is a list of steps, called a <i>plan</i>. Each step is chosen at random, recorded and executed at once. A typical plan for
+/// a replicated store has these phases:</para>
+/// <list type="number">
+/// <item>Warm-up: a client writes, and waits for the answer.</item>
+/// <item>Main part: clients read and write while servers crash and messages get lost. An <see cref="IStrategy"/> chooses how.</item>
+/// <item>End: all faults stop. The leader is taken away and all servers restart, to see whether the data survives.</item>
+/// </list>
+/// <para>This class only decides which phases and which strategy a trial gets. Its tools are inherited from <see cref="Moves"/>, and the
+/// chances, all in percent, are in <see cref="GeneratorTuning"/>.</para>
+/// <para>Users store seeds, and expect the same plan from them. Adding, removing or reordering a use of <c>Dice</c> breaks that, even if
+/// you only reorder the operands of a condition. <c>RecordedTrialTests</c> can detect such a change. If it is intended, raise
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class PlanGenerator(MoveContext context) : Moves(context)
 {
-    /// <summary>Defines the steps that make a trial large, if the scenario needs them.</summary>
-    /// <remarks>Call it once, at the end of the search's constructor. Every scenario with the <see cref="Pairs"/> strategy needs these
-    /// steps, but only the final search picks trials to be large.</remarks>
+    /// <summary>Makes the steps of stress tests available, such as "repeat the last step 500 times", and decides whether this trial is a
+    /// stress test (a <i>large</i> trial).</summary>
+    /// <remarks>Call it once, after all nodes have been created, because these steps know only the nodes that exist by then.</remarks>
     public void AllowLargeSteps()
     {
+        // The Pairs strategy borrows one of these steps, a very long wait, for ordinary trials. Scenarios without Pairs need none of them.
         if (!Profile.HasPairs)
             return;
         var dimensions = Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses;
-        Scale.Allow(dimensions, Profile.IsFinalSearch ? GeneratorTuning.LargeTrialPercent : 0);
+        // Only the final search, which is the suite's last and hardest scenario, has stress tests.
+        int largeTrialPercent = Profile.IsFinalSearch ? GeneratorTuning.LargeTrialPercent : 0;
+        Scale.Allow(dimensions, largeTrialPercent);
     }
 
-    /// <summary>Records which combinations of faults and loads the trial has covered. Call it when the plan has ended.</summary>
+    /// <summary>Records which combinations of faults and workloads the trial has covered. Call it when the plan has ended.</summary>
     public void RecordPairCoverage() => new PairCoverageMeter(Context).RecordCoveredPairs();
 
+    /// <summary>Generates and runs the whole plan.</summary>
     public void Draw()
     {
-        // Choose the mix of calls, such as the share of reads.
-        Calls.DrawStyle();
-        if (Dice.Chance(GeneratorTuning.WaitForFirstAnswer))
-            WriteAndWait(Declared.ProgressLimit);
-
-        // Some trials begin in one of two special ways. Either a node waits while many requests or a long time go by, or a server misses
-        // many writes and then suffers faults while it catches up.
-        bool hasLargeStep = Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions;
-        bool hasWaitingNode = hasLargeStep || (Profile.IsFinalSearch && HasClients && Dice.Chance(GeneratorTuning.CrowdPercent));
-        bool hasCatchUp = !hasWaitingNode && Profile.IsFinalSearch && Calls.HasCalls && Dice.Chance(GeneratorTuning.BacklogPercent);
-        if (hasWaitingNode)
-            DrawWaitingNode();
-        else if (hasCatchUp)
-            new RoleMoves(Context).CatchUpOnMuch();
-
-        // A large trial has no room for the hundreds of steps that a dense strategy draws (see ChooseStrategy).
-        bool isLarge = hasWaitingNode || hasCatchUp || Scale.Drawn != Dimensions.None;
-        var strategy = isLarge ? new Rounds(Context) : ChooseStrategy();
-        strategy.Draw();
+        WarmUp();
+        DrawMainPart();
         EndAllFaults();
-        DrawEnd();
+        DrawFailovers();
+        DrawRestarts();
     }
 
-    /// <summary>Draws what happens at a moment in the middle of a step, such as just before a message arrives.</summary>
-    /// <remarks>First come the faults that the current strategy has aimed (<c>Hooks</c>), then unaimed ones, and last the disturbances of
-    /// clients, such as a lost reply or a racing call.</remarks>
+    /// <summary>May inject faults in the middle of a step, for example just before a message arrives.</summary>
     public void DrawAt(SearchPoint point)
     {
+        // The faults that the strategy has prepared for such a moment come first, and purely random faults second.
         Hooks.Run(point);
         RandomFaults.At(point);
+        // Last, a client may lose a reply, or begin a call that races with the current work.
         ClientMoves.DrawAt(point);
     }
 
-    // Rounds is the usual strategy. Pairs combines two faults or loads at a time, and the "dense" strategies inject faults all the time.
-    private IStrategy ChooseStrategy()
+    private void WarmUp()
     {
-        // This choice has its own random sequence, so that changing its odds doesn't alter the plans of trials that use other strategies.
-        var pairDice = new Dice(Context.Search.World.RandomFor("pairs"));
-        int pairPercent = HasClients ? GeneratorTuning.ServicePairsPercent : GeneratorTuning.ProtocolPairsPercent;
-        if (Profile.HasPairs && pairDice.Chance(pairPercent))
-            return new Pairs(Context);
-
-        // If no server has made a call so far, assume that there are no roles, such as a leader, that could change. The order of the
-        // clients' messages then matters most, which is what Storm varies.
-        bool hasRoles = Messages.All.Any(message => !message.Caller.IsClient);
-        bool canFailOver = HasClients && Servers.Count > 1;
-
-        // The dense strategies, each listed as many times as its weight:
-        // - Storm delays (Harm.Hold), loses and duplicates many messages.
-        // - Churn makes links and servers fail again and again. OutageFaults are crashes, pauses and partitions.
-        // - PartialWrites lets each write reach only some servers.
-        // - Takeovers replaces a stuck leader, and then sends clients to it.
-        // The list holds factories because a constructor may consume random numbers, so only the chosen strategy may be created.
-        List<Func<IStrategy>> denseStrategies = [];
-        if ((Faults.Allowed & (Harm.Hold | Harm.Lose)) != Harm.None)
-            Add(() => new Storm(Context), weight: hasRoles ? 2 : 7);
-        if (ServersMaySuffer(DeclaredSystem.OutageFaults))
-            Add(() => new Churn(Context), weight: hasRoles ? 5 : 1);
-        if (canFailOver && ServersMaySuffer(DeclaredSystem.OutageFaults))
-            Add(() => new PartialWrites(Context), weight: 2);
-        if (canFailOver && hasRoles && ServersMaySuffer(Harm.Cut | Harm.Pause))
-            Add(() => new Takeovers(Context), weight: 1);
-
-        // The higher chance is for a service, in the scenarios that allow all its declared faults.
-        int densePercent = HasClients && Profile.Faults == Declared.Faults
-            ? GeneratorTuning.DenseWithAllFaults
-            : GeneratorTuning.DensePercent;
-        if (denseStrategies.Count > 0 && Dice.Chance(densePercent))
-            return Dice.Pick(denseStrategies).Invoke();
-        return new Rounds(Context);
-
-        void Add(Func<IStrategy> create, int weight) => denseStrategies.AddRange(Enumerable.Repeat(create, weight));
+        // Choose the mix of calls, such as the share of reads.
+        Calls.DrawStyle();
+        // Faults during startup find few bugs, so most trials first let the system answer once.
+        if (Dice.Chance(percent: GeneratorTuning.WaitForFirstAnswer))
+            WriteAndWait(Declared.ProgressLimit);
     }
 
-    // Keeps one node waiting while many requests or a long time go by: a client that is about to retry or, in a protocol, a server.
-    private void DrawWaitingNode()
+    // The first three cases make a trial long. They leave no room for an aggressive strategy, which takes hundreds of steps. So they use
+    // Rounds, the usual strategy, which mixes the clients' calls with a few rounds of faults.
+    private void DrawMainPart()
+    {
+        bool isStressTest = Scale.Drawn != Dimensions.None;
+        IStrategy strategy;
+        if (ShouldKeepNodeWaiting())
+        {
+            KeepNodeWaiting();
+            strategy = new Rounds(Context);
+        }
+        else if (ShouldBuildBacklog())
+        {
+            // A server misses many writes, and then suffers faults while it catches up on this backlog.
+            new RoleMoves(Context).CatchUpOnMuch();
+            strategy = new Rounds(Context);
+        }
+        else if (isStressTest)
+        {
+            strategy = new Rounds(Context);
+        }
+        else
+        {
+            strategy = ChooseStrategy();
+        }
+
+        strategy.Draw();
+    }
+
+    private bool ShouldKeepNodeWaiting()
+    {
+        // If the trial is going to have a very long wait or many repeated steps anyway, let a node miss them.
+        if (Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
+            return true;
+        // Otherwise, a "crowd" of other clients' calls is made up for the purpose.
+        return Profile.IsFinalSearch && HasClients && Dice.Chance(GeneratorTuning.CrowdPercent);
+    }
+
+    // Keeps one node waiting while many requests or a long time go by, to find state that is forgotten too early. That node is a client
+    // that is about to retry. A protocol between servers, such as a broadcast, has no clients, so there it is a server.
+    private void KeepNodeWaiting()
     {
         if (HasClients)
             new RetryMoves(Context).RetryMuchLater();
@@ -113,13 +112,75 @@ internal sealed class PlanGenerator(MoveContext context) : Moves(context)
             new PeerMoves(Context).MissLargeStep();
     }
 
-    // Whatever was acknowledged to the clients must survive on the other servers (tested by failovers) and on the disks (by restarts).
-    private void DrawEnd()
+    // A backlog needs writes. A protocol may declare no requests at all, and HasCalls is then false.
+    private bool ShouldBuildBacklog() => Profile.IsFinalSearch && Calls.HasCalls && Dice.Chance(GeneratorTuning.BacklogPercent);
+
+    private IStrategy ChooseStrategy()
     {
-        // A failover makes sense only if the system promises to answer with at least one server unavailable.
-        if (ServersMaySuffer(DeclaredSystem.OutageFaults) && Declared.MayBeAway(Declared.Size) > 0)
+        if (ShouldUsePairs())
+            return new Pairs(Context);
+
+        var aggressiveStrategies = ListAggressiveStrategies();
+        bool isServiceWithAllFaults = HasClients && Profile.Faults == Declared.Faults;
+        int aggressivePercent = isServiceWithAllFaults ? GeneratorTuning.DenseWithAllFaults : GeneratorTuning.DensePercent;
+        if (aggressiveStrategies.Count > 0 && Dice.Chance(aggressivePercent))
+            return Dice.Pick(aggressiveStrategies).Invoke();
+
+        return new Rounds(Context);
+    }
+
+    // Pairs lets two things go wrong together in an otherwise calm run, such as a crash during a long partition.
+    private bool ShouldUsePairs()
+    {
+        // This choice has its own random sequence, so that changing its odds doesn't alter the plans of trials that use other strategies.
+        var pairDice = new Dice(Context.Search.World.RandomFor("pairs"));
+        int pairPercent = HasClients ? GeneratorTuning.ServicePairsPercent : GeneratorTuning.ProtocolPairsPercent;
+        return Profile.HasPairs && pairDice.Chance(pairPercent);
+    }
+
+    // Lists the strategies that inject faults all the time, as far as this scenario allows their faults. Each is listed as many times as
+    // its weight. The list holds factories because a constructor may consume random numbers, so only the chosen strategy may be created.
+    private List<Func<IStrategy>> ListAggressiveStrategies()
+    {
+        // The weights are heuristics. If no server has made a call so far, assume that there are no roles, such as a leader, that could
+        // change. The order of the clients' messages then matters more than outages do.
+        bool hasRoles = Messages.All.Any(message => !message.Caller.IsClient);
+        bool canFailOver = HasClients && Servers.Count > 1;
+        bool mayDelayOrLose = (Faults.Allowed & (Harm.Hold | Harm.Lose)) != Harm.None;
+        bool mayHaveOutages = ServersMaySuffer(DeclaredSystem.OutageFaults);
+
+        List<Func<IStrategy>> strategies = [];
+        // Storm delays, loses and duplicates many messages.
+        if (mayDelayOrLose)
+            Add(() => new Storm(Context), weight: hasRoles ? 2 : 7);
+        // Churn causes outages (crashes, pauses and partitions) again and again.
+        if (mayHaveOutages)
+            Add(() => new Churn(Context), weight: hasRoles ? 5 : 1);
+        // PartialWrites lets each write reach only some servers.
+        if (canFailOver && mayHaveOutages)
+            Add(() => new PartialWrites(Context), weight: 2);
+        // Takeovers lets the others replace a stuck leader, and then sends clients to the old leader.
+        if (canFailOver && hasRoles && ServersMaySuffer(Harm.Cut | Harm.Pause))
+            Add(() => new Takeovers(Context), weight: 1);
+        return strategies;
+
+        void Add(Func<IStrategy> create, int weight) => strategies.AddRange(Enumerable.Repeat(create, weight));
+    }
+
+    // Tests that acknowledged writes survive on the other servers: takes the presumed leader away, and reads.
+    private void DrawFailovers()
+    {
+        if (!ServersMaySuffer(DeclaredSystem.OutageFaults))
+            return;
+        // A failover is fair only if the system promises to answer while a server is unavailable.
+        int unavailableServersMax = Declared.MayBeAway(Declared.Size);
+        if (unavailableServersMax > 0)
             Repeat(Dice.Pick(GeneratorTuning.FailoverCounts), new RoleMoves(Context).FailOver);
-        // Stop if the servers may not crash, or have no disks.
+    }
+
+    // Tests that acknowledged writes survive on the disks. This needs servers that may crash and have disks.
+    private void DrawRestarts()
+    {
         if (!CanRestartAll)
             return;
         if (Dice.Chance(GeneratorTuning.RestartOftenPercent))
@@ -131,6 +192,7 @@ internal sealed class PlanGenerator(MoveContext context) : Moves(context)
     private void RestartAndWrite()
     {
         RestartAll();
-        WriteAndWait(FailoverTime);
+        // As in a failover, the servers may have to elect a leader before they can answer.
+        WriteAndWait(within: FailoverTime);
     }
 }
