@@ -1,74 +1,95 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the other commits that the instructor may have meant when entering a time for a student's whole Git clone.</summary>
+/// <summary>Finds out whether an instructor who has corrected a student's submission time must also say which Git commit that time is
+/// for.</summary>
 /// <remarks>
-/// <para>Such a time (a <see cref="SubmissionOverride"/>) names no commit, so Labs applies it to the checked-out commit, its <i>target</i>.
-/// That guess can be wrong in two ways:</para>
-/// <para>1. Ana pushes an hour late, and the instructor enters the deadline to forgive her. She goes on committing for two days, and that
-/// later work now counts as on time.</para>
-/// <para>2. Under <c>--attempts best</c>, which is the default for such a clone, the last commit of each <i>period</i> (a span with a
-/// constant late penalty, usually a day) normally competes for the score. The override turns that competition off, so it could hide a
-/// better commit.</para>
-/// <para>The commits that are affected in either way are the <i>candidates</i>, about which the instructor is asked. Grading a commit may
-/// take minutes, so only a few are tried. <c>Recall</c> grades nothing, and returns the result that is known so far.</para>
+/// <para>The instructor can enter a submission time for a student, called an <i>override</i>, without naming a commit. Labs then applies it
+/// to the commit that is checked out in the student's clone. That guess can give the wrong score in two ways:</para>
+/// <list type="number">
+/// <item>The time was meant for an earlier commit. Ana commits an hour late, and the instructor enters the deadline to forgive her. She
+/// goes on committing for two days, and that later work would count as on time.</item>
+/// <item>The override hides a better commit. Ben has a working commit on time, and a broken one a day later. Normally his best commit
+/// counts, but an override turns that comparison off, so the broken commit would count.</item>
+/// </list>
+/// <para>This class finds and grades such earlier commits, the <i>candidates</i>. If there are any, the instructor is asked to choose. A
+/// missed candidate can mean a wrong score, whereas a needless one costs a question, and perhaps minutes of grading.</para>
+/// <para>A <i>period</i> is a span with a constant late penalty, usually a day.</para>
 /// </remarks>
 internal static class CandidateCommits
 {
-    // A commit less than this long after the override's time is taken to be the late work that the instructor meant to forgive.
+    // A heuristic: a commit less than this long after the override's time is taken to be the late work that the instructor has forgiven.
     private static readonly TimeSpan ForgivenDelayMax = TimeSpan.FromDays(1);
 
-    /// <summary>Grades the candidates, to see whether the instructor must say which commit the override is for.</summary>
-    /// <returns>The candidates that have a result, and then the checked-out commit. The list is empty if the clone has no such override, or
-    /// if the instructor's answer could not change the score.</returns>
+    /// <summary>Finds and grades the candidates, and returns the commits from which the instructor must choose.</summary>
+    /// <returns>The candidates, and then the checked-out commit. The list is empty if there is nothing to ask.</returns>
     public static List<WorkVersion> Grade(CommitVersions clone, AttemptPolicy policy)
     {
-        var target = clone.CheckedOut;
-        var targetLateness = target.Lateness;
-        // CommitWithCloneOverride is the commit that got the time of a whole clone, or null. In a team, it may be in a teammate's clone.
-        bool hasOverrideForThisClone = targetLateness.Times.Override.CommitWithCloneOverride == clone.Head;
-        if (!hasOverrideForThisClone || targetLateness.At is not { } at)
+        if (FindOverrideTime(clone) is not { } overrideTime)
             return [];
+        var checkedOut = clone.CheckedOut;
+        var lastOfEachPeriod = clone.AncestorsAmong(clone.PeriodEndsByDate());
 
-        // Case 1. GradeAndCompare grades the target and the nearby commits, and says whether it matters which of them gets the time.
-        var periodEnds = clone.AncestorsAmong(clone.PeriodEndsByDate());
-        var nearby = FindNear(at, clone, periodEnds);
-        bool changesPoints = SubmissionOverride.GradeAndCompare(target, nearby);
-        var candidates = changesPoints ? nearby : [];
+        // Ana's case. This must come first: it also grades the checked-out commit, even if the list is empty, and Ben's case needs that
+        // score.
+        var possiblyMeant = FindPossiblyMeant(clone, overrideTime, lastOfEachPeriod);
+        bool doesChoiceMatter = SubmissionOverride.GradeAndCompare(checkedOut, possiblyMeant);
+        var candidates = doesChoiceMatter ? possiblyMeant : [];
 
-        // Case 2: add the commits that could beat the target's points. This doesn't apply if the roster has a time for the submission,
-        // because commits would then not compete even without the override.
-        if (policy == AttemptPolicy.Best && !targetLateness.Times.HasRosterTime)
-        {
-            var better = VersionSearch.GradeForWinners(periodEnds, targetLateness.ScoreAfterPenalty(target.Recall().Score), lateDays: 0);
-            candidates = [.. candidates.Union(better)];
-        }
+        // Ben's case. If the class roster has a submission time for the student, commits would not be compared even without the override.
+        bool wouldBestCommitCount = policy == AttemptPolicy.Best && !checkedOut.Lateness.Times.HasRosterTime;
+        if (wouldBestCommitCount)
+            candidates = [.. candidates.Union(GradeAndFindBetter(checkedOut, lastOfEachPeriod))];
 
+        // Offer only commits whose points are known. Recall looks up a result without grading. In a dry run, there may be none.
         var graded = candidates.FindAll(commit => commit.Recall().HasResult);
-        return graded.Count == 0 ? [] : [.. graded, target];
+        return graded.Count == 0 ? [] : [.. graded, checkedOut];
     }
 
-    // Finds the ancestors of the checked-out commit that the override's time could refer to:
-    // - the last commit before that time, if it may have been pushed at that time;
-    // - the first few commits after that time;
-    // - the first few commits after that time that end a period.
-    private static List<WorkVersion> FindNear(DateTimeOffset at, CommitVersions clone, List<WorkVersion> periodEnds)
+    // Returns null unless the instructor has entered a time that names no commit, and Labs has applied it to this clone's checked-out
+    // commit (Head). In a team, Labs may have applied it to a teammate's clone instead.
+    private static DateTimeOffset? FindOverrideTime(CommitVersions clone)
     {
-        var timeOverride = new SubmissionOverride(clone.CheckedOut, at, commit => commit.CommittedAt);
-        // An override forgives nothing unless it moves the target into an earlier period.
+        var lateness = clone.CheckedOut.Lateness;
+        bool hasOverride = lateness.Times.Override.CommitWithCloneOverride == clone.Head;
+        return hasOverride ? lateness.At : null;
+    }
+
+    // Lists the earlier commits that the override may be meant for. To save grading time, only those close to its time are considered.
+    private static List<WorkVersion> FindPossiblyMeant(
+        CommitVersions clone, DateTimeOffset overrideTime, List<WorkVersion> lastOfEachPeriod)
+    {
+        // This object compares the override's time with the dates that Git has for the commits.
+        var timeOverride = new SubmissionOverride(clone.CheckedOut, overrideTime, ownTimeOf: commit => commit.CommittedAt);
+        // An override forgives nothing unless it moves the checked-out commit into an earlier period.
         if (!timeOverride.ReducesLateness)
             return [];
 
-        // AncestorsAmong also sorts the commits, the earliest first.
-        var ancestors = clone.AncestorsAmong(clone.All);
-        var after = timeOverride.FirstFewAfter(ancestors).ToList();
+        // The instructor may have forgiven one of the next few commits, or the work of one of the next few periods.
+        var earliestFirst = clone.AncestorsAmong(clone.All);
+        var nextCommits = timeOverride.FirstFewAfter(earliestFirst).ToList();
+        var nextPeriodEnds = timeOverride.FirstFewAfter(lastOfEachPeriod);
 
-        var firstAfter = after.FirstOrDefault(clone.CheckedOut);
-        var before = ancestors.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(MayBePushTimeOf);
-        return [.. before.Union(after).Union(timeOverride.FirstFewAfter(periodEnds)).Where(commit => commit.LoadSources().MayHaveWork)];
+        // Or the instructor has entered the time at which the previous commit was pushed: committed on Monday, but pushed on Wednesday.
+        List<WorkVersion> pushedLate = [];
+        if (earliestFirst.FindLast(commit => commit.CommittedAt <= overrideTime) is { } previous)
+        {
+            // That is plausible if the time would change the previous commit's penalty, or if no commit follows soon enough to be forgiven.
+            bool wouldChangePenalty = timeOverride.ChangesPeriodOf(previous);
+            var next = nextCommits.FirstOrDefault(clone.CheckedOut);
+            bool hasNothingToForgive = next.CommittedAt >= overrideTime + ForgivenDelayMax;
+            if (wouldChangePenalty || hasNothingToForgive)
+                pushedLate.Add(previous);
+        }
 
-        // The override may be the time at which this commit was pushed: committed on Monday, pushed on Wednesday. Either sign suffices:
-        // - The override would move the commit into another period.
-        // - No commit follows soon after the override's time, so there is no slightly late commit that it could be meant to forgive.
-        bool MayBePushTimeOf(WorkVersion commit) => timeOverride.ChangesPeriodOf(commit) || firstAfter.CommittedAt >= at + ForgivenDelayMax;
+        // Leave out commits that are empty or have only the starter code.
+        return [.. pushedLate.Union(nextCommits).Union(nextPeriodEnds).Where(commit => commit.LoadSources().MayHaveWork)];
+    }
+
+    // Returns the commits that, each with its own late penalty, may get more points than the checked-out commit gets with the override.
+    private static List<WorkVersion> GradeAndFindBetter(WorkVersion checkedOut, List<WorkVersion> commits)
+    {
+        // Both sides are compared without any of the student's free late days.
+        decimal pointsToBeat = checkedOut.Lateness.ScoreAfterPenalty(checkedOut.Recall().Score);
+        return VersionSearch.GradeForWinners(commits, pointsToBeat, lateDays: 0);
     }
 }
