@@ -2,32 +2,34 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Defines what the randomized tests (<i>searches</i>) of the sharded service can do: their nodes, faults, steps and final checks.
-/// The subclass <see cref="ShardSearch"/> chooses the steps at random.</summary>
+/// <summary>Defines the actions that a randomized test of the sharded key/value service can take, and its final checks.</summary>
 /// <remarks>
-/// <para>Groups of servers hold the shards. Clients get, put and run transactions. Controllers change the configuration, which is kept in a
-/// separate <i>store</i>, and move the shards accordingly. If a controller crashes during a change, a <i>recovery</i> completes it. A trial
-/// runs its steps, and then <see cref="FinishAsync"/>. Some trials add further checks (see <see cref="DefineEndings"/>).</para>
-/// <para>Each property whose name ends in <c>Step</c> is a delegate that records a line of text in the trial's <i>plan</i>, and then runs
-/// the action. Plans are saved, replayed and shrunk. So a step's text and effect must stay stable, and a step must do nothing if it doesn't
-/// apply in the current state. A step that begins an operation doesn't wait for it, so the operation goes on during later steps.</para>
-/// <para>The search must work with any student's protocol, so it sees only the results of operations, and who sends a message to whom. It
-/// demands progress only at the end, after all faults. There, the cluster's <c>UntilAsync</c>, <c>WithinAsync</c>, <c>ChangedAsync</c> and
-/// <c>FinishAsync</c> fail the trial if a rule's time limit runs out.</para>
+/// <para>Groups of servers hold the shards, and clients use the keys. Controllers change the configuration, and move the shards to match.
+/// If a controller crashes during a change, a <i>recovery</i> completes that change. A trial runs in this order:</para>
+/// <list type="number">
+/// <item>The constructor starts the nodes, says which faults they may suffer, and defines the actions, called <i>steps</i>.</item>
+/// <item>The subclass <see cref="ShardSearch"/> calls steps at random. For example, a group joins, a client begins a put, the key's shard
+/// begins to move, and the controller crashes. No step waits for the operation that it begins, so operations and faults overlap.</item>
+/// <item><see cref="FinishAsync"/> ends all faults. Every operation must then return in time, and all results must fit one sequential
+/// order. Some trials add a stricter check (see <see cref="DefineEndings"/>).</item>
+/// </list>
+/// <para>Each call of a step is recorded as a line of text in the trial's <i>plan</i>. Plans are saved, and replayed with lines left out.
+/// So keep each step's text and effect stable, and let a step do nothing if it doesn't apply. Adding or moving an <c>await</c>, or
+/// reordering the nodes, also changes the trials of stored seeds.</para>
 /// </remarks>
 internal abstract class ShardSteps : PlanSearch
 {
-    // In the final check of a large trial (a stress test), all clients but the first read only this many keys.
+    // In the final check of a stress test, all clients but the first read only this many keys.
     private const int KeysOfOtherClientsMax = 6;
 
     // The most keys in a transaction of the final check. In a correct design, each lock may list all keys of its transaction, so hundreds
-    // of keys would exhaust the work that a large trial is allowed.
+    // of keys would exhaust the work that a stress test is allowed.
     private const int TransactionKeysMax = 50;
 
     // The longest one-way delay on a link that stays bad. A round trip still fits into the 400 ms that the reference solution waits.
     private static readonly TimeSpan SlowMessageMax = 150.Milliseconds();
 
-    // An extra controller that only queries the configuration, and suffers no faults. It is null in parts A and D.
+    // An extra controller that only queries the configuration, and suffers no faults. It is null unless controllers can crash.
     private readonly Controller? _observer;
 
     // Runs and records the clients' operations. Its Check fails the trial unless some sequential order explains all results.
@@ -50,23 +52,28 @@ internal abstract class ShardSteps : PlanSearch
     protected ShardSteps(ShardCluster cluster, char part)
         : base(cluster)
     {
-        (Cluster, Has) = (cluster, (part is 'B' or 'C', part == 'C', part == 'D'));
-        // Operations have no time limit (Patience) during the plan. The log size at which servers take snapshots varies with the seed. It
-        // must not exceed 4000 bytes, which the disk limit of an ending (Rules.DiskAfterMove) assumes.
-        (cluster.Patience, cluster.LogLimit) = (null, new Dice(cluster.RandomFor(0)).OneOf(500, 1500, 4000));
+        Cluster = cluster;
+        Has = (Recovery: part is 'B' or 'C', Rivals: part == 'C', Transactions: part == 'D');
+        // Faults may delay an operation for any time, so switch off its time limit. Only the checks at the end demand progress.
+        cluster.Patience = null;
+        // The seed picks the log size at which servers take snapshots. Rules.DiskAfterMove assumes that it is at most 4000 bytes.
+        cluster.LogLimit = new Dice(cluster.RandomFor(round: 0)).OneOf(500, 1500, 4000);
         World.Tell($"a snapshot is due at {cluster.LogLimit} bytes");
         Groups = [.. Enumerable.Range(0, 3).Select(_ => cluster.AddGroup(cluster.DrawnGroupSize))];
         Controllers = [.. Enumerable.Range(0, Has.Rivals ? 3 : 1).Select(_ => cluster.AddController())];
         _observer = Has.Recovery ? cluster.AddController() : null;
         cluster.AddClients(3);
-        (Servers, Clients) = ([.. Groups.SelectMany(group => group.Servers)], cluster.Clients);
-        (_history, Changes) = (new(cluster, Has.Transactions), new(cluster));
-        AllowFaults();
+        Servers = [.. Groups.SelectMany(group => group.Servers)];
+        Clients = cluster.Clients;
+        _history = new KeyHistory(cluster, Has.Transactions);
+        Changes = new ChangeHistory(cluster);
+        DefineFaults();
 
-        // Define takes a step's text, a StepWord that prints and parses the argument for each {}, and the action. Time.WaitUntil just
-        // returns when its time is over.
-        var (client, controller) = (StepWord.OneOf(Clients), StepWord.OneOf(Controllers));
-        var (group, shard) = (StepWord.Choice("GROUP", Groups, one => $"{one}"), StepWord.Number(0, Shards.Count - 1));
+        // Each {} in a step's text is an argument, which the matching StepWord prints and parses. A passive step calls no node.
+        var client = StepWord.OneOf(Clients);
+        var controller = StepWord.OneOf(Controllers);
+        var group = StepWord.Choice("GROUP", Groups, one => $"{one}");
+        var shard = StepWord.Number(0, Shards.Count - 1);
         GetStep = Steps.Define("{} gets {}", client, StepWord.Text, (one, key) => Begin(one, () => _history.GetAsync(one, key)));
         PutStep = Steps.Define("{} puts {}", client, PlannedPut.Word, (one, put) => Begin(one, () => PutAsync(one, put)));
         PutAllStep = Steps.Define("{} puts at one instant {}", client, StepWord.ListOf(PlannedPut.Word), BeginPutAll);
@@ -74,7 +81,8 @@ internal abstract class ShardSteps : PlanSearch
         LeaveStep = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => BeginChange(one, new Change.Leave(leaving)));
         MoveStep = Steps.Define(
             "{} moves shard {} to {}", controller, shard, group, (by, moved, to) => BeginChange(by, new Change.Move(moved, to)));
-        // A large trial repeats these two steps, to get many keys in one shard, or many configurations.
+        // A stress test repeats these two steps, to get many keys in one shard, or many configurations. Each calls another step, but the
+        // plan records only the outer step.
         FillStep = Steps.Define("{} puts a new key in shard {}", client, shard, (one, filled) => PutStep(one, new(NewKey(filled), "new")));
         MoveToNextGroupStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveToNextGroup);
         ReplaceControllersStep = Steps.Passive.Define(
@@ -91,15 +99,18 @@ internal abstract class ShardSteps : PlanSearch
             StepWord.Time,
             StepWord.OneOf<NodeHandle>([.. Clients, .. Controllers]),
             (time, one) => Time.WaitUntil(time, () => !IsAtWork(one)));
-        DefineStarts();
+        DefineExhaustiveSearch();
         DefineCoverageGoals();
         DefineEndings();
+
+        // Turn a few trials into stress tests. This must come last, because their steps know only the nodes that exist by now.
+        Scale.RepetitionsMax = Odds.RepetitionsMax;
+        Scale.Allow(Dimensions.All, Odds.LargeTrialPercent);
     }
 
     protected ShardCluster Cluster { get; }
 
-    /// <summary>What the lab's part includes: controllers that crash (B and C), several controllers at once (C), or transactions
-    /// (D).</summary>
+    /// <summary>What the lab's part has: controllers that crash (B and C), competing controllers (C), or transactions (D).</summary>
     protected (bool Recovery, bool Rivals, bool Transactions) Has { get; }
 
     protected IReadOnlyList<Group> Groups { get; }
@@ -143,42 +154,53 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Action<TimeSpan, NodeHandle> AwaitCallerStep { get; }
 
-    /// <summary>Ends all faults, and demands that pending changes and operations finish, and that the keys can be read and
-    /// written.</summary>
+    // The usual time limit after faults. Its failure points the student to the hints about a change that never returns.
+    private static TimeRule ChangeAfterFaultsRule => Rules.AfterFaults.WithHints("no-change");
+
+    // Controllers that compete with each other get more time.
+    private TimeRule PendingChangesRule => Has.Rivals ? Rules.SlowChange : ChangeAfterFaultsRule;
+
+    // Only a group of one server can consist of leaders alone. A client then never asks a wrong server, or one that is down.
+    private bool IsEachGroupJustALeader => Servers.All(server => server.Leads);
+
+    /// <summary>Ends all faults, and demands that all pending work finishes, and that the keys can be read and written.</summary>
     protected override async Task FinishAsync()
     {
         Repair();
         // Check the results before waiting for anything, because a wrong answer makes a more useful report than a timeout.
         _history.Check();
+
+        // 1. The controllers must finish. Each wait fails the trial if it exceeds the time limit of its rule.
         await Cluster.UntilAsync(
-            Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"),
+            PendingChangesRule,
             $"the pending change{(Has.Rivals ? "s" : "")} after all faults",
             string.Join(", ", Controllers.Where(controller => !IsReady(controller))),
-            () => Controllers.All(HasReturned));
+            () => Controllers.All(IsReadyElseNoteLate));
+
+        // 2. Complete the change of a crashed controller, if any. That may have to wait for elections, and then move all twelve shards.
         var finisher = Controllers[0];
-        // A recovery may have to wait for elections, and then move all twelve shards.
         var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher);
-        await Cluster.ChangedAsync($"{finisher}", recovery, Rules.AfterFaults.WithHints("no-change"));
+        await Cluster.ChangedAsync($"{finisher}", recovery, ChangeAfterFaultsRule);
+        // Clients can get no answer until some group has joined.
         if (Changes.LatestConfiguration.Groups.Count == 0)
             await Cluster.ChangedAsync($"{finisher}", ChangeAsync(finisher, new Change.Join(Groups[0])));
-        // Operations is one task for all operations that the steps have begun.
-        await WithinAsync("all clients", Operations);
 
-        // Each client may have cached a different configuration, so all of them read. The first also writes, for the others to see.
+        // 3. All operations that the steps have begun must return.
+        await WaitForClientsAsync("all clients", Operations);
+
+        // 4. Each client may have cached a different configuration, so all of them read. The first also writes, for the others to see.
         List<string> keys = [.. _history.Keys.DefaultIfEmpty(ShardCluster.Keys[0])];
         foreach (var client in Clients)
         {
-            foreach (string key in keys)
-                await WithinAsync($"{client} gets \"{key}\"", _history.GetAsync(client, key));
+            // Only a stress test has extra time for its waits (Grace). It may have so many keys that just one client reads them all.
+            bool readsOnlySomeKeys = client != Clients[0] && Cluster.Grace > TimeSpan.Zero;
+            foreach (string key in readsOnlySomeKeys ? keys.Take(KeysOfOtherClientsMax) : keys)
+                await WaitForClientsAsync($"{client} gets \"{key}\"", _history.GetAsync(client, key));
             if (client == Clients[0])
             {
                 foreach (string[] batch in keys.Chunk(Has.Transactions ? TransactionKeysMax : keys.Count))
-                    await WithinAsync($"{client} puts a last value", PutLastAsync(client, batch));
+                    await WaitForClientsAsync($"{client} puts a last value", PutLastAsync(client, batch));
             }
-
-            // Grace is the extra time for waits, and is positive only in a large trial. There, it is enough if one client reads all keys.
-            if (Cluster.Grace > TimeSpan.Zero)
-                keys = [.. keys.Take(KeysOfOtherClientsMax)];
         }
 
         _history.Check();
@@ -193,43 +215,56 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Group? GroupOf(SimulatedNode node) => Groups.FirstOrDefault(group => group.Servers.Any(server => server.Node == node));
 
-    // Declares the fault model. Drift changes the speed of a clock, and Jump its time of day. For a fault of a message, the node that
-    // counts as harmed is the one that made the call.
-    private void AllowFaults()
+    // Drift changes the speed of a clock, and Jump its time of day. A fault of a message counts as a fault of the node that made the call.
+    private void DefineFaults()
     {
         const Harm Delays = Harm.Messages | Harm.Cut | Harm.Pause | Harm.Drift;
         Faults.Allow(Delays | Harm.Crash, Servers);
         Faults.Allow(Delays | (Has.Recovery ? Harm.Crash : Harm.None), Controllers);
         Faults.Allow(Delays | (Has.Transactions ? Harm.Crash | Harm.Jump : Harm.None), Clients);
-        // Any message may be late or duplicated, except a controller's request to the store if controllers can crash. A dead controller's
-        // late request could start a change after the recovery, beside the change of the next controller.
-        Messages.CanBeLate = message =>
-            !Has.Recovery || message.To != Cluster.Store || Clients.Any(client => client.Node == message.From);
-        Faults.Changed = (harm, node, _) =>
-        {
-            _disturbances++;
-            _hindered.UnionWith(Clients.Where(client => Hinders(harm, node, client)));
-            if (harm == Harm.Duplicate && Clients.FirstOrDefault(client => client.Node == node) is { } caller)
-                caller.WasDuplicated = true;
-        };
+        Messages.CanBeLate = message => !MustArriveOnTime(message);
+        Faults.Changed = (harm, node, _) => OnFaultBeginsOrEnds(harm, node);
     }
 
-    // ---- Clients -------------------------------------------------------------------------------------------------------------
+    // If controllers can crash, their requests to the configuration's store are never late or duplicated. A dead controller's late request
+    // could otherwise start a change after the recovery, beside the change of the next controller.
+    private bool MustArriveOnTime(SearchMessage message) => Has.Recovery && message.To == Cluster.Store && ClientOf(message.From) is null;
 
-    // Runs a put, and checks that it doesn't return Maybe (outcome unknown) without cause. Maybe requires an unanswered request. If each
-    // group consists of just its leader and nothing else happens, every request is answered at once.
+    // Notes which unusual results the fault excuses.
+    private void OnFaultBeginsOrEnds(Harm harm, SimulatedNode node)
+    {
+        _disturbances++;
+        _hindered.UnionWith(Clients.Where(client => Hinders(harm, node, client)));
+        // If a put is duplicated, one copy may be executed and the other refused.
+        if (harm == Harm.Duplicate && ClientOf(node) is { } caller)
+            caller.WasDuplicated = true;
+    }
+
+    private Client? ClientOf(SimulatedNode node) => Clients.FirstOrDefault(client => client.Node == node);
+
+    // ---- Operations ----------------------------------------------------------------------------------------------------------
+
+    // Runs a put, and checks that it doesn't return Maybe (outcome unknown) without cause. Maybe requires an unanswered request, and in
+    // a calm system, every request is answered at once.
     private async Task PutAsync(Client client, PlannedPut put)
     {
-        int before = _disturbances;
-        bool isCalm = !Has.Transactions && Servers.All(server => server.Leads) && !Faults.InForce.Any() && Changes.PendingCount == 0;
-        if (await _history.PutAsync(client, put) == PutResult.Maybe && isCalm && _disturbances == before)
-        {
+        int disturbancesBefore = _disturbances;
+        bool wasCalmAtStart = !Has.Transactions && IsEachGroupJustALeader && !Faults.InForce.Any() && Changes.PendingCount == 0;
+        var result = await _history.PutAsync(client, put);
+        bool hasStayedCalm = wasCalmAtStart && _disturbances == disturbancesBefore;
+        if (result == PutResult.Maybe && hasStayedCalm)
             throw Rules.Maybe.Fail(World, $"{client} puts \"{put.Key}\" and is told Maybe, but each of its requests got an answer");
-        }
     }
 
-    private string NewKey(int shard) =>
-        Enumerable.Range(0, int.MaxValue).Select(_ => $"n{++_lastKeyNumber}").First(key => Shards.Of(key) == shard);
+    private string NewKey(int shard)
+    {
+        while (true)
+        {
+            string key = $"n{++_lastKeyNumber}";
+            if (Shards.Of(key) == shard)
+                return key;
+        }
+    }
 
     private void BeginPutAll(Client client, IReadOnlyList<PlannedPut> puts)
     {
@@ -240,8 +275,8 @@ internal abstract class ShardSteps : PlanSearch
     private Task<bool> PutAllAsync(Client client, IReadOnlyList<PlannedPut> puts)
     {
         _hindered.Remove(client);
-        // The transaction may give up if any server is not a leader, or if a fault hinders it now. Faults.Changed adds later faults.
-        if (!Servers.All(server => server.Leads) || Faults.InForce.Any(fault => Hinders(fault.Harm, fault.Node, client)))
+        // These are the excuses that exist at the start. OnFaultBeginsOrEnds adds those that come later.
+        if (!IsEachGroupJustALeader || Faults.InForce.Any(fault => Hinders(fault.Harm, fault.Node, client)))
             _hindered.Add(client);
         return _history.PutAllAsync(client, puts.DistinctBy(put => put.Key), () => _hindered.Contains(client));
     }
@@ -255,10 +290,13 @@ internal abstract class ShardSteps : PlanSearch
     // change or lock a key, so after a refusal this reads the current versions and tries again.
     private async Task PutLastAsync(Client client, string[] keys)
     {
-        while (Has.Transactions
-            ? !await _history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "last")), wasHindered: () => true)
-            : await _history.PutAsync(client, new(keys[0], "last")) is not (PutResult.Ok or PutResult.Maybe))
+        while (true)
         {
+            bool isAccepted = Has.Transactions
+                ? await _history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "last")), wasHindered: () => true)
+                : await _history.PutAsync(client, new(keys[0], "last")) is PutResult.Ok or PutResult.Maybe;
+            if (isAccepted)
+                return;
             _history.Check();
             await Cluster.PassAsync(500.Milliseconds());
             foreach (string key in keys)
@@ -267,28 +305,27 @@ internal abstract class ShardSteps : PlanSearch
     }
 
     // Waits for clients after the faults. With transactions, the limit is longer, because old locks may have to be released first.
-    private Task WithinAsync(string of, Task task) => Has.Transactions
-        ? Cluster.WithinAsync(Rules.OldLocks, "access to the keys after the faults", of, task)
-        : Cluster.FinishAsync(of, task);
+    private Task WaitForClientsAsync(string description, Task task) => Has.Transactions
+        ? Cluster.WithinAsync(Rules.OldLocks, "access to the keys after the faults", description, task)
+        : Cluster.FinishAsync(description, task);
 
-    // ---- Controllers ---------------------------------------------------------------------------------------------------------
-
-    // Begins an operation in the background, and keeps its task for HasReturned. Operate does nothing unless the caller IsReady: up, not
-    // paused, and without a pending operation. If the caller crashes, the operation just ends.
+    // Begins an operation in the background, unless the caller is down, paused or busy. If the caller crashes, the operation just ends.
     private void Begin(NodeHandle caller, Func<Task> operation) => Operate(caller, () =>
     {
         _lastOperations[caller] = operation();
         return _lastOperations[caller];
     });
 
-    // A condition to wait for. As a side effect, it names the caller's pending operation, so that the report of a timeout can show it.
-    private bool HasReturned(NodeHandle caller)
+    // Whether the caller is ready for another operation. If not, this notes its last operation, for the report of a timeout to show.
+    private bool IsReadyElseNoteLate(NodeHandle caller)
     {
         if (IsReady(caller))
             return true;
         World.NoteLate(_lastOperations.GetValueOrDefault(caller, Task.CompletedTask));
         return false;
     }
+
+    // ---- Controllers and groups ----------------------------------------------------------------------------------------------
 
     private void BeginChange(Controller controller, Change change) => Begin(controller, () => ChangeAsync(controller, change));
 
@@ -300,11 +337,12 @@ internal abstract class ShardSteps : PlanSearch
         return Changes.MakeAsync(controller, change);
     }
 
-    // Moves a shard to the member with the next higher number than its owner, or else to the first member. (False sorts before true.)
+    // Moves a shard to the member with the next higher number than its owner, or else to the first member.
     private void MoveToNextGroup(Controller controller, int shard)
     {
-        if (Groups.Where(Changes.IsMember).OrderBy(group => group.Id <= Changes.LatestConfiguration.Owners[shard])
-            .FirstOrDefault() is { } next)
+        var members = Groups.Where(Changes.IsMember).ToList();
+        var next = members.Find(group => group.Id > Changes.LatestConfiguration.Owners[shard]) ?? members.FirstOrDefault();
+        if (next is not null)
             MoveStep(controller, shard, next);
     }
 
@@ -334,6 +372,7 @@ internal abstract class ShardSteps : PlanSearch
 
     private void ShutDown(Group group)
     {
+        // Being outside the configuration is not enough, because a leave that has not returned may still need the group's servers.
         if (!Changes.HasLeft(group))
             return;
         _disturbances++;
@@ -343,8 +382,9 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Endings -------------------------------------------------------------------------------------------------------------
 
-    // An ending is a stricter check of progress, which the given percentage of trials run in addition to FinishAsync. At most one of the
-    // first three runs, after the repair and before FinishAsync. HealthyAgain runs after FinishAsync.
+    // An ending is a stricter check of progress, which the given percentage of trials run in addition to FinishAsync. The first three
+    // demand progress with no new operation, without a minority of each group, or over a client's bad links. At most one of them runs,
+    // before FinishAsync. The last runs after FinishAsync, and demands that the service is as fast as if there had been no faults.
     private void DefineEndings()
     {
         var endings = new ShardEndings(Cluster, _history, Changes, Has.Transactions, change => ChangeAsync(Controllers[0], change));
@@ -360,17 +400,15 @@ internal abstract class ShardSteps : PlanSearch
             SlowMessageMax,
             node => WorkAsync(Rules.BadLinks, "while the links of a client are bad", Clients.First(client => client.Node == node)));
         Endings.HealthyAgain(Servers.Count > Groups.Count ? Odds.HealthyAgainInLargeGroups : Odds.HealthyAgain, endings.CheckHealthyAsync);
-        // Allow must come last in the constructor, because the steps of large trials know only the nodes that exist by then.
-        Scale.RepetitionsMax = Odds.RepetitionsMax;
-        Scale.Allow(Dimensions.All, Odds.LargeTrialPercent);
 
         // Demands that the changes, the client's pending operation and a new get all finish, although the ending's faults remain.
         async Task WorkAsync(TimeRule rule, string when, Client client)
         {
             _hindered.UnionWith(Clients);
             await CompleteChangesAsync(rule, when);
-            await Cluster.UntilAsync(rule.WithHints("no-answer"), $"the pending operation {when}", $"{client}", () => HasReturned(client));
-            await endings.GetAsync(rule.WithHints("no-answer"), $"a get {when}", client);
+            var answerRule = rule.WithHints("no-answer");
+            await Cluster.UntilAsync(answerRule, $"the pending operation {when}", $"{client}", () => IsReadyElseNoteLate(client));
+            await endings.GetAsync(answerRule, $"a get {when}", client);
         }
     }
 
@@ -378,38 +416,38 @@ internal abstract class ShardSteps : PlanSearch
     // groups that have left are shut down.
     private async Task CheckWithoutControllersAsync()
     {
-        await CompleteChangesAsync(Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"), "after all faults");
+        await CompleteChangesAsync(PendingChangesRule, "after all faults");
         foreach (var group in Groups)
             ShutDown(group);
         foreach (var controller in Controllers)
             controller.Crash();
-        await WithinAsync("all clients, without a controller", Operations);
+        await WaitForClientsAsync("all clients, without a controller", Operations);
         foreach (var controller in Controllers)
             controller.Restart();
     }
 
-    // Waits for the pending changes, recovers those of crashed controllers, and makes sure that some group has joined.
+    // Does the same as phases 1 and 2 of FinishAsync, but with an ending's own time limit, and with its wording for a timeout.
     private async Task CompleteChangesAsync(TimeRule rule, string when)
     {
         var finisher = Controllers[0];
+        // An ending's bad links don't reach OnFaultBeginsOrEnds, so count the ending itself as a disturbance.
         _disturbances++;
         _history.Check();
-        await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(HasReturned));
-        await Cluster.WithinAsync(
-            rule,
-            $"a last change {when}",
-            $"{finisher}",
-            Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher));
+        await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(IsReadyElseNoteLate));
+        var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher);
+        await Cluster.WithinAsync(rule, $"a last change {when}", $"{finisher}", recovery);
         if (Changes.LatestConfiguration.Groups.Count == 0)
             await Cluster.WithinAsync(rule, $"a last change {when}", $"{finisher}", ChangeAsync(finisher, new Change.Join(Groups[0])));
     }
 
-    // ---- Starts and situations -----------------------------------------------------------------------------------------------
+    // ---- Exhaustive search and coverage --------------------------------------------------------------------------------------
 
-    // A start is a short, fixed plan. The exhaustive search replays it again and again, each time with other faults.
-    private void DefineStarts() => DefineStart("a shard moves, and clients use one of its keys", () =>
+    // The exhaustive search makes no random choices. It replays this short plan again and again, each time with other faults.
+    private void DefineExhaustiveSearch() => DefineStart("a shard moves, and clients use one of its keys", () =>
     {
-        var (controller, key, other) = (Controllers[0], ShardCluster.Keys[0], ShardCluster.Keys[^1]);
+        var controller = Controllers[0];
+        string key = ShardCluster.Keys[0];
+        string keyOfOtherShard = ShardCluster.Keys[^1];
         AwaitLeadersStep();
         foreach (var group in Groups.Take(2))
         {
@@ -419,19 +457,20 @@ internal abstract class ShardSteps : PlanSearch
 
         PutStep(Clients[0], new(key, "a"));
         MoveStep(controller, Shards.Of(key), Groups[1]);
-        PutAllStep(Clients[1], [new(key, "b"), new(other, "b")]);
+        PutAllStep(Clients[1], [new(key, "b"), new(keyOfOtherShard, "b")]);
         PutStep(Clients[0], new(key, "c"));
         GetStep(Clients[2], key);
         Time.Wait(1.Seconds());
     });
 
-    // Declares coverage goals, which some trials should reach. Each condition is called at every point where a fault could be injected, and
-    // with a null point after each step.
+    // Names situations that some trials should reach, so that "labs soak" can count them. They don't affect any verdict. Each condition is
+    // called at every point where a fault could be injected, and with a null point after each step.
     private void DefineCoverageGoals()
     {
         Sometimes("a client asks a group during a change", point => Changes.PendingCount > 0 && IsRequestToGroup(point, Clients));
         Sometimes("a client asks a group that has left", point => IsRequestToGroup(point, Clients)
             && GroupOf(point!.Node) is { } group && Changes.IsOutside(group));
+        // Claim.Either means that the operation may or may not have been executed.
         Sometimes("a put returns Maybe", point => point is null && _history.Operations.Any(
             operation => operation is { Claims: KeyOperation.Claim.Either } && operation.IsAnswered));
         if (Has.Recovery)
@@ -445,13 +484,14 @@ internal abstract class ShardSteps : PlanSearch
         Sometimes(
             "a shard moves while a transaction's client is paused",
             point => IsRequestToGroup(point, Controllers) && PausedTransactions().Any());
+        // A get, too, has its key in Puts[0].
         Sometimes(
             "a client uses a key of a transaction whose client is paused",
             point => point is null && PausedTransactions().Any(stalled => _history.Operations.Any(other =>
                 other.CalledAt > stalled.CalledAt && other.IsAnswered && stalled.UsesKey(other.Puts[0].Key))));
 
         IEnumerable<KeyOperation> PausedTransactions() => _history.Operations.Where(
-            operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && operation.ReturnedAt == TimeSpan.MaxValue);
+            operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && !operation.IsAnswered);
     }
 
     private bool IsRequestToGroup(SearchPoint? point, IEnumerable<NodeHandle> callers) =>
