@@ -1,28 +1,28 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part B: tests the key/value service with deposed leaders, lost replies, client crashes and many faults at once.</summary>
+/// <summary>Part B: checks that the replicated key/value service gives correct answers despite network faults and crashes.</summary>
 /// <remarks>
-/// <para>A put succeeds only if it names the key's current version (0 for a new key), which it then raises. So a resent put may be refused
-/// because its own first request succeeded. The <i>clerk</i>, the student's client library, reports that doubt as Maybe.</para>
-/// <para><c>PatienceRule</c> sets the time limit for operations that start afterwards, and <c>Patience = null</c> lifts it.
-/// <c>GetsAsync</c> and <c>PutsAsync</c> (note the s) also assert the stated result. Each scenario ends with <c>ConcludeAsync</c>, directly
-/// or through <see cref="StressRun"/>. That method crashes two leaders in a row, reads all keys from each successor, and checks that the
-/// history is linearizable ("clients see one copy").</para>
-/// <para>Numbers such as (5.3) are sections of the Raft paper. If you change a scenario, set <c>ChangedIn</c> to the next release.</para>
+/// <para>Resending is the main difficulty. A put succeeds only if it names the key's current version, which it then raises. Suppose that a
+/// put of version 3 succeeds, but its reply is lost. The <i>clerk</i>, the student's client library, resends the put, which is refused
+/// because the version is now 4. The clerk can't know whose put raised the version, so it must return Maybe.</para>
+/// <para>Each scenario starts clients, stages faults, and checks the answers against <see cref="Rules"/>. Finally, <c>ConcludeAsync</c>
+/// checks that no write is lost, and that the history is linearizable ("clients see one copy"). (5.3) cites the Raft paper.</para>
+/// <para>The counts, order and delays of rounds are heuristics, which trade running time against the chance of finding a bug. A changed
+/// delay can silently remove a race, so check that <c>./lab mutants kv-raft --until-dead</c> still catches all known wrong solutions. Also
+/// set the changed scenario's <c>ChangedIn</c> to the next release, because its old seeds give other runs.</para>
 /// </remarks>
 public sealed class ServiceFaultScenarios
 {
-    private static readonly TimeSpan LateReplies = 2500.Milliseconds(); // From the followers to a leader that is about to be cut off.
+    private static readonly TimeSpan LateReplyDelay = 2500.Milliseconds(); // From the followers to a leader that will be cut off.
     private static readonly TimeSpan RequestDelay = 1500.Milliseconds(); // Long enough for most clerks to resend.
-
     // Long enough for even the slowest permitted clerk to try the other servers and resend its request.
     private static readonly TimeSpan LongRequestDelay = Limits.SlowestResend + 300.Milliseconds();
 
-    // When the deposed leader is asked, relative to its followers' delayed replies. WithoutReplies: no such replies are in flight.
+    // When a get reaches the deposed leader, relative to its followers' delayed replies. WithoutReplies: no such replies are in flight.
     private enum Asking { WithoutReplies, BeforeLateReplies, AfterLateReplies }
 
-    // How a put's reply is lost. ByCrash: the leader crashes just before sending it. Otherwise, the link to the client is cut. During the
-    // cut, a delayed copy of an earlier put arrives (Late: after RequestDelay, Latest: after LongRequestDelay), or the leader is replaced.
+    // How a put's reply is lost. ByCrash: the leader crashes just before sending it. Otherwise, the link to the client is cut, and
+    // meanwhile the leader is replaced, or a delayed copy of an earlier put arrives (Latest: after LongRequestDelay).
     private enum Loss { ByCrash, WithLateCopy, WithLatestCopy, WithNewLeader }
 
     /// <summary>A leader that is cut off from the other servers, but not from its client, never returns a stale value (8).</summary>
@@ -32,7 +32,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(clients: 4); // Also puts the key "greeting".
+        var clients = await cluster.StartAsync(clients: 4); // Also puts "greeting", and limits each later operation to 1 s.
         var (asker, writer) = (clients[0], clients[1]);
         var found = await asker.GetAsync("k");
         Asking[] timings =
@@ -51,27 +51,27 @@ public sealed class ServiceFaultScenarios
             var withLateReplies = timing != Asking.WithoutReplies;
             var earlier = withLateReplies ? await StartWithDelayedRepliesAsync(cluster, leader, $"earlier {round}") : Task.CompletedTask;
             var cutAt = cluster.World.Now;
-            cluster.ConnectOnly(others); // Cuts the leader off from the other servers. The writer changes the key through the successor.
+            cluster.ConnectOnly(others); // 1. Cut the leader off from the other servers, and leave the asker alone with it.
             asker.ReachOnly(leader);
             writer.ReachOnly(others);
-            await cluster.PassAsync(Limits.InFlight);
-            cluster.PatienceRule = Rules.AfterFaults;
-            // The asker's attempts will take the next few indexes in the old leader's log. Fill these indexes in the successor's log with
-            // identical gets that precede the put. If the old leader later takes one of them for the asker's, it returns a stale value.
+            await cluster.PassAsync(Limits.InFlight); // Lets the ordinary messages from before the cut arrive.
+            cluster.PatienceRule = Rules.AfterFaults; // Each operation that starts from now on must return within 10 s.
+            // 2. Change the key through the successor. Ten gets come first, to fill the log indexes that the old leader will assign to the
+            //    asker's attempts. If the old leader later mistakes one of these gets for the asker's get, it returns the old value.
             for (var i = 0; i < 10; i++)
                 await writer.GetAsync("k");
             await writer.PutAsync("k", $"newer {round}", found.Version);
-            cluster.Patience = null;
-            // Time the get so that it reaches the old leader just before the delayed replies, or just after them.
-            var askAfter = LateReplies + (timing == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
+            cluster.Patience = null; // Lifts that time limit, because the next get must hang.
+            // 3. Send a get to the old leader, just before or just after the delayed replies arrive. It must stay unanswered for 2 s.
+            var askAfter = LateReplyDelay + (timing == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
             if (withLateReplies)
                 await cluster.PassUntilAsync(askAfter, () => cluster.World.Now - cutAt > askAfter);
             var get = asker.GetAsync("k");
             await cluster.PassAsync(Limits.NoAnswer);
             Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
             cluster.World.Announce("the replaced leader and the client that waits for it are connected to the others again");
-            cluster.EndFaults();
-            await cluster.RejoinAsync("one client", get, leader); // This and ReturnAsync fail the trial if the operations take too long.
+            cluster.EndFaults(); // 4. Restore the whole network, and resume or restart all nodes. The get must now return a fresh value.
+            await cluster.RejoinAsync("one client", get, leader); // Like ReturnAsync, this awaits a task, but with a tighter time limit.
             await cluster.ReturnAsync("two clients", earlier);
             found = await get;
         }
@@ -79,15 +79,15 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    // Starts a put and a get on the last two clients, and delays the followers' replies. Returns a task for the two pending operations.
+    // Delays the followers' replies, and starts a put and a get on the last two clients. The inner task ends when both have returned.
     private static async Task<Task> StartWithDelayedRepliesAsync(KvCluster cluster, Server leader, string key)
     {
         var clients = cluster.Clients.Skip(2).ToList();
         foreach (var client in clients)
             await client.GetAsync(key); // So that the clerk knows the leader.
         foreach (var follower in cluster.Except(leader))
-            cluster.Network.SetLatency(follower.Node, leader.Node, LateReplies, LateReplies);
-        var put = clients[0].PutAsync(key, "done or not", 0);
+            cluster.Network.SetLatency(follower.Node, leader.Node, LateReplyDelay, LateReplyDelay);
+        var put = clients[0].PutAsync(key, "done or not", version: 0);
         await cluster.PassAsync(5.Milliseconds()); // Enough to reach the leader and its followers: a message takes at most 0.5 ms.
         var get = clients[1].GetAsync("k");
         await cluster.PassAsync(5.Milliseconds());
@@ -102,7 +102,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_put_whose_answer_was_lost_is_not_refused(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.PatienceRule = Rules.AfterFaults;
         Loss[] usual = [Loss.ByCrash, Loss.WithLateCopy, Loss.WithNewLeader];
         Loss[] losses = [.. usual, .. usual, Loss.ByCrash, Loss.WithLatestCopy];
@@ -121,7 +121,7 @@ public sealed class ServiceFaultScenarios
             var delay = loss == Loss.WithLatestCopy ? LongRequestDelay : RequestDelay;
             var arrival = hasLateCopy ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}", delay) : TimeSpan.Zero;
             if (loss == Loss.ByCrash)
-                leader.CrashAt(EffectKind.Reply, 1, Boundary.Before); // Plans a crash just before the leader's next reply.
+                leader.CrashAt(EffectKind.Reply, ordinal: 1, Boundary.Before); // Plans a crash just before the leader's next reply.
             else
                 cluster.Network.Cut(leader.Node, client.Node); // Only in this direction, so requests still arrive.
             cluster.Patience = null;
@@ -133,18 +133,17 @@ public sealed class ServiceFaultScenarios
             // Keep losing the replies until the late copy of the earlier put has arrived, if there is one.
             if (cluster.World.Now <= arrival)
                 await cluster.PassAsync(arrival - cluster.World.Now + 10.Milliseconds());
-            cluster.Network.Heal();
+            cluster.Network.Heal(); // Restores links and latencies, but unlike EndFaults restarts no server.
             await IsNotRefusedAsync(cluster, client, put, "a put with the right version");
             cluster.EndFaults();
-            await client.GetsAsync("k", $"round {round}", found.Version + 1);
+            await client.GetsAsync("k", $"round {round}", found.Version + 1); // GetsAsync and PutsAsync assert the result.
             cluster.World.Announce("after a put whose reply was lost, the client puts with an old version, without faults");
-            // The clerk sends this put only once, so it must not return Maybe.
-            await client.PutsAsync("k", "outdated", found.Version, PutResult.VersionMismatch);
+            await client.PutsAsync("k", "outdated", found.Version, PutResult.VersionMismatch); // Sent only once, so Maybe is wrong.
         }
 
         cluster.World.Announce("the first request of a put is very late, and the leader's replies are lost until it arrives");
-        // The delay must last until the clerk resends. But after a delay that suits the slowest clerk, a fast clerk may have stopped
-        // listening for its first reply. So try a shorter delay, too.
+        // Clerks differ in their timeouts, so try two delays. The long one makes even the slowest clerk resend. But by then, a fast clerk
+        // may have stopped listening for the reply to its first request. The short one, a heuristic, suits such a clerk.
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken", 1310.Milliseconds());
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken late", LongRequestDelay);
         await cluster.ConcludeAsync();
@@ -156,13 +155,13 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B")]
     public async Task A_clerk_never_gives_up(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(5);
+        var clients = await cluster.StartAsync(clients: 5);
         cluster.World.Announce("four clients reach no server for three seconds, and are then connected again");
         foreach (var client in clients.Take(4))
-            client.ReachOnly(); // No server at all.
+            client.ReachOnly(); // An empty list: the client reaches no server.
         await cluster.PassAsync(Limits.InFlight);
         cluster.Patience = null;
-        var put = clients[0].PutAsync("k", "patience", 0);
+        var put = clients[0].PutAsync("k", "patience", version: 0);
         var get = clients[1].GetAsync("greeting");
         var (missingKeyPut, equalPut) = (clients[2].PutAsync("no key", "too early", 2), clients[3].PutAsync("other", "equal", 0));
         await cluster.PassAsync(1.Seconds());
@@ -203,14 +202,14 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5)]
     public async Task Clients_leave_a_leader_that_is_cut_off(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         for (var round = 0; round < 6; round++)
         {
             cluster.PatienceRule = Rules.AfterFaults;
             foreach (var client in clients)
                 await client.GetAsync("k");
             cluster.ConnectOnly(cluster.Except(await cluster.LeaderAsync()));
-            cluster.PatienceRule = Rules.Rerouted;
+            cluster.PatienceRule = Rules.Rerouted; // 8 s, for an election and one more timeout of the clerk.
             await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
             await Task.WhenAll(clients.Select(client => client.PutAsync($"{client}", "x", round)));
             cluster.EndFaults();
@@ -226,7 +225,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B")]
     public async Task A_clerk_pauses_while_there_is_no_leader(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.World.Announce("a client gets a key while the restarted servers can't reach each other for three seconds");
         cluster.CrashAll();
         cluster.RestartAll();
@@ -258,15 +257,16 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task A_clerk_remembers_the_leader(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         await CheckRequestCountAsync("puts with the right version", i => client.PutAsync("k", $"{i}", i));
         await CheckRequestCountAsync("gets", _ => client.GetAsync("k"));
-        await CheckRequestCountAsync("puts with an old version", _ => client.PutAsync("k", "too late", 0));
+        await CheckRequestCountAsync("puts with an old version", _ => client.PutAsync("k", "too late", version: 0));
         await CheckRequestCountAsync("gets of a missing key", _ => client.GetAsync("missing"));
-        await CheckRequestCountAsync("puts of a missing key", _ => client.PutAsync("missing", "too early", 1));
+        await CheckRequestCountAsync("puts of a missing key", _ => client.PutAsync("missing", "too early", version: 1));
         await cluster.ConcludeAsync();
 
-        // Operation 0 finds the new leader and isn't counted. It is like the other 50, because a clerk may learn only from some results.
+        // Counts the requests for 50 operations of one kind. An uncounted operation first lets the clerk find the new leader. It is of
+        // the same kind, because a faulty clerk may remember the leader only after some kinds of result.
         async Task CheckRequestCountAsync(string operations, Func<int, Task> operation)
         {
             var oldLeader = await cluster.LeaderAsync();
@@ -291,9 +291,9 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5)]
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(3);
+        var clients = await cluster.StartAsync(clients: 3);
         var leader = await cluster.LeaderAsync();
-        var slow = cluster.Draw(cluster.RandomFor(0), 3).Where(server => server != leader).Take(2).ToList();
+        var slow = cluster.Draw(cluster.RandomFor(0), count: 3).Where(server => server != leader).Take(2).ToList();
         cluster.RequireMajority(cluster.Except(slow)); // Ends the trial as inconclusive unless these are up and connected.
         // Only the messages that these servers send are slow. They still receive heartbeats in time, so they start no election.
         foreach (var server in slow)
@@ -305,12 +305,12 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync(load);
     }
 
-    /// <summary>A new clerk may wait once for each of two slow followers, but must try the leader before it asks either again.</summary>
+    /// <summary>A new clerk tries the leader before it returns to a slow follower, unless its get still takes at most 1 s.</summary>
     /// <remarks>Usual bug: after a failure, the clerk asks a random server, and so may wait for the same slow server again.</remarks>
     [Scenario(Part = "B", Servers = 5, AddedIn = "1.4.0")]
     public async Task A_new_clerk_asks_the_servers_in_turn(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.PatienceRule = Rules.AfterFaults;
         for (var round = 0; round < 12; round++)
         {
@@ -319,7 +319,7 @@ public sealed class ServiceFaultScenarios
             cluster.EndFaults();
             foreach (var server in slow)
                 cluster.Network.SetLatency(server.Node, client.Node, 2.Seconds(), 2.Seconds());
-            var asked = cluster.Asked = []; // The new clerk that the restart creates will add the address of each request to this list.
+            var asked = cluster.Asked = []; // Starts a recording: the restarted clerk adds the address of each request to this list.
             client.Crash();
             client.Restart();
 
@@ -345,8 +345,8 @@ public sealed class ServiceFaultScenarios
     public Task Clients_see_one_copy_while_majorities_alternate(KvCluster cluster) => new StressRun(cluster)
     {
         Opening = ReplacedLeader.CutOffAsync, // Runs once, before the rounds: sends a get to a leader that has just been replaced.
-        Round = (200.Milliseconds(), 1200.Milliseconds()), // Each round calls Strike, and then lasts for a random time in this range.
-        Least = 2, // The operations that the five clients must complete during the faults. Don't exceed what Rules.UnderFaults states.
+        Round = (200.Milliseconds(), 1200.Milliseconds()), // Each round calls Strike to inject a fault, and then lasts this long.
+        Least = 2, // The fewest operations to complete during the faults. It is a heuristic, capped by the text of Rules.UnderFaults.
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {
@@ -398,15 +398,15 @@ public sealed class ServiceFaultScenarios
     }.RunAsync();
 
     /// <summary>Requests and replies that arrive twice, or seconds late, cause no repeated put and no stale answer.</summary>
-    /// <remarks>A duplicate's refusal may overtake the original's Ok. Only a service that remembers the results of past requests could
-    /// avoid that, so this scenario treats VersionMismatch like Maybe, and doesn't notice if such a service forgets results too soon. Usual
-    /// bugs: the service doesn't compare versions; a request that arrives twice causes an exception.</remarks>
+    /// <remarks>The refusal of a duplicate may overtake the original's Ok, and a clerk can't detect that. So once the network duplicates
+    /// requests, the history records VersionMismatch as Maybe (see <c>VersionedClient.IsMismatchSure</c>). Usual bugs: the service doesn't
+    /// compare versions; a request that arrives twice causes an exception.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public Task Duplicated_and_late_messages_execute_nothing_twice(KvCluster cluster) => new StressRun(cluster)
     {
         Least = 3,
         StrikeText = "messages arrive twice or late",
-        Strike = random => cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400)), // Per mille.
+        Strike = random => cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(perMille: random.Next(100, 400)),
     }.RunAsync();
 
     /// <summary>If a client crashes during a put, the put is executed once or not at all, and the other clients aren't disturbed.</summary>
@@ -449,7 +449,7 @@ public sealed class ServiceFaultScenarios
     {
         var arrival = cluster.World.Now + delay;
         cluster.Network.SetLatency(client.Node, leader.Node, delay, delay);
-        var put = client.PutAsync(key, "early", 0);
+        var put = client.PutAsync(key, "early", version: 0);
         await cluster.PassAsync(1.Milliseconds());
         cluster.Network.Heal(); // Resets the latency for later requests. The request in flight keeps its delay.
         await put;
@@ -464,14 +464,14 @@ public sealed class ServiceFaultScenarios
         var delay = cluster.RandomFor(8).Between(delayMin, delayMin + 80.Milliseconds()); // The 8 only selects a random sequence.
         cluster.Network.SetLatency(client.Node, leader.Node, delay, delay);
         cluster.Patience = null;
-        var put = client.PutAsync(key, "once", 0);
+        var put = client.PutAsync(key, "once", version: 0);
         await cluster.PassAsync(1.Milliseconds());
         cluster.Network.Heal();
         cluster.Network.Cut(leader.Node, client.Node);
         await cluster.PassAsync(delay - 6.Milliseconds()); // Until 5 ms before the first request arrives.
         cluster.Network.Heal();
         await IsNotRefusedAsync(cluster, client, put, "a put whose retry overtook its first request");
-        await client.GetsAsync(key, "once", 1);
+        await client.GetsAsync(key, "once", version: 1);
     }
 
     // Waits for a put that has the right version and no rival. Its reply may have been lost, so Maybe is as acceptable as Ok.
@@ -485,7 +485,7 @@ public sealed class ServiceFaultScenarios
             $"{what} returned {result}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
     }
 
-    // With the client paused during the election, its clerk finds the new leader among the first servers that it asks afterwards.
+    // The pause keeps the clerk from spending its retries on a group without a leader: its resend soon reaches the new leader.
     private static async Task ReplaceLeaderWhileClientIsPausedAsync(KvCluster cluster, Server leader, KvClient client)
     {
         await cluster.PassAsync(10.Milliseconds()); // Enough to commit the put, but usually too short for the clerk to time out.

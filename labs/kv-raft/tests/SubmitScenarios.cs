@@ -1,25 +1,25 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part A: a command submitted to the leader goes through Raft to the state machine of every server, and the machine's answer goes
-/// back to the caller.</summary>
+/// <summary>Part A: checks that a command submitted to the leader goes through Raft to the state machine of every server, and that the
+/// machine's answer goes back to whoever submitted it.</summary>
 /// <remarks>
-/// <para>A <i>caller</i> is one call of the student's <c>SubmitAsync</c>. It waits for the log index that Raft's <c>Propose</c> returned. A
-/// server that loses its leadership must <i>release</i> its callers by returning null to them, within the limit of <c>Rules.Release</c>. A
-/// command is <i>over</i> once its call has returned, with an answer or with null, or its server has crashed.</para>
-/// <para>Throughout every scenario, <see cref="MachineCluster"/> checks that all machines execute the same commands in the same order, that
-/// no command is executed twice, and that each caller gets the answer to its own command.</para>
-/// <para><c>Submit</c> starts one call, or a given number, in the background. <c>OverAsync</c> waits until commands are over, and
-/// <c>AnsweredAsync</c> also fails on null. <c>ExecutedAsync</c> waits until the given machines have caught up, and <c>AgreeAsync</c> first
-/// gets a new command answered. Each wait fails the trial if it takes too long.</para>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release. "6.5840" names the corresponding test in MIT's
-/// course of that number.</para>
+/// <para>A <i>caller</i> is one call of the student's <c>SubmitAsync</c>. It waits until its command's log index is applied. The hard case
+/// is a change of leader. For example, a leader puts command X at index 7, and is cut off. Its successor commits Y at index 7. The caller
+/// of X must neither get Y's answer nor wait forever. Instead, the old leader must <i>release</i> it, by returning null within a second of
+/// being reconnected. A command is <i>over</i> once its call has returned, with an answer or with null, or its server has crashed.</para>
+/// <para>Every scenario has three servers, and by default a message takes at most 0.5 ms. Throughout, <see cref="MachineCluster"/> checks
+/// that all machines execute the same commands in the same order, that no command is executed twice, and that each caller gets the answer
+/// to its own command. A wait for a result fails the trial if it takes too long, and its string arguments only label the report.</para>
+/// <para>A changed wait can silently remove a staged race. So after a change, check that <c>./lab mutants kv-raft --until-dead</c> still
+/// catches all known wrong solutions, and set the scenario's <c>ChangedIn</c> to the next release. "6.5840" names the corresponding test in
+/// MIT's course of that number.</para>
 /// </remarks>
 public sealed class SubmitScenarios
 {
-    // When a deposed leader is elected again, callers from its earlier term may still be waiting. What happens at their log indexes?
-    // - Committed: the server commits and applies another leader's entries there.
-    // - PromisedAgain: Propose returns some of the same indexes for new callers.
-    // - Unused: no new command arrives, so most of the indexes are never applied.
+    // The variants of LeadAgainAsync. A deposed leader is elected again while its old callers may still wait. What is at their log indexes?
+    // - Committed: another leader's entries, which the server commits and applies.
+    // - PromisedAgain: the commands of new callers, to whom Propose has returned some of the same indexes.
+    // - Unused: mostly nothing, because no new command arrives.
     private enum OldIndexes { Committed, PromisedAgain, Unused }
 
     /// <summary>Every server executes each command, and the server that got the command returns the machine's answer.</summary>
@@ -28,13 +28,13 @@ public sealed class SubmitScenarios
     [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task Commands_return_the_answers_of_the_machine(MachineCluster cluster)
     {
-        await cluster.AgreeAsync(cluster.Servers);
+        await cluster.AgreeAsync(cluster.Servers); // Gets one command answered, and executed by all these servers.
         var leader = await cluster.LeaderAsync();
         cluster.World.Announce("the leader gets ten commands, one after the other, without faults");
         for (var i = 0; i < 10; i++)
         {
             await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
-            await cluster.ExecutedAsync(cluster.Servers);
+            await cluster.ExecutedAsync(cluster.Servers); // Waits until all machines have caught up.
         }
 
         cluster.World.Announce("each follower gets a command");
@@ -58,7 +58,7 @@ public sealed class SubmitScenarios
         for (var round = 0; round < 2; round++)
         {
             var executedBefore = cluster.Executed;
-            var commands = cluster.Submit(leader, 50);
+            var commands = cluster.Submit(leader, commands: 50);
             await cluster.UntilAsync(Rules.Answer, "the answers to fifty commands", "the leader", () => cluster.AreOver(commands));
             foreach (var command in commands)
                 await cluster.AnsweredAsync(command, "an answer without faults");
@@ -72,17 +72,18 @@ public sealed class SubmitScenarios
     }
 
     /// <summary>After a hundred commands, idle servers work no harder than before, and have created no snapshot.</summary>
-    /// <remarks>Usual bugs: each command starts a loop that never ends; a calculation with logLimit overflows.</remarks>
+    /// <remarks>Usual bugs: each command starts a loop that never ends; a calculation with <c>logLimit</c>, the log size at which a
+    /// snapshot is due, overflows because it is <c>long.MaxValue</c> here.</remarks>
     [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Commands_leave_no_loops_and_no_needless_snapshots_behind(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
         // A turn is one run of a server's code, such as a timer's callback. CheckIdleWorkAsync counts them again, and compares.
         var idleTurnsBefore = await cluster.CountIdleTurnsAsync();
-        foreach (var command in cluster.Submit(await cluster.LeaderAsync(), 100))
+        foreach (var command in cluster.Submit(await cluster.LeaderAsync(), commands: 100))
             await cluster.AnsweredAsync(command, "an answer without faults");
         await cluster.CheckIdleWorkAsync(idleTurnsBefore);
-        cluster.CheckNoSnapshots(earlier: 0);
+        cluster.CheckNoSnapshots(earlier: 0); // Counts from the start of the trial, when there were 0 snapshots.
     }
 
     /// <summary>A command and its answer can be any bytes, or none.</summary>
@@ -131,12 +132,12 @@ public sealed class SubmitScenarios
         var others = cluster.Except(leader);
         cluster.World.Announce("a leader with 100 commands is cut off for minutes, and the other servers go on without it");
         cluster.ConnectOnly(others);
-        await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
+        await cluster.PassAsync(Limits.InFlight); // 50 ms, so that the messages from before the cut arrive.
 
-        var commands = cluster.Submit(leader, 100);
+        var commands = cluster.Submit(leader, commands: 100);
         for (var i = 0; i < 5; i++)
             await cluster.AgreeAsync(others);
-        // Wait longer than the timeouts that solutions usually put into SubmitAsync, which must have none.
+        // Wait 15 s: longer than the timeouts that solutions usually put into SubmitAsync, which must have none.
         await cluster.PassAsync(Limits.LongWait);
         // A server might give up on its callers after an even longer timeout. Let minutes pass with all servers paused: such a timeout
         // still expires, but no heartbeats have to be simulated.
@@ -149,9 +150,8 @@ public sealed class SubmitScenarios
         await cluster.LeaderAsync(others);
         CheckUnanswered(commands);
         // As long as the old leader still leads, its callers must be waiting. (Some Rafts step down when they hear from no majority.)
-        // NoteWrongResult only makes the report of the failure point to the line that released the caller.
         if (leader.Leads && commands.FirstOrDefault(command => command.IsOver) is { } released)
-            MachineCluster.NoteWrongResult(released);
+            MachineCluster.NoteWrongResult(released); // Makes the report of the next check point to the student's line that returned.
         Rules.KeepsCallers.Check(
             !leader.Leads || commands.All(command => !command.IsOver),
             $"{leader} is still the leader, but told a waiting caller that it is not");
@@ -187,17 +187,18 @@ public sealed class SubmitScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
+            // Announce names the phase in failure reports. With "using", the name ends with the block instead of at the next Announce.
             using var phase = cluster.World.Announce("a leader is cut off with 20 commands, and returns when the others have a new leader");
             cluster.ConnectOnly(cluster.Except(leader));
             await cluster.PassAsync(Limits.InFlight);
-            var commands = cluster.Submit(leader, 20);
+            var commands = cluster.Submit(leader, commands: 20);
             await cluster.LeaderAsync(cluster.Except(leader));
             cluster.EndFaults();
             await cluster.OverAsync(commands, Rules.Release, "the leader that was cut off");
             CheckUnanswered(commands);
         }
 
-        // Then the deposed leader is elected again, twice for each case. The round only selects the random numbers.
+        // Then the deposed leader is elected again, twice for each variant. A different round gives each call different random numbers.
         var cases = Enum.GetValues<OldIndexes>();
         foreach (var (i, indexes) in cases.Concat(cases).Index())
             await LeadAgainAsync(cluster, indexes, round: 3 + i);
@@ -217,7 +218,7 @@ public sealed class SubmitScenarios
         for (var round = 0; round < 2; round++)
         {
             var leader = await cluster.LeaderAsync();
-            foreach (var command in cluster.Submit(leader, 200))
+            foreach (var command in cluster.Submit(leader, commands: 200))
                 await cluster.AnsweredAsync(command, "the answers to two hundred commands");
             cluster.CrashAll();
             cluster.RestartAll();
@@ -235,7 +236,7 @@ public sealed class SubmitScenarios
         {
             var leader = await cluster.LeaderAsync();
             var random = cluster.RandomFor(round);
-            var commands = cluster.Submit(leader, 100);
+            var commands = cluster.Submit(leader, commands: 100);
             // Crash so soon that the commands may be anywhere between proposed and answered.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 4.Milliseconds()));
             cluster.CrashAll();
@@ -245,10 +246,11 @@ public sealed class SubmitScenarios
         }
     }
 
-    // Deposes a leader that has waiting callers, and lets it win the next election. A service that polls Raft's status infrequently then
-    // sees "leader" both before and after, although the term has changed and the callers' entries are gone.
+    // Catches a service that detects a lost leadership only by polling "do I still lead?". If the leader is deposed and elected again
+    // between two polls, both polls say yes. But the term has changed and the callers' entries are gone, so the callers must be released.
     private static async Task LeadAgainAsync(MachineCluster cluster, OldIndexes indexes, int round)
     {
+        // 1. Cut the first leader off, and give it commands that it can never commit.
         var first = await cluster.LeaderAsync();
         var others = cluster.Except(first);
         using var phase = cluster.World.Announce("a leader with waiting callers is cut off, paused and replaced; then it returns");
@@ -257,9 +259,9 @@ public sealed class SubmitScenarios
         var oldCommands = cluster.Submit(first, cluster.RandomFor(round).Next(5, 20));
         await cluster.PassAsync(2.Milliseconds()); // Lets the calls begin before the pause.
 
-        // Replace the first leader while it is paused. A service that polls must do so within the release limit, so a poll is overdue after
-        // a pause of that length. The poll runs on resuming, and finds nothing because the server is still cut off. The next poll is then a
-        // full period away.
+        // 2. Replace the first leader while it is paused. The pause also aligns its polls with the remaining steps. A poller must poll at
+        //    least once per release limit, so after a pause that long, a poll is due. That poll runs on resuming, while the server is still
+        //    cut off and believes that it leads. This leaves a whole polling period for steps 3 and 4.
         first.Node.Pause();
         await cluster.PassAsync(Rules.Release.Limit);
         var second = await cluster.LeaderAsync(others);
@@ -267,8 +269,8 @@ public sealed class SubmitScenarios
         first.Node.Resume();
         await cluster.PassAsync(1.Milliseconds());
 
-        // Reconnect the first leader, and wait until its uncommitted entries are overwritten. If the first leader had stepped down by
-        // itself, it may start an election that deposes the second leader, so stop waiting in that case too.
+        // 3. Reconnect the first leader, and wait until its uncommitted entries are overwritten. If the first leader has stepped down by
+        //    itself, it may start an election that deposes the second leader, so stop waiting in that case too.
         cluster.EndFaults();
         await cluster.UntilAsync(
             Rules.Agreement, "a server to catch up", $"{first}", () => first.LastApplied == second.LastApplied || !second.Leads);
@@ -279,15 +281,18 @@ public sealed class SubmitScenarios
             OldIndexes.PromisedAgain => "a deposed leader is back, and its successor crashes; the next one gets commands, with a slow link",
             _ => "a deposed leader is back, and its successor crashes; the next leader gets no command",
         });
-        // Make the first leader win the next election: only it gets the second leader's last entries, so the third server's log is too
-        // short to win. For Committed, these entries fill the old callers' indexes, except for the one that is already taken. The 3 ms are
-        // enough to deliver them, but usually too short for the second leader to announce that they are committed.
+        // 4. Make the first leader win the next election. Cut the link between the second leader and the third server, so that only the
+        //    first leader gets the last entries. The third server's log is then too short to win.
         cluster.Separate(second, cluster.Except(first, second)[0]);
+        // For Committed, fill all indexes of the old callers. The command that was answered in step 2 has already filled one.
         cluster.Submit(second, indexes == OldIndexes.Committed ? oldCommands.Count - 1 : 1);
-        await cluster.PassAsync(3.Milliseconds());
+        await cluster.PassAsync(3.Milliseconds()); // Enough to deliver the entries, but usually not the news of their commit.
         second.Crash();
+        // Usually, next is the first leader. That isn't asserted, because a correct Raft may elect the third server if step 3 deposed the
+        // second leader. The checks below hold for either winner.
         var next = await cluster.LeaderAsync(cluster.Except(second));
-        // Delay the third server's acknowledgements, so that the new callers are still waiting when the old callers are released.
+        // 5. The old callers must get null, and the new callers must return too. For PromisedAgain, delay the third server's
+        //    acknowledgements, so that the new callers are still waiting when the old callers are released.
         if (indexes == OldIndexes.PromisedAgain)
             cluster.SlowDown(cluster.Except(second, next)[0], Rules.Release.Limit, Rules.Release.Limit);
         var newCommands = cluster.Submit(next, indexes == OldIndexes.Unused ? 0 : oldCommands.Count);
@@ -297,12 +302,13 @@ public sealed class SubmitScenarios
         await cluster.OverAsync(newCommands, Rules.Agreement, $"the new callers of {next}");
     }
 
-    // A real Raft needs an election timeout to lead again, so a service that polls more often than that has released its callers by then.
-    // But Raft's contract promises no such delay. On the model of Raft, the first leader is deposed, loses its entries, leads again, and
-    // reuses their indexes for new callers, all at one instant. No periodic check can come in between, however frequent it is.
+    // The same trap as LeadAgainAsync, for a service that polls very often. A real Raft needs an election timeout to lead again, and such a
+    // service notices that gap. But Raft's contract promises no gap. On the tests' model of Raft, the first leader is deposed, loses its
+    // entries, leads again, and reuses their indexes for new callers, all at one instant. So no poll can come in between.
     private static async Task LeadAgainAtOnceAsync(MachineCluster cluster)
     {
         const int Callers = 3;
+        // 1. Cut the first leader off, give it commands that it can never commit, and let the others elect a second leader.
         var first = await cluster.LeaderAsync();
         var others = cluster.Except(first);
         using var phase = cluster.World.Announce("a leader with waiting callers is cut off and replaced");
@@ -312,14 +318,16 @@ public sealed class SubmitScenarios
         var second = await cluster.LeaderAsync(others);
 
         cluster.World.Announce("a deposed leader hears of its successor, leads again at once, and gets new commands");
-        // The second leader reaches only the first, and sends it an entry that overwrites the old commands. LeadAfterNextOfferAsync makes
-        // the first leader win an election the moment this entry arrives. Nothing says yet that the entry is committed, so the service sees
-        // no Apply that could warn it.
+        // 2. Replace the partition: isolate the second leader, and then open only the direction from it to the first leader.
         cluster.ConnectOnly(cluster.Except(second));
         cluster.Network.Join(second.Node, first.Node);
+        // 3. The second leader sends an entry (an "offer") that overwrites the old commands. The moment it arrives, the model makes the
+        //    first leader win an election. The entry is not yet committed, so the service sees no Apply that could warn it.
         var election = cluster.LeadAfterNextOfferAsync(first);
         cluster.Submit(second);
+        // The election is the test's own doing, so its absence is no failure of the solution. The wait is only bounded.
         await Task.WhenAny(election, cluster.PassAsync(Rules.Election.Limit));
+        // 4. New callers reuse the indexes, and all callers must return. The cluster itself rejects an answer to someone else's command.
         var newCommands = cluster.Submit(first, Callers);
         cluster.EndFaults();
         await cluster.OverAsync(oldCommands, Rules.Release, "the leader that was cut off");

@@ -1,20 +1,27 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The search (randomized test) of the key/value service: clients get and put keys, each one operation at a time, while
-/// <see cref="GroupSearch"/> injects faults.</summary>
+/// <summary>A randomized test of the replicated key/value service: clients get and put keys while servers and messages fail, and all
+/// answers must be consistent with a single copy of the data.</summary>
 /// <remarks>
-/// <para>A clerk, the submission's client library, must resend a request without knowing whether it was executed. So this class adds faults
-/// aimed at the clerks' messages. Each result is checked when it returns, and the whole history is checked for linearizability at the
-/// end.</para>
-/// <para>The base class calls the <c>Draw…</c> methods to choose random <i>steps</i>, in a few rounds, and <see cref="FinishAsync"/> after
-/// the last step. The steps are recorded as the trial's <i>plan</i>. A replay of a plan runs only its steps, so the <c>Draw…</c> methods
-/// must act only through steps, such as those of <c>_clientSteps</c>, <c>Faults</c> and <c>Messages</c>. <c>Dice</c> makes the random
-/// choices, and <see cref="Odds"/> has their percentages.</para>
+/// <para>The base class attacks the servers. This class adds the clients' work, and attacks the <i>clerk</i>, the student's client library.
+/// For example, it loses the reply to a put, so that the clerk must resend the put without knowing whether it was executed.</para>
+/// <para>To <i>draw</i> is to choose an action at random and run it. The base class runs a trial in this order:</para>
+/// <list type="number">
+/// <item><see cref="DrawOpening"/> may stage one hand-written race.</item>
+/// <item>A few rounds follow. Each calls <see cref="DrawStyle"/>, and then mixes <see cref="DrawWork"/> with faults and waits. Meanwhile,
+/// <see cref="DrawAt"/> can interfere with single messages.</item>
+/// <item>In some trials, <see cref="DemandAnswersAsync"/> demands progress although one fault stays.</item>
+/// <item><see cref="FinishAsync"/> ends all faults, and checks the history. Some trials then check <see cref="ServiceLimits"/>.</item>
+/// </list>
+/// <para>Each action is recorded as a <i>step</i>, so that a failure can be replayed. A replay skips the <c>Draw…</c> methods. So they must
+/// not change the cluster directly, but only through calls that record steps, as those of <c>_clientSteps</c>, <c>Faults</c>,
+/// <c>RandomFaults</c>, <c>Messages</c> and <c>Scale</c> do. Adding or reordering a use of <c>Dice</c> changes the trial that a seed gives.
+/// After a change, <c>./lab mutants kv-raft --scenario 'Search_*'</c> shows which known bugs the searches still find.</para>
 /// </remarks>
 internal sealed class ServiceSearch : GroupSearch
 {
-    // Caps the random operations of a trial, to keep the history small enough for the linearizability check. A large trial may repeat an
-    // operation far more often, but those repetitions don't overlap, so they don't count.
+    // Caps the random operations of a trial, because the linearizability check is expensive for many overlapping operations. A stress test
+    // may repeat one operation far more often, but the repetitions run one after the other, so they are cheap to check.
     private const int OperationsMax = 45;
 
     // The longest one-way delay in the final check over slow links. An operation takes four hops (client, leader, follower and back), which
@@ -26,8 +33,8 @@ internal sealed class ServiceSearch : GroupSearch
 
     private readonly KvCluster _cluster;
 
-    // The steps that begin a get or a put, without waiting for its result. Its Put names the newest version that any client knows, but its
-    // Draw may choose a wrong version on purpose.
+    // The steps that begin a get or a put, without waiting for the result. Put() names the newest version that any client has seen. Draw()
+    // begins a random operation, which may name a wrong version on purpose.
     private readonly VersionedSteps<GetReply, PutResult> _clientSteps;
 
     // The clients that do the random work of the current round.
@@ -40,18 +47,19 @@ internal sealed class ServiceSearch : GroupSearch
     public ServiceSearch(KvCluster cluster)
         : base(cluster)
     {
-        // While faults are injected, operations have no time limit.
+        // Patience is the time limit of each operation. Faults may prevent all progress, so there is no limit until FinishAsync sets one.
         (_cluster, cluster.Patience) = (cluster, null);
+        // Operate runs an operation in the background, unless its client is down, paused or busy with another operation.
         _clientSteps = new(Steps, Faults, Dice, cluster.History, cluster.Clients,
             (client, run) => Operate(client, () => RunCountedAsync(run)));
-        DefineStarts(cluster.Clients[0], cluster.Clients[1]);
+        DefineStaleRead(cluster.Clients[0], cluster.Clients[1]);
         DefineCoverageGoals();
-        // Some trials get an extra check. OverBadLinks runs before FinishAsync, while one server's links stay slow or lossy. HealthyAgain
-        // runs after FinishAsync, and checks the limits on time and work that hold without faults.
+        // Enable two optional checks. The first demands answers while one server's links stay slow or lossy. The second, at the very end,
+        // demands that the service is as fast and frugal as before the faults.
         Endings.OverBadLinks(
             Odds.BadLinksPercent, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => DemandAnswersAsync(Rules.BadLinks));
         Endings.HealthyAgain(Odds.HealthyAgain, new ServiceLimits(cluster).CheckAsync);
-        // Turns a few trials into large stress tests. This call must come last in the constructor.
+        // Make a few trials large, that is, stress tests. Keep this call last: it defines steps from the search's setup as it is now.
         Scale.Allow(Dimensions.All, Odds.LargeTrialPercent);
     }
 
@@ -74,7 +82,7 @@ internal sealed class ServiceSearch : GroupSearch
     // delayed, or overtaken by the reply to a duplicate.
     protected override void DrawAt(SearchPoint point)
     {
-        // An idle message only repeats an earlier one.
+        // Leave the point to the base class unless it is a new message of a clerk's call. "Idle" marks a repeat, such as a heartbeat.
         if (point is not { IsIdle: false, Message: { } message } || !IsClient(message.Caller) || !Dice.Chance(_messageFaultPercent))
         {
             base.DrawAt(point);
@@ -120,29 +128,30 @@ internal sealed class ServiceSearch : GroupSearch
 
     protected override async Task FinishAsync()
     {
+        // 1. End the faults that steps have injected, and reset the cluster's network and clocks.
         EndFaults();
-        // EndFaults doesn't reset LastConnected, which still lists one side of the plan's last partition. If that side is a majority,
-        // restore the partition: the pending operations (the inherited task Operations) must return without the minority.
+        // 2. If operations are still pending, check that a majority alone can finish them. Reuse the last partition of the random phase for
+        //    this: LastConnected remembers its connected side even after EndFaults.
         if (!IsAllAnswered && LastConnected.Count >= _cluster.Majority && LastConnected.Count < Servers.Count)
         {
             _cluster.ConnectOnly(LastConnected);
             await _cluster.WithinAsync(
                 Rules.WithoutMinority, "the pending operations while only a minority is cut off", "all clients", Operations);
-            // The search's own faults have already ended, so only the cluster's new partition is left to heal.
+            // This partition was made directly on the cluster, not by a step, so resetting the cluster is enough to heal it.
             _cluster.EndFaults();
         }
 
-        // Fails the trial unless all pending operations return in time.
+        // 3. With all servers connected, every pending operation must return in time.
         await _cluster.ReturnAsync("all clients", Operations);
-        // If the HealthyAgain check follows, skip the restart, which would clear the lasting damage that the check looks for.
+        // 4. Everything that clients were told must survive a crash of all servers. But skip the crash if the check of ServiceLimits
+        //    follows, because a restart would clear the lasting damage that this check looks for.
         if (!Endings.ChecksHealth)
         {
-            // Everything that clients were told must survive a crash of all servers.
             _cluster.CrashAll();
             _cluster.RestartAll();
         }
 
-        // Get every key once more, each within a time limit, so that a lost put shows in the history.
+        // 5. Get every key once more, so that a lost put shows in the history. PatienceRule sets Patience to the time limit of a rule.
         _cluster.PatienceRule = Rules.AfterFaults;
         await _clientSteps.ReadAllAsync(_cluster.Clients[0]);
         _cluster.History.Check(SequentialModel.VersionedKv);
@@ -151,38 +160,38 @@ internal sealed class ServiceSearch : GroupSearch
     // Runs before FinishAsync in some trials, while the other servers stay down, paused or cut off.
     protected override Task DemandProgressAsync(IReadOnlyList<Server> majority) => DemandAnswersAsync(Rules.WithoutMinority);
 
-    // Runs before the first round, and sometimes stages a very late resend, to catch a server that forgets which puts it has executed. The
-    // reply to a put is lost, and its client is paused while many other puts are executed or a long time passes. Then the client wakes up
-    // and resends the put.
+    // Sometimes stages a very late resend, to catch a server that forgets which puts it has executed. It needs exactly one leader.
     protected override void DrawOpening()
     {
-        // Drawn says in which way, if any, this trial was chosen to be large.
+        // Whether this trial was chosen as a stress test with many repetitions, or with a long wait.
         bool isLarge = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations;
         if (!Dice.Chance(isLarge ? Odds.LargeLateResendPercent : Odds.LateResendPercent) || Leaders is not [var leader])
             return;
         var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
-        // Let the clerk find the leader first. Otherwise the client would be paused before its put reached the leader.
+        // 1. A completed get teaches the sleeper's clerk who leads, so that the first request of its put goes to the leader.
         _clientSteps.Get(sleeper, "resent");
         WaitForAnswersUpTo(AnswerWait);
+        // 2. Cut only the direction from the leader to the sleeper, so that the put is executed but its reply is lost. Put() sends the
+        //    request before it returns, so the pause stops only the resend.
         Faults.CutLink(leader.Node, sleeper.Node, SearchFaults.Forever);
         _clientSteps.Put(sleeper, "resent", "once");
         Faults.Pause(sleeper.Node, SearchFaults.Forever);
+        // 3. Give the server a reason to forget that put: many other puts, or a long wait. Scale makes many puts by repeating the preceding
+        //    step, so this put must stay directly before it. DrawNow picks the repetitions or the wait that a large trial is due.
         _clientSteps.Put(other, "other", "x");
-        // Scale repeats the latest step, so the put above must stay directly before these calls. DrawNow either repeats the latest steps or
-        // lets a long time pass, depending on Drawn.
         if (isLarge)
             Scale.DrawNow();
         else if (Dice.Chance(Odds.SleepBeforeResendPercent))
             Scale.DrawSleep(World.Nodes, Odds.SleepSecondsBeforeResendMax.Seconds());
         else
             Scale.DrawRepetitions(Odds.PutsBeforeResendMax);
-        // A cut is owned by the first node that CutLink names. So recovering the leader repairs the link, and the next call ends the pause.
+        // 4. Repair the link, which counts as a fault of its sender, the leader. Then wake the sleeper, whose clerk resends the put.
         Faults.Recover(leader.Node);
         Faults.Recover(sleeper.Node);
     }
 
-    // Demands progress while an extra check keeps its own fault in force: the pending operations must return, and then a new get. Links
-    // that the plan has slowed down are not part of that fault, so they become fast first.
+    // Demands progress while one fault stays: the pending operations must return, and then a new get. Links that earlier steps have slowed
+    // down are not part of that fault, so they become fast first.
     private async Task DemandAnswersAsync(TimeRule rule)
     {
         EndSlowLinks();
@@ -190,8 +199,8 @@ internal sealed class ServiceSearch : GroupSearch
         await _cluster.WithinAsync(rule, "a get while a fault stays", "one client", _cluster.Clients[0].GetAsync(LastKey));
     }
 
-    // Picks a client that can begin an operation, and counts that operation. Returns null if no client is ready, or if OperationsMax is
-    // used up.
+    // Picks a client that is up, not paused and not busy, and counts its coming operation. Returns null if there is no such client, or if
+    // OperationsMax is used up.
     private KvClient? PickReadyClient(IReadOnlyList<KvClient> among) =>
         among.Where(IsReady).ToList() is { Count: > 0 } ready && _operationsDrawn++ < OperationsMax ? Dice.Pick(ready) : null;
 
@@ -210,13 +219,12 @@ internal sealed class ServiceSearch : GroupSearch
         }
     }
 
-    // Besides random trials, an exhaustive search can replay this fixed situation many times, with different faults. The leader is cut off
-    // from the other servers, one client overwrites a key, and then another client, whose clerk still remembers the old leader, gets that
-    // key.
-    private void DefineStarts(KvClient one, KvClient other) => DefineStart("a client still asks the old leader after a put", () =>
+    // A separate mode, the exhaustive search, replays this fixed situation many times, with different faults. The leader is cut off from
+    // the other servers, and one client overwrites a key. Then another client, whose clerk still remembers the old leader, gets that key.
+    private void DefineStaleRead(KvClient one, KvClient other) => DefineStart("a client still asks the old leader after a put", () =>
     {
         _clientSteps.Put(one, "k", "old");
-        Connect(_cluster.Except(Leaders));
+        Connect(_cluster.Except(Leaders)); // Partitions the other servers from the leader, and waits for their election.
         _clientSteps.Put(one, "k", "new");
         WaitForAnswersUpTo(AnswerWait);
         _clientSteps.Get(other, "k");
@@ -230,6 +238,7 @@ internal sealed class ServiceSearch : GroupSearch
         Sometimes("a client crashes during a put", _ => Puts().Any(put => put is { Returned: null, Client.IsUp: false }));
         Sometimes("two clients put the same value with the same version at the same time", _ => Puts().Where(put => put.Returned is null)
             .GroupBy(put => (put.Key, put.Value, put.Version)).Any(equal => equal.DistinctBy(put => put.Client).Count() > 1));
+        // Leaders lists the servers that believe that they lead, from the oldest term to the newest.
         Sometimes("a client asks a leader whose successor has executed more", point => point?.Message is { IsReply: false } message
             && IsClient(message.From)
             && Leaders is [var old, .., var newest] && old.Node == message.To && old.LastApplied < newest.LastApplied);

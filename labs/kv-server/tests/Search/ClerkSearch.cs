@@ -1,22 +1,28 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The search (randomized scenario) of parts A and B: clients make overlapping gets and puts through their clerks, the student's
-/// client library, while <see cref="ClientSearch"/> injects faults.</summary>
+/// <summary>A randomized test of the key/value server and its client library: clients make overlapping gets and puts, and each must return
+/// a correct result in time.</summary>
 /// <remarks>
-/// <para>A put names the version that it replaces (0 creates the key). The cluster's history checks the results, and this class checks time
-/// limits and budgets. An operation that meets no fault must be fast, even if earlier operations of its clerk are stuck. Once a fault may
-/// have affected an operation, it is <i>excused</i> from that limit, and only has to return after the faults have ended.</para>
-/// <para>The <c>Draw…</c> methods, which the base class calls in a few rounds, choose <i>steps</i> at random and run them, and the steps
-/// are recorded as the trial's <i>plan</i>. A replay runs only the steps, so any state that the final checks read must be set by a
-/// step.</para>
-/// <para>The final checks are <see cref="DemandProgressAsync"/> (in some trials), <see cref="FinishAsync"/> (always), and
-/// <see cref="CheckBudgetsAsync"/> (in some trials), in this order. Their time limits come from <c>WithinAsync</c>, which fails the trial
-/// if a task exceeds a rule's limit, and from <c>PatienceRule</c>, which does the same for every later get and put (null: no limit).</para>
+/// <para>The client library is the <i>clerk</i>. In part A (<c>IsReliable</c>), its messages can only be slow. In part B, they are also
+/// lost or duplicated, and clients crash. The cluster's history checks the results, so this class mainly checks time and traffic.</para>
+/// <para>An operation that meets no fault must be fast, even if earlier operations of its clerk are stuck. For example, a client begins a
+/// put, whose reply is then held back. The put is now <i>excused</i>: it only has to return after all faults have ended. But a get that the
+/// same client begins afterwards has the usual time limit, until a new fault excuses it too.</para>
+/// <para><see cref="ClientSearch"/> chooses the faults, and calls this class in this order:</para>
+/// <list type="number">
+/// <item><see cref="DrawLargeOpening"/> may begin a stress test (a "large" trial).</item>
+/// <item>In each of a few rounds, <see cref="DrawStyle"/> picks the mix of operations, and <see cref="DrawWork"/> begins them.</item>
+/// <item>In some trials, <see cref="DemandProgressAsync"/> demands answers although one fault stays.</item>
+/// <item><see cref="FinishAsync"/> ends all faults, and checks the history. Some trials then run <see cref="CheckBudgetsAsync"/>.</item>
+/// </list>
+/// <para>Each action is recorded as a <i>step</i>, so that a failure can be replayed from that list, the plan. A replay skips the
+/// <c>Draw…</c> methods. So any state that the checks read must be set by a step, as <c>_resendCheckClient</c> is. After a change, <c>./lab
+/// mutants kv-server --scenario 'Search_*'</c> shows which known bugs the searches still find.</para>
 /// </remarks>
 internal sealed class ClerkSearch : ClientSearch
 {
-    // To find a timer that each put leaves running, CheckBudgetsAsync measures idle activity before and after this many puts. The activity
-    // may triple, so a leak shows only if this number is more than twice the number of earlier puts.
+    // Finds a timer that each put leaves running. These puts may at most triple the idle activity. If 30 earlier puts have left 30 timers,
+    // there are then 130, over four times as many. So keep this above twice Odds.OperationsMax. Large trials are exempt from the check.
     private const int PutsBeforeIdleCheck = 100;
 
     // The number of puts that CheckResendsAsync makes on a lossy network.
@@ -43,6 +49,7 @@ internal sealed class ClerkSearch : ClientSearch
     public ClerkSearch(KvCluster cluster, bool isReliable)
         : base(cluster, isReliable)
     {
+        // A get or put step calls the last argument, which runs the operation in the background and under its time limit.
         _operationSteps = new(
             Steps,
             Faults,
@@ -53,19 +60,18 @@ internal sealed class ClerkSearch : ClientSearch
         // A new fault excuses the pending operations of its client. A cut link, or a fault of the server, excuses those of all clients.
         Faults.Changed += (harm, node, begins) =>
             LiftTimeLimits(client => begins && (harm == Harm.Cut || node == cluster.Server || node == client));
-        DefineStarts(cluster.Clients[0], cluster.Clients[1]);
+        DefineFixedSituations(cluster.Clients[0], cluster.Clients[1]);
         DefineCoverageGoals();
         if (!isReliable)
         {
+            // Passive labels a step that calls no node. The label affects only how a run is presented.
             _checkResendsStep = Steps.Passive.Define(
                 "after the repair, {} loses some messages, and then all",
                 StepWord.OneOf(cluster.Clients),
                 client => _resendCheckClient = client);
         }
 
-        // Enables DemandProgressAsync and CheckBudgetsAsync, and makes some trials "large": stress tests with many repetitions, many losses
-        // in a row, long texts or a long duration. Progress without new operations needs no extra check, because FinishAsync demands it
-        // first.
+        // Let some trials run the optional checks, and make some trials large. Part A loses no messages, so it has no long runs of losses.
         DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrialPercent);
     }
 
@@ -74,8 +80,8 @@ internal sealed class ClerkSearch : ClientSearch
         ? Odds.ReliableScaleMilliseconds
         : Odds.ClerkScaleMilliseconds;
 
-    // Scale.Drawn is the way in which a large trial grows. DrawNow then repeats the put many times, or lets a long time pass after it. The
-    // put is one that succeeds, because only such a put fills the server's table, or leaves a key that could wrongly expire.
+    // If this trial was chosen for many repetitions or a long wait, makes one put, which DrawNow then repeats or follows with that wait.
+    // The put is one that succeeds, because only such a put fills the server's table, or leaves a key that could wrongly expire.
     protected override void DrawLargeOpening()
     {
         if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeOpeningPercent))
@@ -93,7 +99,8 @@ internal sealed class ClerkSearch : ClientSearch
             _checkResendsStep!(Dice.Pick(Cluster.Clients));
     }
 
-    // Begins a random get or put, unless the client is down or paused (not ready), or a cap is reached.
+    // Begins a random get or put, unless the client is down or paused, or a cap is reached. This works even in the middle of another step,
+    // so isAtPoint doesn't matter.
     protected override void DrawWork(bool isAtPoint)
     {
         var client = Dice.Pick(_activeClients);
@@ -109,20 +116,22 @@ internal sealed class ClerkSearch : ClientSearch
         LiftTimeLimits(node => node == client.Node);
     }
 
-    // Ends all faults. Every operation begun so far must then return, and the clients must fall silent. Finally, one client reads all keys,
-    // and the whole history must be linearizable.
     protected override async Task FinishAsync()
     {
+        // 1. End the injected faults, and restore the default network (Cluster.Reliable), which a step may have replaced.
         Repair();
         Cluster.Profile = Cluster.Reliable;
-        // A slow link is not a fault, so Repair leaves it slow, and the pending operations get extra time. EndFaults then resets it.
+        // 2. Every operation begun so far must return. Slowed links are still slow at this stage, so they earn the operations extra time.
+        //    Cluster.FinishAsync is only a wait, with the limit of Rules.AfterFaults.
         await (!HasSlowLinks ? Cluster.FinishAsync(AllWorkDone) : Cluster.WithinAsync(
             Rules.AfterFaults.Plus(Rules.SlowOperation.Limit),
             "the pending operations on slow links",
             "after the end of all faults",
             AllWorkDone));
+        // 3. Make the slowed links fast too. The clients have no work left, so they must fall silent.
         Cluster.EndFaults();
         await CheckNoRequestsAsync();
+        // 4. Read all keys, so that a lost put shows in the history. PatienceRule sets the time limit of each later operation.
         Cluster.PatienceRule = Rules.Operation;
         await _operationSteps.ReadAllAsync(Cluster.Clients[^1]);
         if (_resendCheckClient is not null)
@@ -137,34 +146,36 @@ internal sealed class ClerkSearch : ClientSearch
         var rule = hasBadLink ? Rules.BadLinks : Rules.Operation;
         string what = hasBadLink ? "an operation on a bad link" : "an operation while another client is away";
         string key = $"key of {client}";
-        await Cluster.WithinAsync(rule, what, $"{client} puts \"{key}\"", client.PutAsync(key, "value", 0));
+        await Cluster.WithinAsync(rule, what, $"{client} puts \"{key}\"", client.PutAsync(key, "value", version: 0));
         await Cluster.WithinAsync(rule, what, $"{client} gets \"{key}\"", client.GetAsync(key));
     }
 
-    // After all the faults, the clerks must be as frugal as at the start: few bytes per put, and one request per operation. In part A,
-    // calls must also not queue, and in part B, puts must leave no timers running. Unlike PutAsync and GetAsync, PutsAsync and GetsAsync
-    // fail the trial unless they return the given result, or the given value and version.
+    // After all the faults, the clerks must be as frugal as at the start. PutsAsync and GetsAsync assert the stated result.
     protected override async Task CheckBudgetsAsync()
     {
         var (clients, network, value) = (Cluster.Clients, Cluster.Network, new string('v', 1000));
+        // A fresh key for each client, indexed by its Id, and a last one for check 3.
         string[] keys = [.. clients.Select(client => $"h{client.Id}").Append("second clerk").Select(UnusedKey)];
         var (calls, bytes) = (network.Calls, network.Bytes);
+        // 1. Bytes: each client makes one put that succeeds, and one that is refused.
         foreach (var client in clients)
         {
-            await client.PutsAsync(keys[client.Id], value, 0, PutResult.Ok);
-            await client.PutsAsync(keys[client.Id], value, 0, PutResult.VersionMismatch);
+            await client.PutsAsync(keys[client.Id], value, version: 0, PutResult.Ok);
+            await client.PutsAsync(keys[client.Id], value, version: 0, PutResult.VersionMismatch);
         }
 
         // The rules are stated per operation, so Times scales their limits. The messages assume three clients.
         Rules.PutBytes.Times(2 * clients.Count).Check(World, network.Bytes - bytes, "bytes for six puts of 1,000 bytes, three refused");
+        // 2. Requests: those two puts and one get must take one request each.
         foreach (var client in clients)
-            await client.GetsAsync(keys[client.Id], value, 1);
+            await client.GetsAsync(keys[client.Id], value, version: 1);
         // Wait before counting, to include requests from a resend timer that a clerk forgot to stop.
         await Cluster.PassAsync(15.Seconds());
         Rules.OneRequest.Times(3 * clients.Count).Check(World, network.Calls - calls, "requests for nine operations without faults");
-        // The client's usual clerk must see what a second clerk on the same node has put.
-        await clients[0].PutByNewClerkAsync(keys[^1], "value", 0);
-        await clients[0].GetsAsync(keys[^1], "value", 1);
+        // 3. No private cache: the client's usual clerk must see what a second clerk on the same node has put.
+        await clients[0].PutByNewClerkAsync(keys[^1], "value", version: 0);
+        await clients[0].GetsAsync(keys[^1], "value", version: 1);
+        // 4. In part A, concurrent calls must not queue. In part B, puts must leave no timers running.
         if (IsReliable)
         {
             await CheckCallsAtOnceAsync(clients[0]);
@@ -234,8 +245,8 @@ internal sealed class ClerkSearch : ClientSearch
         await done;
     }
 
-    // A start is a small fixed plan for the exhaustive search, a separate mode that replays it with faults at different moments.
-    private void DefineStarts(KvClient one, KvClient other)
+    // A separate mode, the exhaustive search, replays each of these fixed situations many times, with faults at different moments.
+    private void DefineFixedSituations(KvClient one, KvClient other)
     {
         DefineStart("two clients put equal values in one key, and get it", () =>
         {
@@ -271,6 +282,7 @@ internal sealed class ClerkSearch : ClientSearch
             return;
         Sometimes("a put returns Maybe", _ => Puts().Any(put => put is { Returned: not null, Result: OperationResult.Maybe }));
         Sometimes("a client crashes during a put", _ => Puts().Any(put => put is { Returned: null, Client.IsUp: false }));
+        // The network still holds back a request for which its caller has stopped waiting.
         Sometimes(
             "a request is still late when its call has ended",
             _ => Messages.Held.Any(message => message is { IsReply: false, IsAwaited: false }));

@@ -1,25 +1,33 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The common part of this lab's searches (randomized scenarios): it decides which faults happen, and when the clients work.
-/// <see cref="ClerkSearch"/> and <see cref="LockSearch"/> supply that work and the final checks.</summary>
+/// <summary>The base of this lab's randomized tests: it mixes the clients' work with random faults, and records both for replay.</summary>
 /// <remarks>
-/// <para>A <i>step</i> is one action, such as a put, a wait or a crash. To <i>draw</i> a step is to choose it at random (with <c>Dice</c>
-/// and the tuning in <see cref="Odds"/>) and run it. The steps are recorded as text, and form the trial's <i>plan</i>. A trial runs:</para>
-/// <para>1. <see cref="Draw"/>: a few rounds of steps. Each round has its own <i>style</i>, a mix of faults and operations.</para>
-/// <para>2. In some trials, an <i>ending</i>: an extra check of progress, such as while one client stays unavailable.</para>
-/// <para>3. The subclass's <c>FinishAsync</c>, which repairs all faults and demands progress.</para>
-/// <para>4. In some trials, one more ending: <see cref="CheckBudgetsAsync"/>.</para>
-/// <para>A failed plan is replayed with steps removed or edited, and the drawing code doesn't run then. So only steps may change the world
-/// or the state that the checks read, and a step must do no harm in any state, even with values that would never be drawn. Saved plans are
-/// parsed by the steps' sentences, so don't reword those.</para>
+/// <para>Each action is a <i>step</i>. To <i>draw</i> a step is to choose it at random and run it. The steps are recorded as text, the
+/// trial's <i>plan</i>. A step can interrupt another, as the second one does here:</para>
+/// <code>
+/// 1. client/0 puts "x" in "k" with the newest version
+/// 2. after the 1st request of client/0: cut off client/0 for 250 ms
+/// 3. wait 1 s
+/// </code>
+/// <para>A trial first runs a few rounds of steps (<see cref="Draw"/>). Then the subclass's <c>FinishAsync</c> repairs all faults and
+/// demands progress. Some trials run an extra check before or after it (<see cref="DefineEndings"/>).</para>
+/// <para>A failed plan is replayed with steps removed or edited, and the <c>Draw…</c> methods don't run then. Hence these rules:</para>
+/// <list type="bullet">
+/// <item>Until the plan is over, only steps may change the world, or the state that the checks read. The actions of <c>Faults</c>,
+/// <c>RandomFaults</c>, <c>Messages</c>, <c>Time</c> and <c>Scale</c> record steps, but those of <c>Cluster</c> don't.</item>
+/// <item>A step must be harmless in any state, even with values that would never be drawn.</item>
+/// <item>Saved plans are parsed by the steps' sentences, so don't reword those. <c>SavedPlanTests</c> replays such plans.</item>
+/// <item>Adding or reordering a use of <c>Dice</c> keeps saved plans valid, but gives each seed another plan. Then set the scenarios'
+/// <c>ChangedIn</c> to the next release.</item>
+/// </list>
 /// </remarks>
 internal abstract class ClientSearch : PlanSearch
 {
     /// <summary>The longest one-way delay on a slow link. In part A, a single message isn't held back for longer either.</summary>
     protected static readonly TimeSpan MessageDelayMax = 2.Seconds();
 
-    // The ways in which a caller can learn that its message was lost. The names appear in saved plans.
-    private static readonly (string Name, NetworkProfile Profile)[] LossNotices =
+    // The ways in which a caller can learn that its message was lost. Labrpc is the default network. The names appear in saved plans.
+    private static readonly (string Name, NetworkProfile Profile)[] LossDetectionModes =
     [
         ("soon", NetworkProfile.Labrpc),
         ("at once", Networks.Prompt),
@@ -27,7 +35,7 @@ internal abstract class ClientSearch : PlanSearch
     ];
 
     // Calling one of these records the step in the plan and then runs it.
-    private readonly Action<(string Name, NetworkProfile Profile)> _setLossNoticeStep;
+    private readonly Action<(string Name, NetworkProfile Profile)> _setLossDetectionStep;
     private readonly Action<KvClient, TimeSpan> _slowDownStep;
 
     private readonly List<Task> _begunWork = [];
@@ -54,10 +62,11 @@ internal abstract class ClientSearch : PlanSearch
             Harm.Duplicate => !Messages.All.Any(message => message.Caller == node && message.IsAwaited),
             _ => true,
         };
-        // Define takes a step's sentence, a StepWord to print and parse each {}, and its action. A Passive step calls no node.
-        _setLossNoticeStep = Steps.Passive.Define(
+        // Each {} in a step's sentence is an argument, which the matching StepWord converts to and from text. Passive labels a step that
+        // calls no node. The label affects only how a run is presented.
+        _setLossDetectionStep = Steps.Passive.Define(
             "from now on, callers notice a loss {}",
-            StepWord.Choice("WHEN", LossNotices, loss => loss.Name),
+            StepWord.Choice("WHEN", LossDetectionModes, loss => loss.Name),
             loss => cluster.Profile = loss.Profile);
         _slowDownStep = Steps.Passive.Define(
             "from now on, messages of {} take up to {} each way", StepWord.OneOf(cluster.Clients), StepWord.Time, SlowDown);
@@ -79,7 +88,7 @@ internal abstract class ClientSearch : PlanSearch
     /// <summary>Whether <see cref="IsSlow"/> is true for any client.</summary>
     protected bool HasSlowLinks => _slowClients.Count > 0;
 
-    // A stress test repeats a step only while this count stays low. The base class can't count the work itself; see Begin.
+    // A stress test stops repeating a step when unfinished work piles up. Begin hides that work from the base class, so report it here.
     protected sealed override int PendingOperations => _pendingWorkCount;
 
     protected sealed override void Draw()
@@ -96,6 +105,7 @@ internal abstract class ClientSearch : PlanSearch
                 [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(optionalMoves)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
+            // Usually end most faults, so that the next round's clients get answers. Like all chances here, Recovery is in percent.
             while (Faults.InForce.Any() && Dice.Chance(Odds.Recovery))
                 Recover();
         }
@@ -105,8 +115,9 @@ internal abstract class ClientSearch : PlanSearch
         void Slow() => _slowDownStep(Dice.Pick(Cluster.Clients), Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
     }
 
-    // Runs at each point: a moment inside a step, such as just before a message arrives. The base method may inject a fault there. New
-    // client work can begin there too, so that calls overlap, but not at an idle point, whose message only repeats an earlier one.
+    // Runs in the middle of a step: just before a message arrives, or just after a node has acted, as by sending. The base method may
+    // inject a fault at such a point. New client work can begin there too, so that calls overlap. Points whose message only repeats an
+    // earlier one, as in a retry loop, are "idle" and get no new work.
     protected sealed override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -114,32 +125,33 @@ internal abstract class ClientSearch : PlanSearch
             DrawWork(isAtPoint: true);
     }
 
-    /// <summary>Picks the style of the next round: the kinds, frequency and length of its faults, and how often calls overlap.</summary>
+    /// <summary>Picks the next round's settings: the kinds, frequency and length of its faults, and how often calls overlap.</summary>
     protected virtual void DrawStyle()
     {
-        // RandomFaults generates the faults. Their durations are drawn around Timeout, and PerMille is the chance of one at each point.
+        // Despite its name, Timeout limits nothing: it is the typical length of a fault. PerMille is the chance of a fault in DrawAt.
         RandomFaults.DrawStyle();
         (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(TimeScaleMilliseconds).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
         _overlapPercent = Dice.Pick(Odds.OverlapPercents);
         if (!IsReliable && Dice.Chance(Odds.NewLossNoticePercent))
-            _setLossNoticeStep(Dice.Pick(LossNotices));
+            _setLossDetectionStep(Dice.Pick(LossDetectionModes));
     }
 
-    /// <summary>Defines the endings, and lets some trials be <i>large</i> (stress tests). Call it at the end of the constructor.</summary>
-    /// <param name="dimensions">The ways in which a large trial may grow.</param>
-    /// <param name="largePercent">The share of the trials that are large.</param>
+    /// <summary>Enables the <i>endings</i>, the extra checks that some trials run after their plan, and the stress tests.</summary>
+    /// <remarks>Call it at the end of the constructor. A step of the plan selects each ending, so a replay runs it too.</remarks>
+    /// <param name="dimensions">The ways in which a stress test may grow, such as by many repetitions or a long wait.</param>
+    /// <param name="largePercent">The share of the trials that are stress tests ("large").</param>
     protected void DefineEndings(Dimensions dimensions, int largePercent)
     {
         SimulatedNode[] clients = [.. Cluster.Clients.Select(client => client.Node)];
-        // In these two endings, exactly one client stays cut off, down or paused, or one client's link stays slow or lossy. Part A has no
-        // such lasting faults. The first argument of each ending is the percentage of trials that get it.
+        // Before FinishAsync, at most one of these runs: one client stays cut off, down or paused, or one client's link stays slow or
+        // lossy. Part A has no such lasting faults. The first argument of each ending is the percentage of trials that get it.
         if (!IsReliable)
         {
             Endings.WithoutMinority(Odds.ClientAwayPercent, clients, unavailable => unavailable.Count == 1, CheckWithoutClientAsync);
             Endings.OverBadLinks(Odds.BadLinkPercent, clients, MessageDelayMax, CheckOverBadLinkAsync);
         }
 
-        Endings.HealthyAgain(Odds.HealthyAgain, CheckBudgetsAsync);
+        Endings.HealthyAgain(Odds.HealthyAgain, CheckBudgetsAsync); // Runs after FinishAsync.
         Scale.Allow(dimensions, largePercent);
     }
 
@@ -152,10 +164,10 @@ internal abstract class ClientSearch : PlanSearch
     /// again.</summary>
     protected abstract Task CheckBudgetsAsync();
 
-    /// <summary>Whether a step has ever set the delay of a client's link, however small that delay is.</summary>
+    /// <summary>Whether <see cref="SlowDown"/> was ever called for a client, which relaxes its time limits.</summary>
     protected bool IsSlow(SimulatedNode client) => _slowClients.Contains(client);
 
-    /// <summary>In a large trial, may draw the first steps: those to repeat many times, or after which a long time passes.</summary>
+    /// <summary>In a stress test, may begin the plan with some work, and then repeat it many times or wait for a long time.</summary>
     protected abstract void DrawLargeOpening();
 
     /// <summary>Draws a client's next action, such as a put or the release of a lock.</summary>
@@ -163,7 +175,8 @@ internal abstract class ClientSearch : PlanSearch
     protected abstract void DrawWork(bool isAtPoint);
 
     /// <summary>Makes each message on a client's link take from half of the given time up to that time.</summary>
-    /// <remarks>An edited plan may give a time that the lab doesn't allow. The link's delay then stays as it is.</remarks>
+    /// <remarks>An edited plan may give a time that the lab doesn't allow. The link's delay then stays as it is. The client still counts as
+    /// slow, which is harmless because that only relaxes checks.</remarks>
     protected virtual void SlowDown(KvClient client, TimeSpan time)
     {
         if (time > TimeSpan.Zero && time <= MessageDelayMax)
@@ -172,8 +185,8 @@ internal abstract class ClientSearch : PlanSearch
     }
 
     /// <summary>Starts work of a client in the background, unless the client is down or paused. Call it inside a step.</summary>
-    /// <remarks>The inherited <c>Operate</c> ignores a client whose previous task is still running. So this method hands it a completed
-    /// task and tracks the real work itself, which lets the calls of one client overlap.</remarks>
+    /// <remarks>The inherited <c>Operate</c> allows a client only one task at a time, but here the calls of one client must overlap. So
+    /// <c>Operate</c> gets a task that is already complete, and the real work is tracked in <see cref="AllWorkDone"/>.</remarks>
     protected void Begin(NodeHandle client, Func<Task> work) => Operate(client, () =>
     {
         _begunWork.Add(Cluster.RunAsync(() => RunIgnoringCrashAsync(work)));
@@ -193,7 +206,7 @@ internal abstract class ClientSearch : PlanSearch
     // The other clients must keep the time limits of a fast link, so clients with a slowed link are left out.
     private async Task CheckWithoutClientAsync(IReadOnlyList<SimulatedNode> unavailable)
     {
-        Cluster.Profile = Cluster.Reliable;
+        Cluster.Profile = Cluster.Reliable; // Restores the default network. The plan is over, so this needs no step.
         foreach (var client in Cluster.Clients.Where(client => !unavailable.Contains(client.Node) && !IsSlow(client.Node)))
             await DemandProgressAsync(client, hasBadLink: false);
     }
@@ -216,7 +229,7 @@ internal abstract class ClientSearch : PlanSearch
             // The work may have had its effect, or not.
         }
 
-        _pendingWorkCount--;
+        _pendingWorkCount--; // This needs no finally block, because any other exception fails the trial at once.
     }
 
     // Lets a long time pass cheaply, because paused clients send no requests.
@@ -224,7 +237,7 @@ internal abstract class ClientSearch : PlanSearch
     {
         foreach (var client in Cluster.Clients)
             Faults.Pause(client.Node, time);
-        Time.Wait(time + 100.Milliseconds());
+        Time.Wait(time + 100.Milliseconds()); // Outlasts the pauses. The margin is arbitrary, but saved plans replay with it.
     }
 
     private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitUpperBounds(RandomFaults.Timeout))));
