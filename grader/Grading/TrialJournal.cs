@@ -8,10 +8,23 @@ namespace Labs.Grader.Grading;
 /// <summary>Appends each finished trial of a grading to a file, so that a grading that was killed can resume without repeating its
 /// trials.</summary>
 /// <remarks>
-/// <para>The first line is the grading's <i>identity</i>: the settings that determine a trial's result (<see cref="JournalIdentity"/>). It
-/// keeps a grading from using the results of another. Each further line is one <see cref="JournalEntry"/> in JSON.</para>
-/// <para>A line counts only if it ends with a line break, because the grader may be killed in the middle of a write. Journals of earlier
-/// releases of Labs must stay readable, so the names in the JSON can't change.</para>
+/// <para>The file's first line is the grading's <i>identity</i>: the settings that determine a trial's result. It keeps one grading from
+/// using the results of another. Each further line is a <see cref="JournalEntry"/>:</para>
+/// <code>
+/// labs-journal/1 raft suite HASH framework 1.18.0 seed SEED of HASH with HASH limit SECONDS
+/// {"Scenario":"NAME","Trial":0,"IsAgain":false,"Result":{...}}
+/// {"Scenario":"NAME","Tri       (killed here: a line without a line break is cut off when the journal is resumed)
+/// </code>
+/// <para>Labs may be upgraded before a grading resumes. So the stored identity is compared with the current one:</para>
+/// <list type="bullet">
+/// <item>They are equal: all trials are kept.</item>
+/// <item>An earlier release graded the same lab, seeds and submission: most trials are kept if nothing else differs, and each seed still
+/// gives the same trial. Otherwise the file is emptied.</item>
+/// <item>Anything else: the constructor throws, and the user decides whether to discard the file.</item>
+/// </list>
+/// <para>Old journals must stay readable. Never rename a property that is in the JSON, including those of <see cref="TrialResult"/>. A new
+/// property has its default value in old lines; if that could change a grade, extend <c>mayBeOutdated</c> in <see cref="Load"/>.
+/// <c>EarlierGradingTests</c> loads old journals, and <c>ShardTests</c> tests resuming and damaged files.</para>
 /// <para>Any thread may call <see cref="Find"/> and <see cref="Store"/>.</para>
 /// </remarks>
 internal sealed class TrialJournal : IDisposable
@@ -27,8 +40,8 @@ internal sealed class TrialJournal : IDisposable
     /// <summary>Opens a journal, or starts a new one.</summary>
     /// <param name="identity">The grading's identity, as one line.</param>
     /// <param name="resume">Whether to load the trials in the file. If false, they are erased.</param>
-    /// <param name="isOwnFile">Whether Labs has chosen the path. A user may name the wrong file by mistake, so a user's file is changed
-    /// only if it looks like a journal.</param>
+    /// <param name="isOwnFile">True if Labs has chosen the path, and false if the user has. A user may name the wrong file by mistake, so
+    /// that file is changed only if it looks like a journal.</param>
     /// <exception cref="InputException">The file is not a journal, is damaged, belongs to another grading, or is in use.</exception>
     /// <exception cref="GraderException">The file can't be written.</exception>
     public TrialJournal(UserPath path, string identity, bool resume, bool isOwnFile = false)
@@ -42,9 +55,11 @@ internal sealed class TrialJournal : IDisposable
 
         try
         {
+            // Refuse a pipe, which can't be truncated, and a user's file that holds something else. These checks only read the file.
             if (!_file.CanSeek || !(isOwnFile || StartsLikeJournal(identity) || HasOnlyZeros()))
                 throw new InputException($"{path} is not a journal and was not changed; name another file");
             if (!resume) _file.SetLength(0);
+            // A file that is left empty starts again with the identity.
             if (!Load(path, identity)) Append(identity);
         }
         catch (IOException error)
@@ -61,7 +76,8 @@ internal sealed class TrialJournal : IDisposable
 
     /// <summary>Whether the trials belong to a <i>preview</i>, a quick grading with a shorter time limit that shares the full grading's
     /// journal.</summary>
-    /// <remarks>A trial that a limit has ended is then not stored, so that the full grading runs it with the full limit.</remarks>
+    /// <remarks>Both gradings use the identity of the full one, with its limit. That is safe because a preview doesn't store a trial that a
+    /// limit has ended: the full grading runs that trial again.</remarks>
     public bool IsForPreview { get; set; }
 
     /// <summary>If an earlier release began the file, a sentence that tells the user whether its trials were kept; otherwise
@@ -78,7 +94,7 @@ internal sealed class TrialJournal : IDisposable
     /// <exception cref="GraderException">The file can't be written.</exception>
     public void Store(TrialRequest trial, bool isRepeat, TrialResult result)
     {
-        // IsAborted: the trial's process was killed or died. HasEndedEarly: the trial stopped by itself near the limit of time or memory.
+        // A limit ends a trial in two ways: its process is killed or dies, or the trial sees that time or memory is running out, and stops.
         if (IsForPreview && (AbortedTrials.IsAborted(result) || HostMeter.HasEndedEarly(result))) return;
         // A submission's output may be long, and is not part of the grade.
         var entry = new JournalEntry(trial.Scenario, trial.Number, isRepeat, result with { Console = "" });
@@ -108,15 +124,15 @@ internal sealed class TrialJournal : IDisposable
         return content?.All(value => value == 0) == true;
     }
 
-    // Loads the stored trials, and cuts off an incomplete last line, which a killed grader may have left. If there is no complete line, or
-    // the trials are outdated, it empties the file and returns false.
+    // Loads the stored trials, and cuts off an incomplete last line. If there is no complete line, or the trials are outdated, it empties
+    // the file and returns false.
     private bool Load(UserPath path, string identity)
     {
         byte[] content = new byte[_file.Length];
         _file.ReadExactly(content);
         int completeLength = content.AsSpan().LastIndexOf((byte)'\n') + 1;
         string[] lines = Encoding.UTF8.GetString(content, 0, completeLength).Split('\n');
-        bool isKept = completeLength > 0 && CanKeep(new JournalIdentity(lines[0]), new JournalIdentity(identity));
+        bool isKept = completeLength > 0 && CanKeepOrThrow(new JournalIdentity(lines[0]), new JournalIdentity(identity));
         _file.SetLength(isKept ? completeLength : 0);
         _file.Position = _file.Length;
         if (!isKept) return false;
@@ -124,23 +140,25 @@ internal sealed class TrialJournal : IDisposable
         foreach (string line in lines.Skip(1).SkipLast(1))
         {
             var entry = Read(path, line);
-            // If the journal is from an earlier release, these trials run again:
-            // - those that stopped without a verdict (HasEndedEarly) or broke an advisory rule (Advice): some were stored as passes;
-            // - inconclusive trials: the reason why they have no verdict was not stored;
-            // - large trials (stress tests): the way in which they were large was not stored.
-            bool isDoubtful = entry.Result.HasEndedEarly()
+            // Even with the same trials, some earlier releases judged or stored these results differently, so they run again:
+            // - A stress test that stopped before its checks, for any reason (not only the limits in Store): some were stored as passes.
+            // - A trial that broke a rule which only gives a warning (Advice): likewise.
+            // - A trial that neither passed nor failed (Inconclusive): the cause, which the score now depends on, was not stored.
+            // - Any other stress test (IsLarge): its kind, such as many repetitions or long texts, was not stored.
+            // This applies to every earlier release, and is needed while the oldest can be resumed. Notice doesn't mention these reruns.
+            bool mayBeOutdated = entry.Result.HasEndedEarly()
                 || entry.Result is { Verdict: Verdict.Inconclusive } or { Run.Search.IsLarge: true } or { Run.Advice: not null };
-            // CanKeep has accepted the first line, so it can differ from the identity only in the release.
-            if (lines[0] != identity && isDoubtful) continue;
+            // CanKeepOrThrow has accepted the first line, so it can differ from the identity only in the release.
+            if (lines[0] != identity && mayBeOutdated) continue;
             _loaded[(entry.Scenario, entry.Trial, entry.IsAgain)] = entry.Result;
         }
 
         return true;
     }
 
-    // Decides whether the stored trials are valid for the current grading. Returns false if an earlier release graded the same lab, seeds
-    // and submission, but its trials may differ. Any other mismatch throws, and leaves it to the user whether to discard the file.
-    private bool CanKeep(JournalIdentity stored, JournalIdentity current)
+    // Applies the three cases in the class's comment: returns true to keep the trials, returns false to empty the file, or throws. In the
+    // second case, that of an earlier release, it also sets Notice.
+    private bool CanKeepOrThrow(JournalIdentity stored, JournalIdentity current)
     {
         if (stored == current) return true;
         string? release = stored.Release;
@@ -148,6 +166,7 @@ internal sealed class TrialJournal : IDisposable
             throw new InputException($"{_path} is the journal of another grading; remove --resume to start again");
         if (Release.IsNewerThanCurrent(release))
             throw new InputException($"{_path} is a journal of the later release {release}; resume with that release, or remove --resume to start again");
+        // The release is an earlier one. The subject is what was graded: the lab, the seeds and the submission.
         if (!stored.HasSameSubject(current))
             throw new InputException($"{_path} is the journal of another grading, by release {release}; remove --resume to start again");
         // HasSameTrials: a seed gives the same trial in that release as in this one.
@@ -190,7 +209,7 @@ internal sealed class TrialJournal : IDisposable
 
 /// <summary>A finished trial, as a line of a journal.</summary>
 /// <param name="Trial">The trial's number in its scenario, from 0.</param>
-/// <param name="IsAgain">Whether it repeats an earlier trial to check that the result is the same.</param>
+/// <param name="IsAgain">The stored name of <c>isRepeat</c>: whether this is a second run that checks the trial's determinism.</param>
 internal sealed record JournalEntry(string Scenario, int Trial, bool IsAgain, TrialResult Result);
 
 /// <summary>JSON types of a journal's lines.</summary>
@@ -200,8 +219,10 @@ internal sealed partial class JournalJson : JsonSerializerContext;
 /// <summary>
 /// Parses the first line of a journal, which <see cref="GradeRequest.JournalHeader"/> of this or another release has written.
 /// </summary>
-/// <param name="Line">Names and values, separated by spaces, as in <c>labs-journal/1 LAB suite HASH framework RELEASE seed SEED of HASH
-/// ...</c>. The hash after <c>of</c> is the submission's. With secret seeds, <c>secret seed set</c> replaces <c>seed</c>.</param>
+/// <remarks>A value is found by the first occurrence of the word before it. So a new setting in that line must not use one of these words.
+/// If every grading writes the new setting, no older journal matches any more, and its trials run again.</remarks>
+/// <param name="Line">Names and values, separated by spaces; <see cref="TrialJournal"/> has an example. The hash after <c>of</c> is the
+/// submission's. With secret seeds, <c>secret seed set</c> replaces <c>seed</c>.</param>
 internal sealed record JournalIdentity(string Line)
 {
     /// <summary>The release that wrote the line; null if the line is damaged.</summary>

@@ -5,16 +5,20 @@ namespace Labs.Grader.Questions;
 
 /// <summary>Generates a two-page quiz from one student's own code, to test whether the student understands that code.</summary>
 /// <remarks>
-/// <para>The questions come from simulated runs, so the simulator also knows their answers. There are three stages:</para>
-/// <para>1. The <i>survey</i> runs the unchanged code, and keeps the runs as raw material.</para>
-/// <para>2. The second page gets its questions about bugs. These are usually planted by changing one line in a copy of the code. The copies
-/// are as untrusted as the submission, so they are compiled and run in the sandbox, too.</para>
-/// <para>3. Questions about the survey's runs, such as what a server replies, fill the first page and any empty place on the second.</para>
-/// <para>The classes in the folder <c>Kinds</c> write the questions. Their <c>Make</c> methods return null if they find no fair question
-/// that fits the given height.</para>
-/// <para>The same code and seed must give the same questions on any machine. All choices come from one random generator, so the order of
-/// its uses matters. Work is limited by counts, not by time; only <see cref="QuizTrialRunner"/> has time limits, to stop code that
-/// hangs.</para>
+/// <para>The questions come from simulated runs, so the simulator also knows their answers. A full sheet looks like this:</para>
+/// <code>
+/// page 1  three questions about runs  "Server 0 has received these messages. What does it reply?"
+/// page 2  the change question         "One line of your code was changed, and this run failed. Which of four changes was it?"
+///         the fault question          "With &lt;= instead of &lt; here, this run fails. Without which crash or pause does it pass?"
+/// </code>
+/// <para>So a <i>change</i> is an edit of one line, which plants a bug in a copy of the code. A <i>fault</i> is something that the test
+/// does to the running system. The copies are as untrusted as the submission, so they are compiled and run in the sandbox, too.</para>
+/// <para>There are three stages. <see cref="Survey"/> runs the unchanged code, and keeps the runs as raw material.
+/// <see cref="AskAboutBugs"/> makes page 2. <see cref="AskAboutRuns"/> comes last, because it also fills any place left empty on page 2.
+/// The classes in the folder <c>Kinds</c> write the questions, and return null if they find no fair one that fits the given height.</para>
+/// <para>The same code and seed must give the same questions on any machine. So work is limited by counts, not by time; only
+/// <see cref="QuizTrialRunner"/> has time limits, to stop code that hangs. All stages share one random generator. Reordering its uses keeps
+/// quizzes repeatable, but gives each seed other questions. Check changes with <c>QuizTests</c> and <c>QuestionTests</c>.</para>
 /// </remarks>
 internal sealed class Quiz
 {
@@ -62,12 +66,14 @@ internal sealed class Quiz
         runner.ResetLimits();
         List<Question> questions = [.. InOrder(quiz.AskAboutRuns(aboutBugs)), .. aboutBugs];
         if (questions.Count > 0) return questions;
+        // The "20 events" repeat NodeHistory.EventsMax, the most that a question's table may show.
         throw new InputException(failed.Count == scenarios.Count && failed[0].Result.Run.Failure is { } failure
             ? $"the code fails before there is anything to ask: {RunDescriber.FailureText(failure)}"
             : "no run of this code has a moment that a question can show in 20 events or fewer");
     }
 
     /// <summary>Sorts the questions of each page by kind. No question moves to another page, where it might not fit.</summary>
+    /// <remarks>It is public only so that it can be tested.</remarks>
     public static IEnumerable<Question> InOrder(IEnumerable<Question> questions) =>
         questions.Chunk(ShortQuestions).SelectMany(page => page.OrderBy(question => question.Kind));
 
@@ -92,30 +98,36 @@ internal sealed class Quiz
         return failed;
     }
 
-    // Makes at most one change question ("which change was made?") and one fault question ("which fault must be removed for the run to
-    // pass?"). The fault question states its change, which would answer the change question, so they need different bugs. "chosen" has all
-    // scenarios of the quiz. Planted bugs are sought only in "passed", those that did not fail in the survey.
-    private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<QuizRun> failed)
+    // Makes at most one change question and one fault question. Finding a bug is expensive, so both draw on one stream of bugs. Each bug
+    // serves at most one question, because the fault question states its change, which would give away the change question's answer.
+    // For example:
+    // 1. Bug 1 is too obvious, and is skipped.
+    // 2. Bug 2 is offered to the fault question first, but needs no fault. So it becomes the change question.
+    // 3. Bug 3 needs no fault either, and is skipped before it is shrunk.
+    // 4. Bug 4 needs a crash. It becomes the fault question, and the search ends.
+    // Bugs are planted only for the scenarios that passed the survey, where a failure can be blamed on the change.
+    private List<Question> AskAboutBugs(IReadOnlyList<Scenario> scenarios, IReadOnlyList<Scenario> passed, List<QuizRun> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
-        var filter = new BugFilter(_runner, chosen, _random);
+        var filter = new BugFilter(_runner, scenarios, _random);
         var (changeMaker, faultMaker) = (new ChangeQuestions(_runner, search, _random), new FaultQuestions(_runner, _runs, _random));
         // For the fault question, prefer a real bug in the student's code to a planted one.
         var faultQuestion = failed.Where(run => run.BreaksRule)
             .Select(run => faultMaker.Make(Shrunk(new Bug(Change: null, _runner.Code.Job, run)), LongHeightMax))
             .FirstOrDefault(question => question is not null);
         Question? changeQuestion = null;
-        // For each change, Try compiles a copy and runs trials. It yields the bug, or null if no usable failure was found. Try is lazy, so
-        // IsUnrelated sees the questions that have been made so far.
+        // Try plants one change at a time, and yields its bug, or null if no usable failure was found. Keep this sequence lazy: IsUnrelated
+        // reads the two questions, which the loop sets. A list made in advance would compile every change, and filter out none.
         foreach (var found in search.Try(IsUnrelated).Take(ChangesToTry()).OfType<Bug>())
         {
-            // If only the fault question is missing, skip a bug that fails alike without faults, before paying for its shrinking.
+            // The loop ends once both questions exist. So if the change question exists, only a bug that needs a fault is still of use.
             bool lacksOnlyFault = changeQuestion is not null;
             if (lacksOnlyFault && !faultMaker.MayNeedFault(found)) continue;
             // Skip a bug that is too obvious: its run fails even with all steps removed, or it fails an earlier part of the lab.
             if (filter.FailsAtOnce(found) || !filter.PassesEarlierParts(found)) continue;
             var bug = Shrunk(found);
-            // The fault question gets the first pick of each bug. Its change must not be an option of the change question.
+            // Offer the bug to the fault question first, and otherwise to the change question. The latter is told the fault question's
+            // change, so that it doesn't use that change as a wrong option.
             var newFaultQuestion = faultQuestion is null ? faultMaker.Make(bug, LongHeightMax) : null;
             if (newFaultQuestion is not null) faultQuestion = newFaultQuestion;
             else changeQuestion ??= changeMaker.Make(bug, faultQuestion?.Change, LongHeightMax);
@@ -124,7 +136,8 @@ internal sealed class Quiz
 
         return [.. new[] { changeQuestion, faultQuestion }.OfType<Question>()];
 
-        // Whether no question so far has its bug in the same member as this change, or offers this change as an option.
+        // Keeps one question from hinting at the other's answer. A change is unrelated if no question has its bug in the same method or
+        // property (Member), and the change question doesn't list it as an option.
         bool IsUnrelated(CodeChange other) =>
             other.Member != faultQuestion?.Change?.Member && other.Member != changeQuestion?.Change?.Member
             && changeQuestion?.Options.Contains($"{other}") != true;
@@ -161,8 +174,9 @@ internal sealed class Quiz
         return questions;
     }
 
-    // A question may take two lines more than its even share of the room left on the first page, and the last one there gets the rest. No
-    // question gets more than ShortHeightMax, which is also the limit for those that spill onto the second page.
+    // Shares the first page's remaining lines evenly among its empty places, and gives the last place the rest. The 2 extra lines are a
+    // heuristic: they admit a slightly longer question, at the cost of the later ones. With 64 lines and 3 places, the first may take 23.
+    // No question gets more than ShortHeightMax, which is also the limit for those that spill onto the second page.
     private static int HeightForNext(List<Question> earlier)
     {
         int placesLeft = ShortQuestions - earlier.Count;

@@ -12,11 +12,18 @@ namespace Labs.Grader.Grading;
 /// <item>The <i>quick</i> run, with one trial of each scenario.</item>
 /// <item>The <i>full</i> run, with as many trials as in a grade.</item>
 /// </list>
-/// <para>The student may also write <i>own tests</i>. Usually the lab's scenarios get the detailed report, and a failure of the own tests
-/// gets one line (<see cref="RunAndShowLab"/>). A student who saves the own tests is working on them, so the roles are swapped until those
-/// tests pass (<see cref="RunAndShowOwnTestsFirst"/>).</para>
-/// <para>A run that a save has interrupted returns no failure, just like a run that has passed. So check
-/// <see cref="SourceWatcher.HasChanges"/> before showing or recording a pass, as <see cref="OutcomeOf"/> does.</para>
+/// <para>For example, a student saves a fix. Step 1 passes, and the screen says so at once. Step 2 passes within seconds. Step 3 finds a
+/// rare failure, which is shown in detail. After the next save, that failure's seed runs first.</para>
+/// <para>Students can also write tests in the folder <c>my-tests</c>. This file calls them <i>own tests</i> (elsewhere, <c>MyTests</c> and
+/// <c>--mine</c>). Only one set of tests gets the detailed report:</para>
+/// <list type="bullet">
+/// <item>Usually the lab's scenarios do, and a failed own test adds one line (<see cref="RunAndShowLab"/>).</item>
+/// <item>Once an own test is saved, the own tests do until they pass, and the lab gets one line
+/// (<see cref="RunAndShowOwnTestsFirst"/>).</item>
+/// </list>
+/// <para>Beware that a run which a save has interrupted returns no failure, just like a run that has passed. So check
+/// <see cref="SourceWatcher.HasChanges"/> before showing or recording a pass, as <see cref="OutcomeOf"/> does. No other thread sets that
+/// property: each read looks at the files again. Check changes with <c>WatchTests</c>.</para>
 /// </remarks>
 internal sealed class WatchSession : IDisposable
 {
@@ -26,7 +33,7 @@ internal sealed class WatchSession : IDisposable
     // A lab's scenarios are grouped into parts: "A", "B" and so on. This remembers, across rounds, which parts have passed.
     private readonly PassedParts _passedParts = new();
 
-    // The optional parts whose code this round has found to be unwritten.
+    // The parts in which this round has ignored a scenario, because it gives no points and its code is unwritten.
     private readonly SortedSet<string> _leftOutParts = [];
 
     private readonly BuiltSuite _suite;
@@ -40,7 +47,7 @@ internal sealed class WatchSession : IDisposable
     private readonly WatchTrials _labTrials;
     private readonly WatchTrials _ownTrials;
 
-    // The current builds. Null means that the code must be compiled (again), because it was saved or did not compile.
+    // The current builds. Null means "compile in this round", whether the code was saved or its last compilation failed.
     private LoadedSubmission? _submission;
     private MyTestsBuild? _ownTests;
 
@@ -60,9 +67,8 @@ internal sealed class WatchSession : IDisposable
         _files = new SourceWatcher(choice, suite.Suite.Lab);
         _labTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
-            // FailureReport.IsLeftOut is true for a scenario that gives no points and fails only because its code is unwritten. The run
-            // goes on after such a failure, and calls LeftOut. But if no chosen scenario gives points, the student is about to write that
-            // optional code, and wants to see the failure.
+            // A student may skip the extra work that gives no points. So a failure that only says "this code is unwritten" doesn't stop the
+            // run there, and its part is noted instead. The Any turns this off if the student watches nothing but such extra work.
             IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
             LeftOut = scenario => _leftOutParts.Add(scenario.Part),
         };
@@ -79,7 +85,7 @@ internal sealed class WatchSession : IDisposable
     /// <summary>Stores the results of the lab's scenarios for <c>labs status</c>; null if the code is not the student's own.</summary>
     public WatchRecords? Records { get; init; }
 
-    /// <summary>Runs until the session is canceled.</summary>
+    /// <summary>Runs rounds until the session is canceled, and then throws <see cref="OperationCanceledException"/>.</summary>
     public void Run(CancellationToken cancel)
     {
         for (bool isFirst = true; ; isFirst = false)
@@ -107,11 +113,14 @@ internal sealed class WatchSession : IDisposable
         bool areOwnTestsSaved = !isFirstRound && before.MyTests != _files.Fingerprints.MyTests;
         if (before.Sources != _files.Fingerprints.Sources) _submission = null;
 
-        // The own tests stay first only if they compiled. Otherwise their error would hide the effect of every change to the solution.
-        bool doOwnTestsStayFirst = _areOwnTestsFirst && _ownTests is not null;
-        _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || doOwnTestsStayFirst;
-        bool doOwnTestsUseOldCode = _submission is null && _ownTests is { UsesSubmission: true };
-        if (areOwnTestsSaved || doOwnTestsUseOldCode) _ownTests = null;
+        // The own tests keep the detailed report only if they compiled in the last round. Otherwise their compiler error would hide the
+        // effect of every change to the solution. So decide this before their build is discarded below.
+        bool keepsOwnTestsFirst = _areOwnTestsFirst && _ownTests is not null;
+        _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || keepsOwnTestsFirst;
+
+        // Own tests that use the solution's classes must be compiled again whenever the solution is.
+        bool dependsOnDiscardedBuild = _submission is null && _ownTests is { UsesSubmission: true };
+        if (areOwnTestsSaved || dependsOnDiscardedBuild) _ownTests = null;
     }
 
     private void RunRound(CancellationToken cancel)
@@ -124,6 +133,7 @@ internal sealed class WatchSession : IDisposable
             // Load compiles the code, and throws InputException for the student's errors. WithTerminalPaths only adapts their paths.
             _submission ??= LoadedSubmission.WithTerminalPaths(_suite, _choice,
                 () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
+            // Keep the first few warnings about the code on this round's screens.
             _report.WarnOf(_submission);
             _report.PassedLines = [.. _passedParts.Lines(_submission.SourceHash)];
             if (_areOwnTestsFirst) RunAndShowOwnTestsFirst(_submission, cancel);
@@ -138,12 +148,12 @@ internal sealed class WatchSession : IDisposable
     // Runs the lab's scenarios and reports on them. The quick run finds most failures within a second or two, so the full run comes last.
     private void RunAndShowLab(LoadedSubmission submission, bool alsoRunsOwnTests, CancellationToken cancel)
     {
-        var quick = RunLabQuickly(submission, onFixed: _report.ShowFixed, cancel);
+        var quick = RunLastFailureThenQuickRun(submission, onFixed: _report.ShowFixed, cancel);
         if (quick is Superseded) return;
         if (quick is Failed failed)
         {
             ShowFailure(submission, failed, cancel);
-            // Skip the own tests if they are still the examples that came with the lab. Their result would only push the report up.
+            // The examples that came with the lab aren't worth a line, which could scroll the top of the report off the screen.
             if (alsoRunsOwnTests && !AreOwnTestsExamples()) AddLineIfOwnTestsFail(submission, isQuick: true, cancel);
             return;
         }
@@ -152,11 +162,12 @@ internal sealed class WatchSession : IDisposable
         if (alsoRunsOwnTests) AddLineIfOwnTestsFail(submission, isQuick: false, cancel);
         if (_files.HasChanges) return;
 
-        // Skip the optional parts that the quick run has found to be unwritten. Needs is the interface that an optional part requires of
-        // the submission, and null for other scenarios.
+        // An optional part asks the submission to implement an extra interface (Needs). Skip its scenarios if the quick run has found the
+        // part unwritten. A scenario without such an interface always runs, even if it gives no points.
         Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.Contains(scenario.Part))];
-        var full = RunLab(submission, written, isQuick: false, cancel);
+        var full = RunAndRecord(submission, written, isQuick: false, cancel);
         if (full is Failed rareFailure) ShowFailure(submission, rareFailure, cancel);
+        // The final screen admits what the pass doesn't cover: unwritten parts, and trials that ended without a verdict (NotChecked).
         if (full is Passed) _report.ShowAllPassed(_leftOutParts, _labTrials.NotChecked, _commands.Grade());
     }
 
@@ -188,7 +199,8 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    // Ordinary runs record no events, so the report gets a callback that replays the failed trial with tracing.
+    // Ordinary runs record no events, so the report gets a callback that replays the failed trial with tracing. Any worker process can load
+    // the compiled code (Job), and the first one always exists.
     private void ShowFailure(LoadedSubmission submission, Failed failed, CancellationToken cancel)
     {
         var request = TrialRequest.ForReport(failed.Scenario.Name, failed.Result.Seed);
@@ -198,7 +210,7 @@ internal sealed class WatchSession : IDisposable
 
     private void AddLabSummaryLine(LoadedSubmission submission, CancellationToken cancel)
     {
-        var outcome = RunLabQuickly(submission, onFixed: _ => { }, cancel);
+        var outcome = RunLastFailureThenQuickRun(submission, onFixed: _ => { }, cancel);
         if (_files.HasChanges) return;
         var terminal = submission.InTerminal(_choice.Catalog);
         var failed = outcome as Failed;
@@ -222,23 +234,25 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    // The student is probably fixing the scenario that failed last, so that scenario runs first: the failed seed, and then all its trials.
-    // If they pass, onFixed is called, and the quick run follows.
-    private Outcome RunLabQuickly(LoadedSubmission submission, Action<Scenario> onFixed, CancellationToken cancel)
+    // Steps 1 and 2 of a round. The student is probably fixing the scenario that failed last, so that scenario runs first: the failed seed,
+    // and then all its trials. If they pass, onFixed is called, and the quick run follows.
+    private Outcome RunLastFailureThenQuickRun(LoadedSubmission submission, Action<Scenario> onFixed, CancellationToken cancel)
     {
         if (_labTrials.LastAmong(_scenarios) is { } lastFailed)
         {
             var rerun = OutcomeOf(_labTrials.RunAgain(submission.Job, lastFailed, cancel));
+            // Record only the failure. The empty list says that no scenario has passed, so isQuick has no effect.
             if (rerun is Failed failed) RecordParts(submission, scenarios: [], isQuick: true, (failed.Scenario, failed.Result));
             if (rerun is not Passed) return rerun;
+            // All trials have passed, which clears a stored failure even if the sources are unchanged. One trial would not.
             Records?.ForgetFailure(lastFailed, submission.SourceHash, isQuick: false);
             onFixed(lastFailed);
         }
 
-        return RunLab(submission, _scenarios, isQuick: true, cancel);
+        return RunAndRecord(submission, _scenarios, isQuick: true, cancel);
     }
 
-    private Outcome RunLab(LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, CancellationToken cancel)
+    private Outcome RunAndRecord(LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, CancellationToken cancel)
     {
         var failure = _labTrials.Run(submission.Job, scenarios, isQuick, cancel);
         RecordParts(submission, scenarios, isQuick, failure);
@@ -256,7 +270,8 @@ internal sealed class WatchSession : IDisposable
         var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario)
             .Where(scenario => !_leftOutParts.Contains(scenario.Part))
             .ToHashSet();
-        // Remove these scenarios' stored failures. If the user has chosen only some scenarios, no result of the whole part replaces them.
+        // Clear the stored failure of each scenario that now passes. The loop below would overwrite it only if the whole part has passed,
+        // which never happens while the student watches just some of the part's scenarios.
         foreach (var scenario in passed) Records?.ForgetFailure(scenario, submission.SourceHash, isQuick);
         // Go through the whole suite, so that a part doesn't count as passed if some of its scenarios were not chosen.
         foreach (var part in _suite.Suite.Scenarios.GroupBy(scenario => scenario.Part))
@@ -277,6 +292,7 @@ internal sealed class WatchSession : IDisposable
         _report.PassedLines = [.. _passedParts.Lines(submission.SourceHash)];
     }
 
+    // The own tests always come from the user's own folder (DefaultSubmission), even if another submission is being watched.
     private bool AreOwnTestsExamples() =>
         Skeleton.HasOnlyExamples(Path.Combine(_choice.Catalog.DefaultSubmission, _suite.Suite.Lab.Name));
 

@@ -1,18 +1,24 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The base of this lab's searches (randomized tests): it injects the faults, while <see cref="MachineSearch"/> and
-/// <see cref="ServiceSearch"/> add the callers' work and the final checks.</summary>
+/// <summary>Tests a replicated service with random crashes, partitions and delays, most of them aimed at replacing a leader while its
+/// callers wait.</summary>
 /// <remarks>
-/// <para>Most bugs of this lab need a leader that is replaced while its callers wait. So besides general faults, the search often cuts the
-/// leader off from the majority, holds back the last replies to it, and then sends it more work. <see cref="Odds"/> has the
-/// probabilities.</para>
-/// <para>A trial runs <see cref="Draw"/>, during which the base class calls <see cref="DrawAt"/> at each <i>point</i>: just before a
-/// message arrives, or just after a node has sent or saved something. Then the subclass's <c>FinishAsync</c> ends all faults and demands
-/// answers. Clocks stay within their bound on drift throughout, so a solution may rely on that bound.</para>
-/// <para>To <i>draw</i> is to choose steps at random (with <c>Dice</c>) and run them at once. The steps are recorded as the trial's
-/// <i>plan</i>, which can be replayed, and shrunk to the steps that a failure needs. The drawing code doesn't run in a replay, so it may
-/// change the world only through steps: the delegates from <c>Steps.Define</c>, and the calls of <c>Faults</c>, <c>RandomFaults</c>,
-/// <c>Messages</c>, <c>Time</c> and <c>Scale</c>. Saved plans contain the steps' texts, so don't change those texts.</para>
+/// <para>This class injects the faults. <see cref="MachineSearch"/> and <see cref="ServiceSearch"/> add the callers' work and the final
+/// checks. Clocks stay within their bound on drift throughout, so a solution may rely on that bound.</para>
+/// <para>To <i>draw</i> is to choose a step, such as a crash or a wait, at random and run it at once. The steps are recorded as text in the
+/// trial's <i>plan</i>, so that a failure can be replayed. A step can be interrupted at a <i>point</i>: just before a message arrives, or
+/// just after a node has sent or saved something. A trial goes like this:</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> draws one step after another. Say that a caller begins a put, and the test waits for the answer.</item>
+/// <item>That wait runs the simulation, which calls <see cref="DrawAt"/> at each point. Say that it cuts off the leader just before a
+/// follower's reply arrives, and holds that reply back.</item>
+/// <item>Back in <see cref="Draw"/>, <see cref="AskOldLeader"/> may then try to get a stale answer from that leader.</item>
+/// <item>After the plan, the subclass's <c>FinishAsync</c> ends all faults and demands answers.</item>
+/// </list>
+/// <para>A replay runs only the recorded steps, and not the code that drew them. So that code may change the world only through steps: the
+/// delegates from <c>Steps.Define</c>, and the calls of <c>Faults</c>, <c>RandomFaults</c>, <c>Messages</c>, <c>Time</c> and <c>Scale</c>.
+/// A step itself must not use <c>Dice</c>. Saved plans depend on each step's text and effect, so change neither. <see cref="Odds"/> has the
+/// probabilities (a single number is a percentage unless it says otherwise), and says how to check a change.</para>
 /// </remarks>
 internal abstract class GroupSearch : PlanSearch
 {
@@ -28,18 +34,18 @@ internal abstract class GroupSearch : PlanSearch
     private readonly Action _restartAllStep;
     private readonly List<SimulatedNode> _slowReceivers = [];
 
-    // Every partition is owned by one node, and Faults.Recover of that node heals it. This server owns the partition that the last Connect
-    // made; null if there is none.
+    // Faults.Recover(node) ends only the faults that this node owns, and a partition is owned by the first node that it names. For the last
+    // Connect, that is the group's first server, so recovering a server outside the group leaves the partition. Null if there is none.
     private Server? _cutOwner;
 
     // This round's chances, in percent:
     // - Race: that new work begins at a point, or that a held message is delivered there.
-    // - Deposition: that the leader is cut off at a point.
-    // - AskOldLeader: that a split is followed by the method of that name.
-    private (int Race, int Deposition, int AskOldLeader) _percents;
+    // - CutOffLeader: that the leader is cut off at a point.
+    // - AskOldLeader: that the test tries to get a stale answer from a server that it has just cut off.
+    private (int Race, int CutOffLeader, int AskOldLeader) _percents;
 
-    // The server, usually the leader, that Split has cut off during the current move, and the majority on the other side; null if there was
-    // no split.
+    // The server, usually the leader, that was cut off during the current move of Draw, and the majority on the other side; otherwise null.
+    // DrawAt may set this in the middle of any move, so Draw reads it after each one.
     private (Server Leader, IReadOnlyList<Server> Others)? _split;
 
     protected GroupSearch(ServiceCluster cluster)
@@ -47,7 +53,8 @@ internal abstract class GroupSearch : PlanSearch
     {
         (_cluster, Servers, LastConnected) = (cluster, cluster.Servers, cluster.Servers);
         Faults.Allow(Harm.All, World.Nodes);
-        // Define takes a step's text, the type of the argument for each {}, and the step's code. Passive steps call no node.
+        // Define takes a step's text, the type of the argument for each {}, and the step's code. Use Passive for a wait or a setting. It
+        // only labels the step for pictures and quizzes, and doesn't affect the run.
         Connect = Steps.Define("only {} are connected, until they have a leader", StepWord.ListOf(StepWord.OneOf(Servers)), DoConnect);
         _slowDownStep = Steps.Passive.Define(
             "from now on, messages from the servers to {} take up to {}", StepWord.OneOf(World.Nodes), StepWord.Time, SlowDown);
@@ -57,13 +64,13 @@ internal abstract class GroupSearch : PlanSearch
             "wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
         _restartAllStep = Steps.Define(
             "all servers restart", () => Servers.ToList().ForEach(server => Faults.Crash(server.Node, TimeSpan.Zero)));
-        // An "ending" is an extra check of progress after the plan. This one demands an answer while a minority of the servers ("away")
-        // stays down, paused or cut off.
+        // Some trials get an extra check after the plan: the service must answer while a minority of the servers ("away") stays down,
+        // paused or cut off.
         Endings.WithoutMinority(
-            Odds.WithoutMinority,
-            [.. Servers.Select(server => server.Node)],
-            away => Servers.Count - away.Count >= cluster.Majority,
-            away => DemandProgressAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
+            percent: Odds.WithoutMinority,
+            nodes: [.. Servers.Select(server => server.Node)],
+            canSpare: away => Servers.Count - away.Count >= cluster.Majority,
+            check: away => DemandProgressAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
         // A call of Sometimes declares a coverage goal: a situation that some trials should reach. LogLimit is long.MaxValue if snapshots
         // are off.
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
@@ -79,6 +86,7 @@ internal abstract class GroupSearch : PlanSearch
     protected Action<IReadOnlyList<Server>> Connect { get; }
 
     /// <summary>The servers that were passed to the last <see cref="Connect"/>; at first, all servers.</summary>
+    /// <remarks>It outlasts <see cref="EndFaults"/>, so that a final check can restore the plan's last partition.</remarks>
     protected IReadOnlyList<Server> LastConnected { get; private set; }
 
     /// <summary>The servers that believe that they lead, ordered by term, so that the newest leader is last.</summary>
@@ -92,7 +100,7 @@ internal abstract class GroupSearch : PlanSearch
     protected sealed override void Draw()
     {
         DrawOpening();
-        // Scale turns a few trials into large stress tests, and Drawn says in which way. Don't add a long log to those trials.
+        // The framework turns a few trials into stress tests, and None means that this isn't one. Only ordinary trials get a long log.
         if (Scale.Drawn == Dimensions.None && Dice.Chance(Odds.FillLogPercent))
             FillLog();
         for (int round = 0; round < Odds.Rounds; round++)
@@ -100,8 +108,8 @@ internal abstract class GroupSearch : PlanSearch
             DrawStyle();
             // A move that is listed several times is more likely. SomeOf picks a random subset.
             List<Action> moves = [DrawWork, DrawWork, DrawWork, DrawWork, DrawWork, WaitForAnswers, .. Dice.SomeOf<Action>(
-                Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, SlowLinks, DeliverOldMessage, Sleep,
-                Restart)];
+                CutOffServer, CutOffServer, CutOffServer, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, SlowLinks,
+                DeliverOldMessage, Sleep, Restart)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
             {
                 Dice.Pick(moves)();
@@ -118,7 +126,8 @@ internal abstract class GroupSearch : PlanSearch
         if (Dice.Chance(_cluster.LogLimit < long.MaxValue ? Odds.SnapshotRestartSeriesPercent : Odds.RestartSeriesPercent))
             RestartOften();
 
-        void Depose() => Split(Dice.Chance(Odds.SplitAtLeaderPercent) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers));
+        void CutOffServer() =>
+            CutOff(Dice.Chance(Odds.SplitAtLeaderPercent) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers));
 
         void Heal() => Connect(Servers);
 
@@ -148,8 +157,11 @@ internal abstract class GroupSearch : PlanSearch
         }
     }
 
-    // The base class injects general faults at the point. Unless the point is idle (it belongs to a heartbeat), this method may add a race
-    // with the work in progress, or cut off the leader while callers wait. point.Message is null after a send or a save.
+    // Runs in the middle of another step. At each point:
+    // 1. The base class may inject a general fault. Nothing more happens at a heartbeat (IsIdle).
+    // 2. New work or a held message may race with the work in progress. Otherwise, the leader may be cut off.
+    // 3. A reply to a leader that was cut off may be held back.
+    // After a send or a save (point.Message is null), the node's code is still running, so a step that waits lets no time pass there.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -162,11 +174,12 @@ internal abstract class GroupSearch : PlanSearch
             else
                 DrawWork();
         }
+        // Cut off the leader only if this move hasn't cut off a server yet, and a caller waits. Favor points with a reply to hold back.
         else if (_split is null && !IsAllAnswered
-            && Dice.Chance(_percents.Deposition * (IsReplyToServer(point) ? Odds.DepositionAtReplyFactor : 1))
+            && Dice.Chance(_percents.CutOffLeader * (IsReplyToServer(point) ? Odds.DepositionAtReplyFactor : 1))
             && Leaders is [.., var leader])
         {
-            Split(leader);
+            CutOff(leader);
         }
 
         // If the leader has been cut off during this move, hold back its followers' last replies. They then arrive much later, when the
@@ -180,12 +193,12 @@ internal abstract class GroupSearch : PlanSearch
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        // The durations of faults are drawn around Timeout. PerMille is the chance of a fault at an average point.
+        // Faults last about as long as a solution's timeouts, and strike at this many of a thousand points.
         RandomFaults.Timeout = Dice.Pick(Odds.FaultMilliseconds).Milliseconds();
         RandomFaults.PerMille = Dice.Pick(Odds.FaultsPerMille);
         // Faults are more likely at this node than at the others.
         RandomFaults.Pivot = Dice.Pick(World.Nodes);
-        // Harms lists the kinds of fault at points, and Left is how many of them may still be injected.
+        // With snapshots, some rounds inject nothing but crashes at points, up to CrashesMax of them.
         if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesPercent))
             (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], Odds.CrashesMax);
         _percents = (Dice.Pick(Odds.RacePercents), Dice.Pick(Odds.DeposeAtPointPercents), Dice.Pick(Odds.AskOldLeaderPercents));
@@ -225,6 +238,7 @@ internal abstract class GroupSearch : PlanSearch
     /// <summary>Ends all faults, including slow links.</summary>
     protected void EndFaults()
     {
+        // Repair ends the faults that the framework's steps have injected. The cluster then resets the network, with its slow links.
         Repair();
         _cluster.EndFaults();
     }
@@ -235,6 +249,7 @@ internal abstract class GroupSearch : PlanSearch
     {
         foreach (var receiver in _slowReceivers.Distinct())
         {
+            // Up to 1 ms is close to the reliable network's own delay of at most 0.5 ms.
             foreach (var server in Servers.Where(server => server.Node != receiver))
                 _cluster.Network.SetLatency(server.Node, receiver, TimeSpan.Zero, 1.Milliseconds());
         }
@@ -247,7 +262,7 @@ internal abstract class GroupSearch : PlanSearch
             return;
         Connect([leader, .. Dice.Shuffled(_cluster.Except(leader)).Take(_cluster.Majority - 1)]);
         DrawLogFiller(leader);
-        // Repeats the previous step up to FillCommandsMax times, with new texts.
+        // Repeat the previous step up to FillCommandsMax times, with new keys and values.
         Scale.DrawFill(Odds.FillCommandsMax);
         Connect(Servers);
     }
@@ -270,8 +285,8 @@ internal abstract class GroupSearch : PlanSearch
     private bool IsReplyToServer(SearchPoint point) =>
         point.Message is { IsReply: true } && Servers.Any(server => server.Node == point.Node);
 
-    // Connects a random bare majority without the outsider. Sorting the outsider last leaves it out, unless it is the only server.
-    private void Split(Server outsider)
+    // Connects a random bare majority without the outsider. False sorts before true, so the outsider is last, and Take leaves it out.
+    private void CutOff(Server outsider)
     {
         List<Server> others =
             [.. Dice.Shuffled(Servers).OrderBy(server => server == outsider).Take(_cluster.Majority).OrderBy(server => server.Id)];
@@ -279,7 +294,11 @@ internal abstract class GroupSearch : PlanSearch
         Connect(others);
     }
 
-    // Provokes a stale answer. The majority changes the state, and then callers, who may still reach the old leader, ask about that state.
+    // Provokes a stale answer:
+    // 1. The majority elects a leader, and changes the state.
+    // 2. Callers, who may still reach the old leader, ask about that state.
+    // 3. The held replies reach the old leader, and may convince it that it still has a majority.
+    // 4. Callers ask again.
     // This class injects no new faults at points meanwhile, but ServiceSearch still disturbs the clients' messages.
     private void AskOldLeader(Server leader, IReadOnlyList<Server> others)
     {
@@ -287,11 +306,11 @@ internal abstract class GroupSearch : PlanSearch
         (_percents, RandomFaults.PerMille) = (default, 0);
         Connect(others);
         DrawWrite();
+        // One second is a heuristic, not a deadline. If the write takes longer, the test just goes on.
         WaitForAnswersUpTo(1.Seconds());
         for (int left = Dice.Between(0, Odds.StaleProbesMax); left > 0; left--)
             DrawStaleProbe();
-        // This delivers the held replies, which may convince the old leader that it still has a majority. The partition stays, because
-        // _cutOwner is on the majority's side.
+        // Deliver the held replies. The partition stays, because its owner (_cutOwner) is in the majority, and the leader is not.
         Faults.Recover(leader.Node);
         Time.Wait(1.Milliseconds());
         for (int left = Dice.Between(1, Odds.StaleProbesMax); left > 0; left--)
@@ -300,19 +319,19 @@ internal abstract class GroupSearch : PlanSearch
         (_percents, RandomFaults.PerMille) = savedRates;
     }
 
-    // The code of the Connect step.
+    // The code of the Connect step: heals the previous partition, makes the new one, and waits for an election.
     private void DoConnect(IReadOnlyList<Server> group)
     {
         foreach (var server in _cutOwner is null ? group : group.Append(_cutOwner))
             Faults.Recover(server.Node);
         var others = _cluster.Except(group);
         (LastConnected, _cutOwner) = (group, group.Count > 0 && others.Count > 0 ? group[0] : null);
-        // The first node that Separate is given owns the new partition.
         if (_cutOwner is not null)
             Faults.Separate([.. group.Select(server => server.Node)], [.. others.Select(server => server.Node)], SearchFaults.Forever);
+        // Poll until the group has a leader, or the time is over. A minority can't elect one, so it doesn't wait.
         for (var end = World.Now + ElectionWaitMax; group.Count >= _cluster.Majority && World.Now < end && !HasLeader();)
         {
-            // If this step runs at a point, waiting lets no time pass, and the loop would never end.
+            // At a point after a send or a save, waiting lets no time pass, and the loop would never end.
             var before = World.Now;
             Time.Wait(10.Milliseconds());
             if (World.Now == before)
