@@ -2,23 +2,21 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Tests of part D: a transaction changes several keys at one instant, even if different groups serve them.</summary>
+/// <summary>Tests of part D: a transaction changes several keys at one instant, even if different groups of servers hold them.</summary>
 /// <remarks>
-/// <para>The student's <i>clerk</i> (client library) implements <c>PutAllAsync</c> with two-phase commit. It locks each key that has the
-/// expected version, has the decision recorded by the group of one key, the <i>home</i>, and then releases the keys. A clerk that finds an
-/// abandoned lock must ask the home for the decision. A shard that moves is <i>frozen</i>, and unavailable, until it arrives.</para>
-/// <para>Most scenarios use a <see cref="TransactionLog"/>, whose keys hold lists of unique numbers. The lists reveal the order of the
-/// writes, and <c>log.Check</c>, which also runs when the trial ends, demands that this order explains every result (strict
-/// serializability). <c>TransactAsync</c> takes earlier reads, or keys to read first, and returns whether it committed. It appends to the
-/// lists that its last argument selects, and only <i>checks</i> the versions of the others.</para>
-/// <para><c>cluster.StartAsync(groups, clients)</c> starts the service, and <c>Patience = null</c> lifts the time limit on single
-/// operations, including those of the log. <c>WithinAsync</c> fails the trial if a task outlasts a rule's limit; <c>FinishAsync</c> does so
-/// with <see cref="Rules.AfterFaults"/>. <c>ConcludeAsync</c> ends all faults, crashes each leader, and checks the plain keys. If you
-/// change a scenario's steps, set its <c>ChangedIn</c> to the next release. "DSLabs" names the matching tests of that course.</para>
+/// <para>The student's <i>clerk</i> (client library) locks the keys, has the decision recorded by the group of one key, the <i>home</i>,
+/// and then releases the keys. Most scenarios stage a few races in this two-phase commit, and then run random transactions under faults.
+/// A helper class that stages a race expects idle clients and no faults. It ends its own faults, but leaves moved shards in place.</para>
+/// <para>To expose wrong results, a <see cref="TransactionLog"/> keeps a list of unique numbers in each key. Suppose that a transaction
+/// appends 7 to the lists a and b. If a client finds 7 in a, and afterwards not in b, no order of the operations explains that, and
+/// <c>log.Check</c> fails. That check also runs when the trial ends, so reads through the log need no assertion of their own.</para>
+/// <para>Changing a scenario's steps or random numbers changes the run of each seed. So then set its <c>ChangedIn</c> to the next release,
+/// and check that the known bugs are still found (instructors: <c>./lab mutants shard-kv</c>). "DSLabs" names that course's tests.</para>
 /// </remarks>
 public sealed class TransactionScenarios
 {
     /// <summary>The keys of the six lists that clients share, which are few so that transactions often conflict.</summary>
+    /// <remarks>Staged races assume, without checking, that the first two keys in ordinal order are in different groups.</remarks>
     internal static readonly string[] Lists = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0).Select(key => $"list {key}")];
 
     private enum Fault { None, LostReplies, LateJoin }
@@ -31,13 +29,14 @@ public sealed class TransactionScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Several_puts_succeed_together_or_not_at_all(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(1, 2);
+        var controller = await cluster.StartAsync(groups: 1, clients: 2);
         var client = cluster.Clients[0];
         var expected = Lists.ToDictionary(key => key, _ => new GetReply(GetStatus.NoKey, "", 0));
         Fault[] ordinaryRounds = [Fault.LostReplies, Fault.None, Fault.LostReplies];
         Fault[] faults = [Fault.None, .. ordinaryRounds, Fault.LateJoin, .. ordinaryRounds, Fault.LateJoin, .. ordinaryRounds];
         foreach (var (round, fault) in faults.Index())
         {
+            // Announce names the phase in a failure's report, until the next Announce or, with "using", until the end of the block.
             using var phase = cluster.World.Announce(fault switch
             {
                 Fault.LateJoin => "a client makes a transaction while shards move to a group that starts late; then it gets the keys",
@@ -47,7 +46,7 @@ public sealed class TransactionScenarios
             bool isMoving = fault == Fault.LateJoin;
             var change = isMoving ? cluster.RunAsync(() => JoinLateAsync(cluster, controller)) : Task.CompletedTask;
             if (isMoving)
-                await cluster.PassAsync(100.Milliseconds()); // Let the join freeze its shards. It stays stuck for 500 ms.
+                await cluster.PassAsync(100.Milliseconds()); // Let the join make its shards unavailable. It stays stuck for 500 ms.
             var random = cluster.RandomFor(round);
             var keys = Lists.Where(_ => random.Next(2) == 0).DefaultIfEmpty(Lists[0]).ToList();
             // The index of the put that gets a wrong version, or -1 for none. A put whose value is null only checks the version.
@@ -77,7 +76,7 @@ public sealed class TransactionScenarios
         }
 
         await SlowTransaction.CheckAsync(cluster, new TransactionLog(cluster)); // A concurrent reader must never see half a transaction.
-        await cluster.ConcludeAsync();
+        await cluster.ConcludeAsync(); // Crashes each leader, and checks that the keys which StartAsync has put are intact.
     }
 
     /// <summary>While one of two groups is down, transactions that need only the other group succeed.</summary>
@@ -86,7 +85,7 @@ public sealed class TransactionScenarios
     [Scenario(Part = "D", ChangedIn = "1.11.0")]
     public async Task Transactions_need_only_the_groups_of_their_keys(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 2);
+        var controller = await cluster.StartAsync(groups: 2, clients: 2);
         var log = new TransactionLog(cluster);
         var owners = (await controller.QueryAsync()).Owners;
         foreach (var down in cluster.Groups)
@@ -94,7 +93,7 @@ public sealed class TransactionScenarios
             bool IsDown(string key) => owners[Shards.Of(key)] == down.Id;
             string[] reachable = [.. Lists.Where(key => !IsDown(key))];
             foreach (var client in cluster.Clients)
-                await log.TransactAsync(client, Lists, _ => true);
+                await log.TransactAsync(client, Lists, isAppended: _ => true);
             // A clerk may release its locks in the background, so let it finish before the group crashes.
             await cluster.PassAsync(Rules.Operation.Limit);
             using var phase = cluster.World.Announce($"{down} is down; one transaction needs both groups, and ten need only the other one");
@@ -124,7 +123,7 @@ public sealed class TransactionScenarios
             }
         }
 
-        await SlowTransaction.CheckAsync(cluster, log);
+        await SlowTransaction.CheckAsync(cluster, log); // A concurrent reader must never see half a transaction.
         await cluster.ConcludeAsync();
     }
 
@@ -155,7 +154,7 @@ public sealed class TransactionScenarios
     public async Task Transactions_have_one_order_on_an_unreliable_network(ShardCluster cluster)
     {
         var log = await StartAsync(cluster);
-        await SlowTransaction.CheckAsync(cluster, log);
+        await SlowTransaction.CheckAsync(cluster, log); // A concurrent reader must never see half a transaction.
         cluster.World.Announce("five clients make transactions while messages are lost, or arrive twice or late");
         await RunWorkloadAsync(cluster, log, minCommits: 5, random => cluster.Profile = random.Next(2) == 0
             ? cluster.Unreliable
@@ -169,31 +168,41 @@ public sealed class TransactionScenarios
     {
         var log = await StartAsync(cluster);
         cluster.World.Announce("a client crashes early in a transaction, and a new client makes the same transaction");
-        await LockedKeys.UseInTransactionAsync(cluster);
+        await LockedKeys.UseInTransactionAsync(cluster); // The new client must get past the leftover locks, and commit in time.
         cluster.World.Announce("the replies to a put are lost until another client has crashed in a transaction on that key");
-        await LockedKeys.AskAgainAsync(cluster);
+        await LockedKeys.AskAgainAsync(cluster); // The put was executed, so its resend must not be reported as refused.
         cluster.World.Announce("a client crashes late in a transaction on two groups, and another client reads both keys");
-        await AbandonedTransaction.ReadAsync(cluster, log);
+        await AbandonedTransaction.ReadAsync(cluster, log); // The reader must see both puts or neither.
         cluster.World.Announce("five clients make transactions, and crash at random steps");
         await RunWorkloadAsync(cluster, log, minCommits: 15, random => CrashClients(cluster, random));
     }
 
     /// <summary>A client that resumes a paused transaction learns its outcome, even after moves and reuse of its keys.</summary>
-    /// <remarks>The other client may even hold locks on the same keys at that moment. Usual bugs: the client commits a transaction that
-    /// others have aborted; it releases the other client's locks; locks or decisions stay behind when their shard moves, or are missing in
-    /// the snapshot; a put overlooks a lock; a lock contains a time, which another client compares with its own clock.</remarks>
+    /// <remarks>
+    /// <para>The first half repeats this race:</para>
+    /// <list type="number">
+    /// <item>The slow client pauses while it locks the lists. All shards move to the second group, and the locks must move too.</item>
+    /// <item>The other client uses a list, and has to get the transaction decided if it finds that list locked.</item>
+    /// <item>All shards move back, and the decision must move with them.</item>
+    /// <item>The slow client resumes during a transaction of the other client. Both must return.</item>
+    /// </list>
+    /// <para>The second half checks that a decision outlasts many later transactions and a restart.</para>
+    /// <para>Usual bugs: the client commits a transaction that others have aborted; it releases the other client's locks; locks or
+    /// decisions stay behind when their shard moves, or are missing in the snapshot; a put overlooks a lock; a lock contains a time, which
+    /// another client compares with its own clock.</para>
+    /// </remarks>
     [Scenario(Part = "D")]
     public async Task A_paused_client_learns_the_decision(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(1, 2);
+        var controller = await cluster.StartAsync(groups: 1, clients: 2);
         var (serving, joining) = (cluster.Groups[0], cluster.AddGroup());
-        cluster.Patience = null;
+        cluster.Patience = null; // Operations may wait for locks, so lift their usual time limit.
         SlowDown(cluster);
         var log = new TransactionLog(cluster);
         var (slow, other) = (cluster.Clients[0], cluster.Clients[1]);
         // With clocks an hour apart, a client can't tell a lock's age from another client's timestamp.
         slow.Node.JumpClock(3600.Seconds());
-        for (var round = 0; round < 12; round++)
+        for (var round = 0; round < 12; round++) // The count is a heuristic: more rounds try more moments to pause, but take longer.
         {
             var random = cluster.RandomFor(round);
             var readStart = cluster.World.Now;
@@ -204,13 +213,13 @@ public sealed class TransactionScenarios
             // Locking the lists takes about as long as reading them did, so the pause falls at a random point of the locking phase.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, readTime));
             slow.Node.Pause();
-            await MoveAllAsync();
+            await MoveAllToIdleGroupAsync();
             var reusedList = reads[random.Next(reads.Count)];
             await UseLockedAsync(cluster, other, log.AppendAsync(other, reusedList));
-            bool usesAllKeys = round % 4 == 0;
+            bool usesAllKeys = round % 4 == 0; // A heuristic mix. In the other rounds, the remaining lists may stay locked.
             if (usesAllKeys)
                 await UseLockedAsync(cluster, other, log.TransactAsync(other, Lists, _ => true));
-            await MoveAllAsync();
+            await MoveAllToIdleGroupAsync();
             cluster.World.Announce("a client that paused in a transaction resumes during another client's transaction");
             readStart = cluster.World.Now;
             var freshReads = await log.ReadAsync(other, usesAllKeys ? Lists : [reusedList.Key]);
@@ -221,10 +230,10 @@ public sealed class TransactionScenarios
             await FinishAmongLocksAsync(cluster, Rules.OldLocks, $"{slow} and {other}", transaction, otherTransaction);
         }
 
-        // Finally, a decision must outlast many later transactions and a restart. The new group takes a snapshot every few commands.
+        // The second half. All shards move to a new group, which takes a snapshot every few commands.
         cluster.LogLimit = 500;
         joining = cluster.AddGroup();
-        await MoveAllAsync();
+        await MoveAllToIdleGroupAsync();
         var lastTransaction = log.TransactAsync(slow, await log.ReadAsync(slow, Lists), _ => true);
         cluster.World.Announce("a client pauses in a transaction; another one reads its keys, and tries 100 transactions");
         await cluster.PassAsync(30.Milliseconds()); // Let the transaction get under way.
@@ -235,7 +244,7 @@ public sealed class TransactionScenarios
         {
             var put = other.PutAllAsync([new Put(busy, "", version)]);
             await UseLockedAsync(cluster, other, put);
-            // Only the first transaction must succeed. A later one may fail on its predecessor's lock, making all further versions wrong.
+            // A later attempt may meet its predecessor's lock and fail. The rest then have wrong versions, which only weakens the test.
             Rules.AllOrNothing.Check(version > 0 || await put, $"no client has used \"{busy}\", but a transaction that creates it failed");
         }
 
@@ -248,7 +257,7 @@ public sealed class TransactionScenarios
         log.Check();
         await cluster.ConcludeAsync();
 
-        async Task MoveAllAsync()
+        async Task MoveAllToIdleGroupAsync()
         {
             await cluster.JoinAsync(controller, joining);
             await cluster.LeaveAsync(controller, serving);
@@ -268,7 +277,7 @@ public sealed class TransactionScenarios
         cluster.World.Announce("a leader is set to crash during a transaction, whose client pauses; another client reads the keys");
         await HomeFaults.CrashHomeAsync(cluster, log); // The next leader of the home must report the same decision.
         cluster.World.Announce("a client crashes late in a transaction; all servers restart, and another client reads both keys");
-        await AbandonedTransaction.RestartAndReadAsync(cluster, log);
+        await AbandonedTransaction.RestartAndReadAsync(cluster, log); // The reader must see both puts or neither. Needs the LogLimit.
         cluster.World.Announce("five clients make transactions while leaders crash at random steps");
         await RunWorkloadAsync(cluster, log, minCommits: 10, random =>
         {
@@ -284,38 +293,36 @@ public sealed class TransactionScenarios
 
     /// <summary>Transactions stay strictly serializable while locked keys keep moving, and clients crash holding locks.</summary>
     /// <remarks>DSLabs: 'Repeated MultiPuts and MultiGets; constant movement'. Usual bugs: locks or decisions stay behind when their shard
-    /// moves; the second phase goes to the old owner; a group still records decisions for a home whose shard is frozen.</remarks>
+    /// moves; the second phase goes to the old owner; a group still records decisions for a home that is moving away.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Transactions_have_one_order_while_shards_move(ShardCluster cluster)
     {
-        var controller = cluster.AddController();
+        var controller = cluster.AddController(); // StartAsync doesn't return its own. Reordering the two would renumber the nodes.
         var log = await StartAsync(cluster);
         cluster.World.Announce("a client pauses in a transaction, one of whose shards moves to a group that is down at first");
-        await HomeFaults.FreezeHomeAsync(cluster, log, controller); // Freezes the home's shard before the decision.
+        await HomeFaults.FreezeHomeAsync(cluster, log, controller); // The home's old owner must not decide once the move has begun.
         cluster.World.Announce("a client crashes in a transaction; one key's move stalls while another client reads the other key");
-        await HomeFaults.FreezeDecisionAsync(cluster, log, controller); // Freezes the home's shard after the decision.
+        await HomeFaults.FreezeDecisionAsync(cluster, log, controller); // The reader must learn a decision that is being moved.
         cluster.World.Announce("a client crashes late in a transaction; both shards move, and another client reads both keys");
-        await AbandonedTransaction.MoveAndReadAsync(cluster, log, controller);
+        await AbandonedTransaction.MoveAndReadAsync(cluster, log, controller); // The reader must see both puts or neither.
         cluster.World.Announce("five clients make transactions, and crash at random steps, while shards keep moving");
-        var (moves, isOver) = (Task.CompletedTask, false);
+        var (moves, shouldStopMoving) = (Task.CompletedTask, false);
         await RunWorkloadAsync(
-            cluster,
-            log,
-            minCommits: 15,
-            random =>
+            cluster, log, minCommits: 15,
+            injectFaults: random =>
             {
                 CrashClients(cluster, random);
                 moves = moves.IsCompleted ? cluster.RunAsync(KeepMovingAsync) : moves; // Starts the moves in the first round of faults.
             },
-            () =>
+            stopMoves: () =>
             {
-                isOver = true;
+                shouldStopMoving = true;
                 return moves;
             });
 
         async Task KeepMovingAsync()
         {
-            for (var i = 0; !isOver; i++)
+            for (var i = 0; !shouldStopMoving; i++)
             {
                 var random = cluster.World.RandomFor("moves", i);
                 await controller.MoveAsync(Shards.Of(Lists[random.Next(Lists.Length)]), cluster.Groups[random.Next(3)]);
@@ -374,19 +381,18 @@ public sealed class TransactionScenarios
     private static async Task OverlapChecksAsync(ShardCluster cluster, TransactionLog log)
     {
         var (distant, near, writer) = (cluster.Clients[0], cluster.Clients[1], cluster.Clients[2]);
-        // Most clerks lock keys in sorted order. The first two keys are in different groups.
+        // Most clerks lock keys in sorted order, so the distant client locks the list that it only checks first.
         string[] keys = [.. Lists.Order(StringComparer.Ordinal).Take(2)];
         int secondOwner = (await cluster.AddController().QueryAsync()).Owners[Shards.Of(keys[1])];
-        // Each clerk finds the leaders first.
-        await log.ReadAsync(distant, keys);
+        await log.ReadAsync(distant, keys); // These reads let each clerk find the leaders first.
         await log.ReadAsync(near, keys);
         var reads = await log.ReadAsync(writer, keys);
         foreach (var server in cluster.Groups[secondOwner - 1].Servers)
             cluster.Network.SetLatency(distant.Node, server.Node, 50.Milliseconds(), 50.Milliseconds());
-        var slow = log.TransactAsync(distant, reads, key => key == keys[1]);
+        var slow = log.TransactAsync(distant, reads, isAppended: key => key == keys[1]); // It only checks the other list's version.
         await cluster.PassAsync(5.Milliseconds()); // Time for the first lock, but well below the 50 ms to the second group.
-        await UseLockedAsync(cluster, near, log.TransactAsync(near, reads, _ => false));
-        await UseLockedAsync(cluster, writer, log.TransactAsync(writer, reads, key => key == keys[0]));
+        await UseLockedAsync(cluster, near, log.TransactAsync(near, reads, isAppended: _ => false));
+        await UseLockedAsync(cluster, writer, log.TransactAsync(writer, reads, isAppended: key => key == keys[0]));
         await UseLockedAsync(cluster, distant, slow);
         cluster.Network.Heal();
     }
@@ -447,13 +453,14 @@ public sealed class TransactionScenarios
 
     private static async Task<TransactionLog> StartAsync(ShardCluster cluster)
     {
-        await cluster.StartAsync(3, 5);
-        cluster.Patience = null;
+        await cluster.StartAsync(groups: 3, clients: 5);
+        cluster.Patience = null; // Operations may wait for locks, so lift their usual time limit.
         return new TransactionLog(cluster);
     }
 
     /// <summary>Ends a scenario with random transactions on all clients under faults, and checks progress and serializability.</summary>
-    /// <param name="minCommits">The required commits: a multiple of the limit of <see cref="Rules.Transactions"/>.</param>
+    /// <param name="minCommits">The required commits. Use a multiple of 5, the limit of <see cref="Rules.Transactions"/>, because that rule
+    /// is scaled by a whole number. The rule's sentence quotes each scenario's value.</param>
     /// <param name="injectFaults">Called at the start of each round of faults, every few hundred milliseconds.</param>
     /// <param name="stopMoves">Stops the caller's shard moves, and returns a task for the last move; null if no shards move.</param>
     private static async Task RunWorkloadAsync(
@@ -470,6 +477,7 @@ public sealed class TransactionScenarios
             await cluster.PassAsync(random.Between(100.Milliseconds(), 600.Milliseconds()));
         }
 
+        // With line: 0, a failure's report points to the scenario instead of this shared method.
         using var phase = cluster.World.Announce("all faults end, and five clients must complete their transactions", line: 0);
         cluster.EndFaults(); // This also restarts the crashed nodes.
         await cluster.PassUntilAsync(Limits.SlowWork, () => log.Committed - commitsBefore >= minCommits); // Doesn't fail on timeout.
@@ -480,7 +488,7 @@ public sealed class TransactionScenarios
         await FinishAmongLocksAsync(cluster, limit, "all clients", load.StopAsync(), stopMoves?.Invoke() ?? Task.CompletedTask);
         await cluster.ConcludeAsync();
         cluster.World.Announce("after the leader of each group has crashed, a client reads all lists twice", line: 0);
-        // Half a transaction shows only if its applied put is read before its missing put. Two passes cover both orders.
+        // Half a transaction shows only if a changed list is read before an unchanged one. Two passes read each pair in both orders.
         foreach (var key in Lists.Concat(Lists))
             await log.ReadAsync(cluster.Clients[0], key);
         log.Check();

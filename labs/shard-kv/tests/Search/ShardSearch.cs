@@ -1,22 +1,25 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Generates a random test (<i>plan</i>) of the sharded service. To <i>draw</i> a step is to choose it and run it.</summary>
+/// <summary>Generates random tests of the sharded key/value service that stop operations half-way and let others overtake them.</summary>
 /// <remarks>
-/// <para>Groups of servers hold the shards. The <i>callers</i> are clients, which read and write, and controllers, which move shards and
-/// keep the configuration in the store. An operation takes a chain of messages, and bugs hide between them. So this class often interrupts
-/// it at a message, lets others use and move the same few keys, replays old requests, and then resumes it.</para>
-/// <para><see cref="Begin"/> starts an operation, perhaps with a countdown of messages, and <see cref="DrawAt"/> injects a fault when that
-/// reaches 0. <see cref="DriveOperation"/> then runs other <i>actions</i>, such as a write, which may be interrupted too. In the lists of
-/// actions and faults, a repeated entry is more likely, <c>a + b</c> does both, and <c>Dice.SomeOf</c> keeps a nonempty subset.</para>
-/// <para>A replay runs only the recorded steps, and not this class. So change the world only through steps: those of
-/// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on.</para>
-/// <para><c>Has</c> lists the features of the lab's part, and <c>Changes</c> tracks the configuration. A fault of length zero ends at once,
-/// and one that is <c>Forever</c> lasts until a later step ends it, or the plan is over.</para>
+/// <para>An operation takes several messages, and bugs hide between them. Its <i>caller</i> is a client, or a controller, which moves
+/// shards between groups of servers. To <i>draw</i> is to choose at random. Here is how a shard's move may be interrupted:</para>
+/// <list type="number">
+/// <item><see cref="Begin"/> starts the move with a <c>Countdown</c> of 3. As time passes, <see cref="DrawAt"/> sees each message.</item>
+/// <item>At the move's third request, <c>DrawAt</c> loses that request, pauses the controller, and sets <c>IsInterrupted</c>.</item>
+/// <item><see cref="DriveOperation"/> stops waiting, clears that flag, and pushes the move on <c>_interrupted</c>.</item>
+/// <item><see cref="ActMeanwhile"/> runs a put, which may be interrupted in the same way. <c>_actionsLeft</c> bounds this nesting.</item>
+/// <item><c>DriveOperation</c> pops the move, resumes the controller, and calls itself with no countdown, so that the move can end.</item>
+/// </list>
+/// <para>Change the world only through <i>steps</i> (<c>PutStep</c>, <c>Faults.Crash</c> and so on). They are recorded as the trial's plan,
+/// and a replay runs only that plan. Adding or moving a call of <c>Dice</c> changes the test of each seed. So then set <c>ChangedIn</c> in
+/// <see cref="SearchScenarios"/>, and check that the known bugs are still found (instructors: <c>./lab mutants shard-kv</c>).</para>
 /// </remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
     private static readonly string AllUnusualTexts = string.Concat(UnusualTexts.All);
 
+    // Odds has the tuning, and says which bugs each value aims at. This instance has the values that depend on the lab's part (A to D).
     private readonly Odds _odds = new(hasRecovery: part is 'B' or 'C', hasRivals: part == 'C', hasTransactions: part == 'D');
     private readonly List<DrawnOperation> _operations = [];
     private readonly Stack<DrawnOperation> _interrupted = []; // The operations for which ActMeanwhile is running; the latest is on top.
@@ -25,15 +28,16 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private IReadOnlyList<Action> _actions = [];
     private IReadOnlyList<Action> _actionsMeanwhile = []; // The actions to pick from during an interruption.
     private IReadOnlyList<Action<SearchMessage>> _interruptions = []; // The faults to pick from when a countdown reaches 0.
-    private (int Interrupt, int Race, int EqualValue, int CheckedKeys, int OldRequests) _roundOdds;
+    private (int Interrupt, int Race, int EqualValue, int CheckedKeys, int OldRequests) _percents; // Drawn from Odds for each round.
     private Action? _firstActionMeanwhile;
-    private bool _isInterleaving;
+    private bool _isInterleaving; // Set by Interleave. Each operation then gets a countdown, which only pauses its caller.
     private bool _hasEnlarged; // Whether GrowIntoStressTest has taken effect, which it may do only once.
     private int _actionsLeft; // The rest of the round. Nested actions count too, which bounds the recursion.
     private int _outagesLeft;
     private int _transactionsMeanwhile; // How many transactions RunManyTransactions may still run in this round.
     private int _lastValueNumber;
 
+    // Lets groups join, runs rounds of random actions, and finally replays old requests. ShardSteps then checks the results.
     protected override void Draw()
     {
         DrawKeys();
@@ -44,7 +48,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         foreach (var group in _used.Take(Dice.Chance(_odds.FirstJoinsPercent) ? Dice.Pick(_odds.FirstJoinCounts) : 0))
         {
             JoinStep(Controllers[0], group);
-            if (IsAtWork(Controllers[0]))
+            if (IsAtWork(Controllers[0])) // Its operation is under way, and it is neither down nor paused.
                 AwaitCallerStep(Odds.LongWait, Controllers[0]);
         }
 
@@ -55,7 +59,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             DrawStyle();
             for (_actionsLeft = Dice.Between(Odds.ActionsMin, Odds.ActionsMax); _actionsLeft-- > 0;)
             {
-                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNowPercent) ? RunOutage : Dice.Pick(_actions))();
+                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNowPercent) ? RunOutage : Dice.Pick(_actions))(); // Runs one action.
                 for (int left = Dice.Chance(Odds.EndFaultsPercent) ? Odds.FaultsEndedMax : 0; left > 0 && Faults.InForce.Any(); left--)
                     EndAnyFault();
             }
@@ -67,8 +71,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             DeliverOldRequests();
     }
 
-    // Called before each message arrives, and after each send, save and so on. The base method may inject an untargeted fault. IsIdle marks
-    // a mere repeat, such as a heartbeat. A countdown counts all other messages of its caller, except those between a client and the store.
+    // Runs inside a step, before each message arrives and after each send or save. It interrupts the operation, races it with a new one,
+    // or lets the base class inject a random fault. Countdowns skip repeats (IsIdle) and clients' calls to the configuration store.
     protected override void DrawAt(SearchPoint point)
     {
         if (point is not { IsIdle: false, Message: { } message } || LastOperationOf(message.Caller) is not { } operation)
@@ -85,7 +89,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             operation.IsInterrupted = true;
             (_isInterleaving ? PauseCaller : Dice.Pick(_interruptions))(message);
         }
-        else if (Dice.Chance(_roundOdds.Race))
+        else if (Dice.Chance(_percents.Race))
         {
             Dice.OneOf<Func<DrawnOperation?>>(BeginGet, BeginGet, BeginWrite, BeginWrite, BeginChange)();
         }
@@ -105,35 +109,38 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         _keys = [.. Dice.Shuffled(others).Prepend(all[first]).Distinct().Take(count)];
     }
 
-    // Puts many new keys in the shard of the first key. The plan keeps only one or two keys, so that its moves often pick this shard.
+    // Puts many new keys in the first key's shard. The plan goes on with only one or two keys, so that its moves often pick this shard.
     private void FillShard()
     {
         _keys = [.. _keys.Take(Has.Transactions ? 2 : 1)];
-        Begin(Clients, 0, client => FillStep(client, Shards.Of(_keys[0])));
+        Begin(Clients, interruptWithin: 0, client => FillStep(client, Shards.Of(_keys[0])));
         Scale.DrawFill(Odds.RepetitionsMax); // Repeats that step with new keys.
     }
 
     private string UnusualText() => Dice.OneOf("", AllUnusualTexts, Dice.Pick(UnusualTexts.All));
 
-    // Draws what varies between rounds (swarm testing): the odds, the usual actions, those during an interruption, and the faults.
+    // Draws a round's mix of actions and faults (swarm testing). In the lists, a repeated entry is more likely, and a + b does both.
     private void DrawStyle()
     {
         RandomFaults.Timeout = Odds.Timeout;
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
-        _roundOdds = (
-            Interrupt: Dice.Pick(Odds.InterruptPercents), Race: Dice.Pick(Odds.RacePercents),
-            EqualValue: Dice.Pick(Odds.EqualValuePercents),
-            CheckedKeys: Dice.Pick(Odds.CheckedKeysPercents), OldRequests: Dice.Pick(Odds.OldRequestPercents));
+        _percents = (Interrupt: Dice.Pick(Odds.InterruptPercents), Race: Dice.Pick(Odds.RacePercents),
+            EqualValue: Dice.Pick(Odds.EqualValuePercents), CheckedKeys: Dice.Pick(Odds.CheckedKeysPercents),
+            OldRequests: Dice.Pick(Odds.OldRequestPercents));
+
+        // The usual actions, and those during an interruption. SomeOf keeps a random subset, because few kinds of action interact more.
         Action get = () => DriveOperation(BeginGet()), change = () => DriveOperation(BeginChange()),
             restart = () => Restart([Dice.Pick(_used)]);
         List<Action> actions = [Write, .. Dice.SomeOf(get, Write, DeliverOldRequests, ReadAll)];
         List<Action> meanwhile = [get, Write, EndAnyFault, .. Dice.SomeOf(get, Write, Write, DeliverOldRequests, change, change, ReadAll)];
         actions.AddRange(
             Has.Transactions ? [Write, Write, .. Dice.SomeOf(change, Write)] : [change, change, .. Dice.SomeOf(change, change, Write)]);
-        if (Has.Recovery)
+        if (Has.Recovery) // Controllers can crash, so also query or recover a change that is half done.
             meanwhile.AddRange(
                 Dice.SomeOf(QueryStep, change, () => DriveOperation(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
+
+        // Actions that only some rounds have. More servers than groups means that each group has three servers instead of one.
         if (Dice.Chance(_odds.InterleavingPercent))
             actions.AddRange([Interleave, Interleave]);
         if (Dice.Chance(Servers.Count > Groups.Count ? Odds.ServerFaultsInLargeGroups : Odds.ServerFaultsOfSingleServers))
@@ -162,9 +169,8 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
         string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
         // The number of keys that are only checked and not written: none, all, or some but not all.
-        int checks = !Dice.Chance(_roundOdds.CheckedKeys) ? 0
-            : Dice.Chance(Odds.ReadOnlyPercent) ? keys.Length
-            : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
+        int checks = !Dice.Chance(_percents.CheckedKeys) ? 0
+            : Dice.Chance(Odds.ReadOnlyPercent) ? keys.Length : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
         return BeginTransaction(keys.Select((key, i) => DrawPut(key, isCheck: i < checks)));
     }
 
@@ -179,7 +185,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private PlannedPut DrawPut(string key, bool isCheck) => new(
         key,
-        isCheck ? null : Dice.Chance(_roundOdds.EqualValue) ? Dice.OneOf("x", UnusualText()) : $"v{++_lastValueNumber}",
+        isCheck ? null : Dice.Chance(_percents.EqualValue) ? Dice.OneOf("x", UnusualText()) : $"v{++_lastValueNumber}",
         Dice.Chance(_odds.WrongVersionPercent) ? Dice.OneOf(PlannedPut.OldOffset, PlannedPut.OldOffset, PlannedPut.TooHighOffset) : 0);
 
     private DrawnOperation? BeginChange()
@@ -191,7 +197,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return Begin(Controllers, Odds.RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
         var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
         var group = Dice.Pick(targets.Count == 0 && outside.Count > 0 ? outside : _used);
-        // Usually an outside group joins, and a member leaves. A needless change does the opposite, and so changes nothing.
+        // If an outside group is picked, it joins, and a member leaves. NeedlessChange inverts that, to request a change with no effect.
         var step = outside.Contains(group) == Dice.Chance(Odds.NeedlessChange) ? LeaveStep : JoinStep;
         return Begin(Controllers, Dice.Pick(Odds.RequestsOfJoin), controller => step(controller, group));
     }
@@ -204,9 +210,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         if (callers.Where(IsReady).ToList() is not { Count: > 0 } ready)
             return null;
         var caller = Dice.Pick(ready);
-        // Count only callers of the same kind, because it is more interesting to have a client and a controller both stopped half-way.
+        // Nested interruptions get rarer. Count only callers of the same kind, so that a client and a controller often both stop half-way.
         int interruptedOfKind = _interrupted.Count(other => other.Caller is T);
-        bool willBeInterrupted = interruptWithin > 0 && Dice.Chance(Odds.ReducedInterruptPercent(_roundOdds.Interrupt, interruptedOfKind));
+        bool willBeInterrupted = interruptWithin > 0 && Dice.Chance(Odds.ReducedInterruptPercent(_percents.Interrupt, interruptedOfKind));
         int countdown = _isInterleaving ? 1 : willBeInterrupted ? Dice.Between(1, interruptWithin) : 0;
         var operation = new DrawnOperation(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
         _operations.Add(operation);
@@ -214,8 +220,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         return operation;
     }
 
-    /// <summary>Runs an operation until it ends or is blocked. If it was interrupted, runs other actions, and usually resumes it.</summary>
-    /// <remarks>A null operation means that no caller was ready, so a fault is ended instead.</remarks>
+    // Runs an operation until it ends or is blocked, and handles its interruption. Null means that no caller was ready, so a fault ends.
     private void DriveOperation(DrawnOperation? operation)
     {
         if (operation is not { Caller: var caller })
@@ -224,6 +229,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return;
         }
 
+        // Wait long enough for a resend, and then for an old lock to be cleared. A blocked caller only polls, so spend little time on it.
         if (IsAtWork(caller))
             AwaitCallerStep(!MayBeBlocked(caller) || Dice.Chance(_odds.ShortWaitWhileBlocked) ? Odds.ShortWait : Odds.InstantWait, caller);
         if (IsAtWork(caller) && !MayBeBlocked(caller))
@@ -240,10 +246,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             EndFaultsAndContinue(caller.Node);
     }
 
-    // Runs actions while an operation is interrupted or a server is harmed. They may overdraw _actionsLeft by ExtraActionsMax.
+    // Runs actions while an operation is interrupted or a server is harmed. They may take _actionsLeft down to -ExtraActionsMax.
     private void ActMeanwhile()
     {
-        if (Dice.Chance(_roundOdds.OldRequests))
+        if (Dice.Chance(_percents.OldRequests))
             DeliverOldRequests();
         if (Dice.Chance(Odds.UsualFirstActionPercent) && _actionsLeft-- > -Odds.ExtraActionsMax)
             _firstActionMeanwhile?.Invoke();
@@ -260,17 +266,17 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             ReadAll();
     }
 
-    // Begins a transaction or a shard's move, which a stress test then repeats many times during an interruption.
+    // Begins a transaction or a move, which a stress test then repeats many times during an interruption.
     private DrawnOperation? BeginOperationToRepeat() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
-        ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_lastValueNumber}"))]))
-        : Begin(Controllers, 0, controller => MoveToNextGroupStep(controller, Shards.Of(Dice.Pick(_keys))));
+        ? Begin(Clients, interruptWithin: 0, one => PutAllStep(one, [.. _keys.Select(key => new PlannedPut(key, $"v{++_lastValueNumber}"))]))
+        : Begin(Controllers, interruptWithin: 0, controller => MoveToNextGroupStep(controller, Shards.Of(Dice.Pick(_keys))));
 
-    // Makes the trial a stress test: repeats the operation that has just begun, or lets a long time pass. Does nothing for null.
+    // Null means that no caller was ready to begin the operation. A later interruption then tries again.
     private void GrowIntoStressTest(DrawnOperation? operation)
     {
         _hasEnlarged = operation is not null;
         if (_hasEnlarged)
-            Scale.DrawNow();
+            Scale.DrawNow(); // Repeats the operation that has just begun, or lets a long time pass.
     }
 
     private void Write() => DriveOperation(BeginWrite());
@@ -279,7 +285,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         foreach (string key in Dice.Shuffled(_keys))
         {
-            if (Begin(Clients, 0, client => GetStep(client, key)) is not { } get)
+            if (Begin(Clients, interruptWithin: 0, client => GetStep(client, key)) is not { } get)
                 return;
             DriveOperation(get);
             if (!IsReady(get.Caller))
@@ -294,7 +300,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         for (_transactionsMeanwhile = 0; left > 0 && Clients.FirstOrDefault(IsReady) is { } client; left--)
         {
             var puts = Dice.Shuffled(_keys).Select(key => new PlannedPut(key, $"v{++_lastValueNumber}")).ToList();
-            Begin([client], 0, one => PutAllStep(one, puts));
+            Begin([client], interruptWithin: 0, one => PutAllStep(one, puts));
             if (IsAtWork(client))
                 AwaitCallerStep(Odds.LongWait, client);
             if (IsAtWork(client))
@@ -302,7 +308,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
     }
 
-    // A group gives away all of its shards, one by one, and may then leave.
     private void GiveAwayAllShards()
     {
         var groups = Dice.Shuffled(_used.Where(Changes.IsMember));
@@ -311,7 +316,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         foreach (int shard in Enumerable.Range(0, Shards.Count).Where(shard => Changes.LatestConfiguration.Owners[shard] == groups[0].Id))
         {
             if (Changes.IsMember(groups[1]))
-                DriveOperation(Begin(Controllers, 0, controller => MoveStep(controller, shard, groups[1])));
+                DriveOperation(Begin(Controllers, interruptWithin: 0, controller => MoveStep(controller, shard, groups[1])));
         }
 
         if (Dice.Chance(Odds.LeaveWithoutShards))
@@ -325,12 +330,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         Action<SearchMessage> stop = CrashOrPause, lose = _ => Messages.Lose(), hold = _ => Messages.Hold(SearchFaults.Forever);
         List<Action<SearchMessage>> all =
         [
-            stop, .. Enumerable.Repeat(lose + stop, Odds.LoseAndStopWeight), hold + stop,
-            lose + CutCallerOffCallee, lose, Duplicate,
+            stop, .. Enumerable.Repeat(lose + stop, Odds.LoseAndStopWeight), hold + stop, lose + CutCallerOffCallee, lose, Duplicate,
             message => Messages.Hold(Dice.Pick(Odds.HoldTimes)),
             message => Faults.Crash(Callee(message), Dice.OneOf(TimeSpan.Zero, SearchFaults.Forever)),
         ];
-        if (Servers.Count > Groups.Count)
+        if (Servers.Count > Groups.Count) // Only in a group of several servers can a server be isolated.
             all.AddRange(Enumerable.Repeat<Action<SearchMessage>>(IsolateCallee, Odds.IsolateWeight));
         return Dice.SomeOf(all);
     }
@@ -375,7 +379,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private void Interleave()
     {
         _isInterleaving = true;
-        Func<DrawnOperation?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)]
+        Func<DrawnOperation?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)] // Rival controllers.
             : [BeginWrite, Dice.OneOf(BeginChange, BeginWrite), Dice.OneOf(BeginGet, BeginWrite)];
         List<DrawnOperation> all = [.. rivals.Take(Dice.Pick(Odds.RivalCounts)).Select(begin => begin()).OfType<DrawnOperation>()];
         for (int left = Odds.TurnsMax; left > 0 && all.FindAll(one => one.Caller.Node.IsPaused) is [_, ..] waiting; left--)
@@ -434,10 +438,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     // Delivers some requests of the interrupted operation or of an earlier one: again, or for the first time if they were lost or held.
     private void DeliverOldRequests()
     {
-        var operations = _operations.FindAll(
+        var candidates = _operations.FindAll( // Mostly those with more requests than a put needs, such as moves and transactions.
             operation => operation.Requests.Count > (Dice.Chance(Odds.OldRequestsOfShortOperation) ? 0 : Odds.RequestsOfPut.Max()));
-        if (!(_interrupted.TryPeek(out var chosen) && Dice.Chance(Odds.OldRequestsOfInterrupted)) && operations.Count > 0)
-            chosen = Dice.Pick(operations);
+        if (!(_interrupted.TryPeek(out var chosen) && Dice.Chance(Odds.OldRequestsOfInterrupted)) && candidates.Count > 0)
+            chosen = Dice.Pick(candidates); // Otherwise, it stays the latest interrupted operation, or null if there is none.
         if (chosen is not { Requests: [_, ..] requests })
             return;
         var older = requests.Take(Dice.Chance(Odds.OnlyOlderRequests) ? Dice.Between(1, requests.Count) : requests.Count);
@@ -477,8 +481,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         var harmed = Faults.InForce.Where(fault => fault.Duration == SearchFaults.Forever && (fault.Harm & Harm.Messages) == Harm.None)
             .Select(fault => fault.Node).ToList();
-        return (caller is Client && (Changes.PendingCount > 0 || Changes.LatestConfiguration.Number == 0))
-            || harmed.Contains(caller.Node)
+        return (caller is Client && (Changes.PendingCount > 0 || Changes.LatestConfiguration.Number == 0)) || harmed.Contains(caller.Node)
             || Groups.Any(group => group.Servers.Count(server => !harmed.Contains(server.Node)) < group.Majority);
     }
 
@@ -487,13 +490,9 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private sealed record DrawnOperation(NodeHandle Caller)
     {
         public List<SearchMessage> Requests { get; } = []; // Those sent to groups, without mere repeats.
-
         public IReadOnlyList<PlannedPut> Puts { get; set; } = []; // Empty unless it is a transaction.
-
         public int Countdown { get; set; } // The requests, or replies, until it is interrupted; 0 or less for never.
-
         public bool CountsReplies { get; set; }
-
         public bool IsInterrupted { get; set; } // The countdown has fired, and DriveOperation has not yet acted on that.
     }
 }
