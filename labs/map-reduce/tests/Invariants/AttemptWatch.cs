@@ -1,17 +1,22 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks, in a test with random faults, that the coordinator reassigns tasks neither too early nor too late.</summary>
+/// <summary>Checks, in a test with random faults, that the coordinator gives a task to another worker neither too early nor too
+/// late.</summary>
 /// <remarks>
-/// <para>The coordinator must reassign a task that isn't done after <c>Pace.TaskTimeout</c>. But the tests can't read a solution's
-/// messages, so they don't see when a worker gets a task. They see only when the worker begins an <i>attempt</i>, by calling the
-/// application (the map or reduce function). A fault can put any delay between those two moments, so each check is restricted to cases in
-/// which it can't fail a correct solution.</para>
-/// <para>Too early (<c>Rules.OneWorker</c>): two attempts at a task must not begin much less than a timeout apart, and no map may begin
-/// well after the first reduce. Only workers that have never had a fault count.</para>
-/// <para>Too late (<c>Rules.NextWorker</c>): the job must not stall for much longer than the timeouts of its lost tasks. This is checked
-/// only while all faults have been crashes.</para>
-/// <para>Most checks run inside the student's call of the application. <c>Rule.Fail</c> ends the run by itself, so they discard the
-/// exception that it returns, which would otherwise pass through the student's code.</para>
+/// <para>A task that isn't done after 10 s (<c>Pace.TaskTimeout</c>) must be reassigned. But the tests can't read a solution's messages, so
+/// they don't see when a worker gets a task. They see only when it begins an <i>attempt</i>, by calling the application (the map or reduce
+/// function). A fault can put any delay in between, so each check applies only where it can't fail a correct solution.</para>
+/// <para>Too early: two attempts at a task must not begin much less than a timeout apart, and no map may begin well after the first reduce.
+/// Only workers that have never had a fault count.</para>
+/// <para>Too late: while all faults have been crashes, the job may stall only until its lost tasks time out. One stall can span several
+/// timeouts:</para>
+/// <list type="number">
+/// <item>Worker 0 begins the last map, and crashes.</item>
+/// <item>Worker 1 asks for a task. The coordinator keeps that request waiting, and worker 1 crashes too.</item>
+/// <item>After 10 s, the coordinator answers the request. The map is lost again, and the tests have seen nothing.</item>
+/// <item>After 20 s, worker 2 begins the map. That is correct, so the limit grows with the number of crashes.</item>
+/// </list>
+/// <para>After tightening a limit, run <c>./lab mutants map-reduce --variants</c>, which checks that correct solutions still pass.</para>
 /// </remarks>
 internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 {
@@ -29,7 +34,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 
     private TimeSpan? _firstReduceAt;
     private TimeSpan _latencyMax = 1.Milliseconds();
-    private TimeSpan _lastStartOrFault;
+    private TimeSpan _lastCallOrFaultAt;
     private int _crashes;
     private bool _hasNonCrashFaults;
 
@@ -39,7 +44,9 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         set => _latencyMax = value > _latencyMax ? value : _latencyMax;
     }
 
-    // A generous bound on the time from getting a task to the first call of the application, including the file operations in between.
+    // A bound on the time from getting a task to the first call of the application. It is a generous heuristic: a second for messages and
+    // the worker's own delays, and twice the time for one file operation per input, one per reduce, and one more. A larger bound weakens
+    // the checks. A smaller one may fail a correct solution.
     private TimeSpan StartDelayMax => 1.Seconds() + (2 * (plan.Inputs.Count + plan.Reduces + 1) * _latencyMax);
 
     /// <summary>Records that a fault of a worker begins or ends.</summary>
@@ -47,7 +54,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     public void RecordFaultChange(Harm harm, SimulatedNode worker, bool begins)
     {
         _workersWithFaults.Add(worker);
-        _lastStartOrFault = cluster.World.Now;
+        _lastCallOrFaultAt = cluster.World.Now;
         _crashes += harm == Harm.Crash && begins ? 1 : 0;
         _hasNonCrashFaults |= harm != Harm.Crash;
     }
@@ -55,7 +62,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     /// <summary>Whether the worker's latest task had already been begun by another worker, or by this worker before a crash.</summary>
     public bool IsRepeatingTask(SimulatedNode worker) => _repeatingWorkers.Contains(worker);
 
-    /// <summary>Checks a call of the application as it begins.</summary>
+    /// <summary>Records a call of the application as it begins, and checks that it comes neither too late nor too early.</summary>
     public void Check(RunningTask task)
     {
         var now = cluster.World.Now;
@@ -86,9 +93,12 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     /// stall.</remarks>
     public void CheckCallEnd(RunningTask task)
     {
+        // IsAlive is false if the worker has crashed since the call began.
         if (!task.IsMap || !task.IsAlive || !_finishedMaps.Add(task.Name) || _hasNonCrashFaults)
             return;
         var stalled = TimeWithoutActivity(cluster.World.Now);
+        // The rule's own limit covers the timeout of this slow map, which no crash has caused. So here every crash may add a timeout.
+        // Unlike CheckStall, this check grants no extra time for a large input beyond StartDelayMax.
         var limit = StallLimit(_crashes);
         if (stalled > limit && cluster.Workers.FirstOrDefault(worker => worker is { IsUp: true, IsMapping: false }) is { } idle)
         {
@@ -103,7 +113,8 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     {
         if (_hasNonCrashFaults)
             return;
-        // The rule's limit is 1, so Times sets the allowed number of repeats. Watch.Maps counts the attempts at each input file.
+        // The rule against needless work also limits repeats. Its limit is 1, so Times(n) allows n of them: three per crash, or more if a
+        // worker runs several tasks at once. Watch.Maps counts the attempts at each input file, and all but the first are repeats.
         Rules.OneWorker.Times(cluster.Watch.MapsPerCrash * _crashes).Check(
             cluster.World,
             cluster.Watch.Maps.Values.Sum() - cluster.Watch.Maps.Count,
@@ -111,22 +122,23 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
             "look for maps that were done again although they were finished");
     }
 
-    // How long the job may stall: the limit for reassigning one task, plus further timeouts. A crash can cost such a timeout, because a
-    // request that the worker sent before it crashed may still be waiting at the coordinator, and take the lost task once more. ApplyIn
-    // returns the limit as a time, and records it for Labs' own tests.
+    // How long the job may stall: the README's limit for reassigning one task, plus a timeout for each time that it may be lost again.
+    // ApplyIn also reports the limit to the framework's own tests, which compare all applied limits with a stored list. So moving or
+    // skipping a call can change that list, but not a student's verdict.
     private TimeSpan StallLimit(int extraTimeouts) =>
         Rules.NextWorker.Plus(StartDelayMax + (extraTimeouts * Pace.TaskTimeout)).ApplyIn(cluster.World);
 
     // The time since a call of the application last began or ended, a file changed, or a fault began or ended.
     private TimeSpan TimeWithoutActivity(TimeSpan now) =>
-        now - (_lastStartOrFault > cluster.Watch.LastWorkTime ? _lastStartOrFault : cluster.Watch.LastWorkTime);
+        now - (_lastCallOrFaultAt > cluster.Watch.LastWorkTime ? _lastCallOrFaultAt : cluster.Watch.LastWorkTime);
 
     // If all faults were crashes, the only reason for the job to stall is waiting for a lost task to time out.
     private void CheckStall(RunningTask task, TimeSpan now)
     {
         var stalled = TimeWithoutActivity(now);
-        _lastStartOrFault = now;
-        // The rule's own limit covers the first crash. Grace is the extra time that a trial with a large input gets.
+        _lastCallOrFaultAt = now;
+        // Here a crash has lost the task, and the rule's own limit covers that timeout. So only the other crashes may add one. Grace is the
+        // extra time that a trial with a large input gets.
         var limit = StallLimit(Math.Max(0, _crashes - 1)) + cluster.Grace;
         if (!_hasNonCrashFaults && stalled > limit)
         {
@@ -135,5 +147,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         }
     }
 
+    // Rule.Fail ends the run by itself. All checks that run inside a call of the application discard the exception that it returns, because
+    // the exception would pass through the student's code.
     private void Fail(string what) => _ = Rules.OneWorker.Fail(cluster.World, what);
 }

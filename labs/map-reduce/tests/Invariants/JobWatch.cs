@@ -1,17 +1,20 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks that a job computes what a sequential run would, and keeps the statistics on its tasks that scenarios wait for and
-/// check.</summary>
+/// <summary>Checks, while a MapReduce job runs, that it computes what a single machine would, and records which worker runs which
+/// task.</summary>
 /// <remarks>
-/// <para>The tests can't read a solution's messages or intermediate files. They see only its calls of the application (the map and reduce
-/// functions), and its changes to the shared folder. Each call and each change is checked as it happens, so that a failure points to the
-/// first wrong step rather than to the final output.</para>
-/// <para>A map task makes one call. A reduce task makes one for each key, so a reduce without keys is invisible. Each call is reported in
-/// this order: <see cref="CheckAndCountMap"/> or <see cref="CheckAndCountReduce"/>, then <see cref="Begin"/>, and <see cref="End"/> once
-/// the call's virtual time has passed. All calls of one task by one incarnation of a worker have equal <see cref="RunningTask"/>
-/// records.</para>
-/// <para><c>Rule.Fail</c> ends the run by itself, and returns an exception. Checks that run inside a call of the application must not throw
-/// that exception, because it would pass through the student's code. The other checks throw it.</para>
+/// <para>The tests can't read a solution's messages or intermediate files. They see only its calls of the <i>application</i> (the map and
+/// reduce functions), and its changes to the shared folder. Each is checked as it happens, so that a failure points to the first wrong
+/// step. For example, a reduce task with the keys "a" and "b" appears as follows:</para>
+/// <list type="number">
+/// <item><see cref="CheckAndCountReduce"/> compares the values of "a" with those of a sequential run.</item>
+/// <item><see cref="Begin"/> follows at once, and <see cref="End"/> when the call's virtual time has passed.</item>
+/// <item>The same happens for "b", with an equal <see cref="RunningTask"/> record.</item>
+/// <item>The worker renames its output into place, and <see cref="OnFileChanged"/> compares the file with the expected text.</item>
+/// </list>
+/// <para>A map task makes exactly one call, and a reduce task without keys makes none. A check inside a call must not throw, because the
+/// exception would pass through the student's code. After a change, <c>./lab mutants map-reduce --variants</c> checks that correct
+/// solutions still pass.</para>
 /// </remarks>
 internal sealed class JobWatch
 {
@@ -25,15 +28,15 @@ internal sealed class JobWatch
     private readonly FirstAttemptWatch _firstAttempts;
 
     private readonly List<RunningTask> _running = [];
-    private readonly Dictionary<string, int> _maps = [];
-    private readonly Dictionary<string, int> _reduces = [];
+    private readonly Dictionary<string, int> _mapCallsByFile = [];
+    private readonly Dictionary<string, int> _reduceCallsByKey = [];
     private readonly Dictionary<SimulatedNode, RunningTask> _lastTaskOf = [];
     private readonly Dictionary<SimulatedNode, TimeSpan> _lastCallEndOf = [];
-    private readonly HashSet<(SimulatedNode Worker, int Life)> _endedWorkers = [];
+    private readonly HashSet<(SimulatedNode Worker, int Incarnation)> _endedWorkers = [];
     private readonly HashSet<string> _begunTasks = [];
 
-    // The keys that each incarnation of a worker has reduced since it last wrote their output file.
-    private readonly HashSet<(SimulatedNode Worker, int Life, string Key)> _reducedKeys = [];
+    // The keys that a worker has reduced but not yet written to a correct output file. They only help to choose a failure's message.
+    private readonly HashSet<(SimulatedNode Worker, int Incarnation, string Key)> _reducedKeys = [];
     private bool _lastChangeWasRemoval;
     private int _tasksPerWorkerMax = 1;
 
@@ -43,7 +46,7 @@ internal sealed class JobWatch
         files.Changed = OnFileChanged;
         _doneTasks = new DoneTaskWatch(world, files);
         _firstAttempts = new FirstAttemptWatch(world);
-        // An invariant runs after every event in which a node's code ran.
+        // After every event, let _doneTasks count each worker's requests and replies, from which it infers that a task was reported.
         world.AddInvariant(_doneTasks.UpdateRequestCounts);
     }
 
@@ -56,8 +59,9 @@ internal sealed class JobWatch
     /// <summary>The largest number of workers that ran reduces at the same time.</summary>
     public int ReducesAtOnce { get; private set; }
 
-    /// <summary>The number of repeated maps that one crash excuses, as the README promises in the rule no-needless-work.</summary>
-    /// <remarks>It grows with the number of tasks that a single worker has run at once, because a crash loses them all.</remarks>
+    /// <summary>How many maps may be run again because of one crash.</summary>
+    /// <remarks>A crash loses all tasks that the worker is running. The factor 3 is a generous margin, which the text of
+    /// <c>Rules.OneWorker</c> promises, so change both together.</remarks>
     public int MapsPerCrash => 3 * _tasksPerWorkerMax;
 
     /// <summary>Whether a reduce has begun.</summary>
@@ -67,10 +71,10 @@ internal sealed class JobWatch
     public IReadOnlyList<string> Missing => [.. _expected.Outputs.Keys.Where(name => _files.Read(name) is null)];
 
     /// <summary>How often the map function has been called for each file. Files without a call have no entry.</summary>
-    public IReadOnlyDictionary<string, int> Maps => _maps;
+    public IReadOnlyDictionary<string, int> Maps => _mapCallsByFile;
 
     /// <summary>How often the reduce function has been called for each key. Keys without a call have no entry.</summary>
-    public IReadOnlyDictionary<string, int> Reduces => _reduces;
+    public IReadOnlyDictionary<string, int> Reduces => _reduceCallsByKey;
 
     /// <summary>The last time at which a call of the application has ended, or a file has changed.</summary>
     public TimeSpan LastWorkTime { get; private set; }
@@ -88,6 +92,8 @@ internal sealed class JobWatch
     public void ResetPeaks() => (MapsAtOnce, ReducesAtOnce) = (0, 0);
 
     /// <summary>Returns the name of the reduce that a key belongs to.</summary>
+    /// <remarks>This name, and the one in <see cref="DescribeMissing"/>, must match the task's name in
+    /// <see cref="TimedApplication"/>.</remarks>
     public string ReduceOf(string key) => $"reduce {Job.PartitionOf(key, _plan.Reduces)}";
 
     /// <summary>Whether a worker's <c>RunAsync</c> has completed since the worker last started.</summary>
@@ -96,10 +102,11 @@ internal sealed class JobWatch
     /// <summary>Records that a call of the application begins, and checks that its task wasn't given out needlessly.</summary>
     public void Begin(RunningTask task)
     {
-        // The code of a crashed worker still runs to the end of the current event. Ignore what it does there.
+        // The code of a crashed worker still runs to the end of the current event. A call that it makes there has been checked and counted,
+        // but must not appear as running.
         if (!task.IsAlive)
             return;
-        // Tell adds a line to the account of a failed run. Log a reduce task once, and not for each of its keys.
+        // Log a reduce task once, and not for each of its keys.
         if (_world.Tester.IsLogging && _lastTaskOf.GetValueOrDefault(task.Worker) != task)
             _world.Tell($"worker {task.Worker.Id} begins {task.Name}");
         _lastTaskOf[task.Worker] = task;
@@ -111,12 +118,15 @@ internal sealed class JobWatch
             MapsAtOnce = Math.Max(MapsAtOnce, workers);
         else
             (HasReduced, ReducesAtOnce) = (true, Math.Max(ReducesAtOnce, workers));
+        // The callback may crash the worker. _doneTasks comes before it, because it reads the request counts only of a running worker.
+        // _firstAttempts looks at the worker of the task's first attempt, so a crash of this worker doesn't affect it.
         _doneTasks.Begin(task);
         OnCallBegin?.Invoke(task);
         _firstAttempts.Begin(task);
     }
 
     /// <summary>Records that a call of the application has ended.</summary>
+    /// <remarks>A call that a crash interrupts never ends. It stays in the list, and <see cref="Running"/> filters it out.</remarks>
     public void End(RunningTask task)
     {
         OnCallEnd?.Invoke(task);
@@ -154,14 +164,14 @@ internal sealed class JobWatch
     public bool CheckAndCountMap(SimulatedNode worker, string file, string text)
     {
         if (!_plan.Inputs.TryGetValue(file, out string? expected))
-            return Reject(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
+            return FailCall(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
         if (text != expected)
         {
-            return Reject(
+            return FailCall(
                 Rules.RightCalls, worker, $"maps '{file}' with a text that differs from the file: {TraceText.Difference(text, expected)}");
         }
 
-        _maps[file] = _maps.GetValueOrDefault(file) + 1;
+        _mapCallsByFile[file] = _mapCallsByFile.GetValueOrDefault(file) + 1;
         return true;
     }
 
@@ -170,11 +180,13 @@ internal sealed class JobWatch
     public bool CheckAndCountReduce(SimulatedNode worker, string key, IReadOnlyList<string> values)
     {
         var expected = _expected.ValuesOf(key);
+        // Excerpt quotes a text, and shortens a long one to the part around the given index.
         if (expected.Count == 0)
-            return Reject(Rules.RightCalls, worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned");
+            return FailCall(Rules.RightCalls, worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned");
+        // The values may come in any order. ValuesOf returns them sorted with the same comparer.
         if (values.Order(StringComparer.Ordinal).SequenceEqual(expected))
         {
-            _reduces[key] = _reduces.GetValueOrDefault(key) + 1;
+            _reduceCallsByKey[key] = _reduceCallsByKey.GetValueOrDefault(key) + 1;
             _reducedKeys.Add((worker, worker.Incarnation, key));
             return true;
         }
@@ -183,7 +195,7 @@ internal sealed class JobWatch
         // value was split into pieces. Other surplus values are usually duplicates.
         if (values.Count > expected.Count && values.FirstOrDefault(value => !expected.Contains(value)) is { } unknownValue)
         {
-            return Reject(
+            return FailCall(
                 Rules.RightCalls,
                 worker,
                 $"reduces \"{key}\" with the value {TraceText.Excerpt(unknownValue, 0)}, which no map has returned for it");
@@ -194,12 +206,12 @@ internal sealed class JobWatch
             // WithHints points the student to another section of FAILURES.md.
             var rule = values.Count < expected.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
             string noun = values.Count == 1 ? "value" : "values";
-            return Reject(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {expected.Count}");
+            return FailCall(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {expected.Count}");
         }
 
-        // The values may come in any order, so the message contrasts only the first wrong one with the first missing one.
+        // Contrast the first wrong value with the first missing one. Only the wrong one can be null, since it comes from the student.
         string difference = TraceText.Difference(Without(values, expected)[0] ?? "", Without(expected, values)[0]);
-        return Reject(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
+        return FailCall(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
     }
 
     // Returns the multiset difference, sorted: each removed value cancels one equal value.
@@ -227,7 +239,8 @@ internal sealed class JobWatch
     private void OnFileChanged(SimulatedNode worker, string name)
     {
         LastWorkTime = _world.Now;
-        // A rename is reported as two changes: the removal of the old name (Read returns null), and then the write of the new one.
+        // A rename is reported as two changes: the removal of the old name (Read returns null), and then the write of the new one. The
+        // folder has no operation that just deletes a file, so every removal begins a rename.
         bool isRenamed = _lastChangeWasRemoval;
         _lastChangeWasRemoval = _files.Read(name) is null;
         _doneTasks.Changed(worker, isRenamed, isOutput: _expected.Outputs.ContainsKey(name));
@@ -247,6 +260,7 @@ internal sealed class JobWatch
         // - Any other correct prefix usually means that the file is visible while it is still being written.
         if (_files.Read(name) is not { } text)
             throw Unsafe(Rules.RightOutput, worker, $"renames {name}, which is a finished output file");
+        // If the worker has reduced all keys, FirstOrDefault returns a default tuple, whose null Key fails the pattern.
         if (isRenamed && expected.StartsWith(text, StringComparison.Ordinal)
             && keys.FirstOrDefault(key => !_reducedKeys.Contains(key)).Key is { } skipped)
         {
@@ -261,8 +275,8 @@ internal sealed class JobWatch
         throw Unsafe(Rules.RightOutput, worker, $"writes a wrong {name}: {TraceText.Difference(text, expected)}");
     }
 
-    // Fails the run without throwing, and returns false for the caller to pass on.
-    private bool Reject(Rule rule, SimulatedNode worker, string what)
+    // Fails the run from inside a call of the application: discards the exception, and returns false for the caller to pass on.
+    private bool FailCall(Rule rule, SimulatedNode worker, string what)
     {
         _ = Unsafe(rule, worker, what);
         return false;

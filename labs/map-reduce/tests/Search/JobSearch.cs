@@ -1,19 +1,25 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The lab's randomized test: runs a random job, and injects faults right after individual actions of the workers, such as a write
-/// or a rename.</summary>
+/// <summary>Runs a random MapReduce job, and injects faults right after individual actions of the workers, such as a write or a
+/// rename.</summary>
 /// <remarks>
-/// <para>To <i>draw</i> is to choose at random, with the percentages and ranges in <see cref="Odds"/>. The constructor draws the job and
-/// starts it. The base class then runs <see cref="Draw"/>, which calls <i>steps</i>; most just let the job run. During a step,
-/// <see cref="DrawAt"/> may inject a fault at each <i>point</i>: just before a message arrives, or just after a node has done something
-/// visible. Last, <see cref="FinishAsync"/> checks the limits on time and work. The cluster checks the output throughout.</para>
-/// <para>The steps and faults are recorded as the trial's <i>plan</i> (not the <see cref="JobPlan"/>, which describes the job). A plan can
-/// be saved, replayed, and shrunk to the steps that a failure needs. A replay calls neither <see cref="Draw"/> nor <see cref="DrawAt"/>, so
-/// the checks must not depend on what only those two set. Saved plans name steps by their texts, so don't reword those. Changing the order
-/// of the random choices changes the trial of each seed, and needs a <c>ChangedIn</c> mark on the scenarios.</para>
-/// <para>The coordinator never crashes, and one worker always remains. Most plans last until the job is done, which must happen without the
-/// workers that are gone forever. The other plans stop early, and an <i>ending</i> then demands the rest of the job under special
-/// conditions (see <see cref="DefineEndings"/>).</para>
+/// <para>The constructor chooses a job and starts it. <see cref="Draw"/> then lets it run, in one or more <i>steps</i>. Just before a
+/// message arrives, and just after a worker's action, there is a <i>point</i> at which <see cref="DrawAt"/> may inject a fault. A trial
+/// might go: let the job run for 60 s; after worker 0's second write, crash it for 15 s. The output is checked throughout. The coordinator
+/// never crashes, and one worker always remains. The numbers behind all random choices are in <see cref="Odds"/>.</para>
+/// <para>There are four kinds of trial, which exclude each other. In all of them, <see cref="FinishAsync"/> demands that the job
+/// ends.</para>
+/// <list type="bullet">
+/// <item>Ordinary: a small job, perhaps with unusual text or hundreds of keys, gets time to finish while faults occur.</item>
+/// <item>Early stop (parts B and C): the steps end in the middle of such a job, and <see cref="DefineEndings"/> may demand the rest.</item>
+/// <item>Busy job: a long job outlasts the faults. All workers must then be busy again, and few maps may have been repeated.</item>
+/// <item>Stress test: a large input, or in part C many lost messages or a long wait. Time limits grow with the input.</item>
+/// </list>
+/// <para>The steps and faults are recorded as the trial's <i>plan</i> (unrelated to <see cref="JobPlan"/>). A replay of a plan calls
+/// neither <see cref="Draw"/> nor <see cref="DrawAt"/>, so no check may depend on what only those two set. Saved plans name steps by their
+/// texts, so don't reword those. Reordering the random choices changes the trial of each seed, and needs a <c>ChangedIn</c> mark on the
+/// scenarios. <c>./lab mutants map-reduce</c> checks that known bugs are still found, and with <c>--variants</c> that correct solutions
+/// pass.</para>
 /// </remarks>
 internal sealed class JobSearch : PlanSearch
 {
@@ -32,8 +38,7 @@ internal sealed class JobSearch : PlanSearch
     // The step that records a special input in the plan; null for the usual input.
     private Action? _inputStep;
 
-    // Two inputs need special treatment. A BusyJob is a long job that checks whether all workers are busy again after the faults.
-    // With JobInput.HundredsOfKeys, each key adds a point.
+    // _isBusyJob selects checks, so in a replay it is taken from the plan. Only DrawAt reads _hasManyKeys, so a replay never needs it.
     private bool _isBusyJob;
     private bool _hasManyKeys;
 
@@ -42,8 +47,7 @@ internal sealed class JobSearch : PlanSearch
     private int _attemptCrashesLeft;
     private bool _crashesAttemptsAtWrite;
 
-    // A countdown that starts when a worker repeats a task, and drops at every point that isn't idle. At exactly 0, a worker that seemed
-    // dead may come back. It keeps falling below 0, so it fires only once for each start.
+    // The number of points until DrawAt lets an old attempt interfere with a new one. Zero or less means that this isn't scheduled.
     private int _pointsUntilReturn;
 
     /// <summary>Starts a job for a search whose workers may suffer the given kinds of fault: none in part A, crashes in part B, and also
@@ -53,8 +57,8 @@ internal sealed class JobSearch : PlanSearch
     {
         _cluster = cluster;
         cluster.DemandsEndOfWorkers = true;
-        // Turn a percentage of the trials into stress tests, each in one dimension, which Scale.Drawn then names. Lengths stands for any
-        // large input. The framework handles Losses (many lost messages in a row) and Durations (a long time between two steps).
+        // Decide whether this trial is a stress test. Scale.Drawn then says of which kind: a large input (Lengths), many lost messages in a
+        // row (Losses), or a long wait (Durations). The choice of the input depends on that, so this comes before the job starts.
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
             harms switch
@@ -88,11 +92,14 @@ internal sealed class JobSearch : PlanSearch
         // This step is never drawn. It is defined so that saved plans which contain it can be replayed.
         Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
+        // The rest concerns faults, which part A doesn't have.
         if (harms == Harm.None)
             return;
         // An exhaustive search doesn't draw. It replays this small situation again and again, with every placement of a few faults.
         DefineStart("a job of one map and two reduces", () => _runStep(Rules.Job.Limit));
         DefineCoverageGoals();
+        // This affects only the length of the last step and the chances of the endings. A replay takes both from its plan, so it doesn't
+        // matter what is drawn here in a replay.
         _stopsEarly = !_isBusyJob && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStopPercent);
         DefineEndings();
     }
@@ -120,8 +127,9 @@ internal sealed class JobSearch : PlanSearch
             : Rules.Job.Limit);
     }
 
-    // Adds two patterns to the default random faults: attempts that crash one after another, and a worker that seemed dead coming back
-    // while another worker repeats its task.
+    // Adds two patterns to the default random faults:
+    // - A series of crashes. While _attemptCrashesLeft is positive, every repeated attempt crashes, and a first attempt sometimes does.
+    // - A late worker. Any other repeated attempt starts a countdown of points. When that hits 0, a worker that seemed dead comes back.
     protected override void DrawAt(SearchPoint point)
     {
         bool isApplicationCall = point.What is "map" or "reduce";
@@ -138,6 +146,7 @@ internal sealed class JobSearch : PlanSearch
             CrashAttempt(point.Node);
         else if (isApplicationCall && _attempts.IsRepeatingTask(point.Node))
             _pointsUntilReturn = Dice.Between(1, Odds.PointsUntilReturnMax);
+        // The countdown keeps falling below 0, so it fires only once each time that it is set.
         if (--_pointsUntilReturn != 0)
             return;
 
@@ -161,13 +170,15 @@ internal sealed class JobSearch : PlanSearch
         }
     }
 
+    // Checks the speed where the README promises one, waits for the job to end, and then checks the amount of work. Repair ends all faults,
+    // including the permanent ones, and may be called repeatedly.
     protected override async Task FinishAsync()
     {
         // Only a saved plan can make the folder slower than its default of 1 ms.
         bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isFaultFree = isFolderFast && Faults.Allowed == Harm.None;
-        // First, the time limits. A busy job checks that the workers are back to full speed once Repair has ended all faults.
-        // Endings.HealthyAgain can't do that in this lab, because it runs after this method, when the job is over. Any other job without
-        // faults must be done if it has already run for its whole time limit. Grace is the extra time for a large input.
+        // A busy job checks that the workers are back to full speed once the faults have ended, so it must do that before the job is over.
+        // Any other job without faults must be done if it has already run for its whole time limit. Grace is the extra time for a large
+        // input.
         if (_isBusyJob && isFolderFast)
         {
             Repair();
@@ -187,7 +198,7 @@ internal sealed class JobSearch : PlanSearch
         // A slow folder earns extra time. Each combination of a map and a reduce has a file, which is written, renamed and read. Eight
         // operations for each file leave room for repeated tasks.
         var extraTimeForFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
-        // UntilAsync fails the trial after the rule's time limit. The cluster's FinishAsync then also demands that all workers end.
+        // The job must end within the rule's limit while the permanent faults last. Then bring all workers back, and demand that they end.
         await _cluster.UntilAsync(Rules.JobWithFaults.Plus(extraTimeForFiles), "the job to finish", "IsDone", () => _cluster.IsDone);
         Repair();
         await _cluster.FinishAsync(Rules.Job, extraTimeForFiles);
@@ -203,10 +214,10 @@ internal sealed class JobSearch : PlanSearch
             _attempts.CheckCostOfCrashes();
     }
 
-    // A plan that stops early gets at most one ending, chosen by the given percentages. The ending runs before FinishAsync: the framework
-    // repairs all faults, sets up a condition, and runs the callback, which demands the rest of the job. The conditions are:
+    // Defines the extra checks for a trial that stops early. At most one of them runs, before FinishAsync. The framework repairs all
+    // faults, sets up a condition, and runs the callback, which demands the rest of the job. The conditions are:
     // - Quiet: no faults at all.
-    // - WithoutMinority: despite the name, all workers but one stay down, paused or cut off.
+    // - WithoutMinority: as many workers as the lambda allows stay down, paused or cut off. Here that is all but one.
     // - OverBadLinks: the links of one worker stay slow or lossy.
     private void DefineEndings()
     {
@@ -274,9 +285,10 @@ internal sealed class JobSearch : PlanSearch
         Rules.Requests.Check(World, Math.Max(0, requests) / seconds, "requests from one worker in a second, besides those for its tasks");
     }
 
-    // Returns the job to run, and sets the fields that describe its input. The coordinator needs its job before the first step runs, so a
-    // step can't change the input. Instead, each special input has a step that records the choice. In a replay, WillHave looks ahead for
-    // that step in the plan. Otherwise it just returns isDrawn.
+    // Returns the job to run: the usual one, or one with a special input. Sets _inputStep, _isBusyJob and _hasManyKeys to match.
+    // The input must be in the plan, so that a replay gets it too. But the coordinator needs it before the first step runs. So each special
+    // input has a step that merely records the choice. A new trial draws the input here, and Draw calls that step first. A replay ignores
+    // the draw, and looks ahead for such a step in its plan.
     private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
         var busy = BusyJob.CreateInput(_cluster.Size);
@@ -291,11 +303,12 @@ internal sealed class JobSearch : PlanSearch
         {
             var step = Steps.Define(input.Sentence, () =>
             {
-                // Grow marks the trial as large, which turns off budgets such as the request rate, and extends the time limits by 400 ms
-                // for each unit. Grant one unit for each intermediate file, and three for each second of the longest map.
+                // This runs later, when "job" is the chosen job. Grow turns off budgets such as the request rate, and extends the time
+                // limits by 400 ms times its argument. So each intermediate file earns 400 ms, and each second of the longest map 1.2 s.
                 if (large.Contains(input))
                     Scale.Grow((job.Inputs.Count * job.Reduces) + (3 * (int)job.Inputs.Keys.Max(job.MapTime).TotalSeconds));
             });
+            // In a replay, WillHave says whether the plan contains this step. Otherwise it returns isDrawn.
             if (WillHave(input.Sentence, isDrawn: input == drawn))
                 (job, _inputStep, _isBusyJob) = (input.Draw(new Dice(World.RandomFor("input")), usual), step, input == busy);
         }
@@ -315,17 +328,17 @@ internal sealed class JobSearch : PlanSearch
             return null;
         if (dice.Chance(harms == Harm.None ? Odds.BusyWithoutFaultsPercent : Odds.BusyWithFaultsPercent))
             return busy;
-        int middling = harms switch
+        int manyKeysPercent = harms switch
         {
             Harm.None => 0,
             Harm.Crash => Odds.ManyKeysWithCrashesPercent,
             _ => Odds.ManyKeysWithAllFaultsPercent
         };
-        return dice.Chance(middling) ? JobInput.HundredsOfKeys : null;
+        return dice.Chance(manyKeysPercent) ? JobInput.HundredsOfKeys : null;
     }
 
-    // Draws the usual job: its size, the texts of its files, and the times of its tasks. HasStart means that an exhaustive search is
-    // running, which needs a small and plain job.
+    // Draws the usual job: first its size, then the texts of its files, and last the times of its tasks. HasStart is true only if the plan
+    // begins with the situation given to DefineStart. That job must be small and plain, so every "!HasStart" turns off a variation.
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)
     {
         var (files, reduces) = HasStart ? (1, 2)

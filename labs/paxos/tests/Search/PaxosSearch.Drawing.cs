@@ -1,18 +1,20 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <content>Chooses the random steps with which the search tries to make a Paxos group decide two values for one instance.
-/// <para>Uniformly random deliveries would rarely get that far, so a trial follows a strategy, in <i>rounds</i> of one instance each.
-/// Proposers alternate phase by phase, and each phase reaches different servers, which leaves unfinished ballots and conflicting votes. As
-/// soon as one server knows a decision, a <i>rival</i> that doesn't know it proposes, and must not get another value decided.</para>
-/// <para>The clocks are stopped, and messages are <i>held</i> until a step delivers them. The steps are defined in PaxosSearch.cs.
-/// <c>_deliverRequestsStep</c> delivers a server's latest requests to the given servers, and <c>_roundTripStep</c> also delivers their
-/// replies. <c>_proposeStep</c> and <c>_timeOutStep</c> let a server begin or retry, and exchange messages with the given servers; with an
-/// empty list, its requests are just held. <c>_doneStep</c> calls <c>Done</c> on a server; instances are forgotten once all servers are
-/// done with them. <c>_sequenceWatch</c> is null in part A of the lab, which has only one instance; part B has many.</para>
-/// <para>To <i>draw</i> a step is to choose it at random and run it at once, so each choice sees the state that earlier steps have left. A
-/// replay runs only the recorded steps, so this file must change the world only through steps, which include the actions of
-/// <c>Messages</c>, <c>Faults</c> and <c>Scale</c>. Adding, removing or reordering a use of <c>Dice</c> changes the trial of each seed, so
-/// set <c>ChangedIn</c> in SearchScenarios.cs to the next release.</para></content>
+/// <content>Chooses the order of messages, timeouts and crashes with which a randomized test tries to make Paxos decide two values.
+/// <para>Uniformly random deliveries would rarely get that far. So the clocks are stopped, every message is <i>held</i>, and this file
+/// picks what happens next, by calling the <i>steps</i> of PaxosSearch.cs. A step runs at once, so each choice sees its result. A
+/// <i>round</i> attacks one instance, for example like this:</para>
+/// <list type="number">
+/// <item>Server A completes its first phase, but its Accept reaches no other server (<see cref="AdvanceProposer"/>).</item>
+/// <item>B takes over, and gets its own value decided with C. A doesn't hear of that.</item>
+/// <item>A gets old messages or restarts. It then continues its ballot, and also proposes anew as the <i>rival</i>
+/// (<see cref="TryToUndoDecision"/>). The cluster fails the trial if another value is decided.</item>
+/// </list>
+/// <para>Part A of the lab has one round. Part B has several, and is recognized by <c>_sequenceWatch is not null</c>.</para>
+/// <para>A replay runs only the recorded steps, so change the world only through steps, which include the actions of <c>Messages</c>,
+/// <c>Faults</c> and <c>Scale</c>. Adding, removing or reordering a use of <c>Dice</c> changes the trial of each seed, so set
+/// <c>ChangedIn</c> in SearchScenarios.cs to the next release. <c>./lab mutants paxos</c> checks that known bugs are still
+/// found.</para></content>
 internal sealed partial class PaxosSearch
 {
     // The proposals that were begun. A restart ends a proposal, so each entry includes the server's incarnation.
@@ -24,7 +26,7 @@ internal sealed partial class PaxosSearch
     // The instances of the rounds so far, including the current one.
     private readonly List<int> _instances = [0];
 
-    // The current instance. The moves and choices below are about it, unless they name another.
+    // The instance that the methods below act on. FinishInstance advances it, and other methods set it back to let a rival attack.
     private int _instance;
     private int _lastValueNumber;
 
@@ -32,14 +34,16 @@ internal sealed partial class PaxosSearch
     // of the missed instances, and the server would not have to learn them.
     private PaxosServer? _lagging;
 
-    // The probabilities of the current round. Draw sets them before the first step.
+    // The probabilities of the current round. Some methods set a chance to 0, which then lasts until the next DrawStyle.
     private PaxosOdds _odds = null!;
 
+    // The servers that are up, and have neither learned the current instance's decision nor forgotten the instance.
     private List<PaxosServer> Undecided => [.. _servers.Where(server => IsPending(server, _instance))];
 
     // The base class calls this once per trial, unless the trial is a replay. Afterwards, all faults end and progress is checked.
     protected override void Draw()
     {
+        // The steps before the first round need odds too, because DrawAt reads them. Each round then draws its own.
         DrawStyle();
         // Some trials of part B begin with long values or many instances. The framework makes a few trials large (stress tests), and
         // Scale.Drawn says how: by many repetitions or a long duration, for example. It is None in an ordinary trial.
@@ -72,14 +76,15 @@ internal sealed partial class PaxosSearch
                 FinishInstance();
         }
 
-        // A server that has missed an earlier decision may still propose there, after the others have moved on. The last two entries are
-        // the instance of the last round, and the next one that FinishInstance has chosen.
+        // A server that has missed an earlier decision may still propose there, after the others have moved on. Skip the last round's
+        // instance, and the unused one that FinishInstance has added after it. In part A, that leaves nothing.
         foreach (var instance in _instances.SkipLast(2))
         {
             _instance = instance;
             RunRival();
         }
 
+        // Sometimes make the end of the trial also check the time limits for slow and lossy links.
         if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.TimeLimitsEndingPercent))
             _checkTimesAtEndStep();
     }
@@ -110,12 +115,13 @@ internal sealed partial class PaxosSearch
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
-    // Makes one move for a proposer: delivers its current phase, lets it wait for its replies, or lets it begin a new ballot. Returns
-    // whether the same server should make the next move too.
+    // Makes one move for a proposer: delivers its current phase, lets it wait for its replies, or lets it begin a new ballot, whose
+    // requests stay held. Returns whether the same server should make the next move too.
     private bool AdvanceProposer(PaxosServer server)
     {
         if (Dice.Chance(_odds.OldMessagePercent))
             DeliverOldMessage(Dice.Pick(_servers));
+        // Crash is a percentage too.
         if (Dice.Chance(_odds.Crash))
             CrashOrJumpClock(Dice.Pick(_servers));
         DeliverOutdatedReplies(server);
@@ -135,16 +141,20 @@ internal sealed partial class PaxosSearch
             return !HasHeldReplies(server);
         }
 
-        ProposeOrRetry(server, []);
+        ProposeOrRetry(server, others: []);
         return true;
     }
 
-    // Finds proposers that count old replies for a new ballot. A held reply is outdated if it answers an earlier request of the same type
-    // as the server's latest one, such as the Prepare of an earlier ballot. If there is such a reply, this sometimes delivers all held
-    // replies of the server. Returns whether it has done so.
+    // Finds proposers that count an old reply for a new ballot. Only rounds with LateRepliesPercent > 0 stage this, in these steps:
+    // 1. A's Prepare reaches B and C. B's promise arrives, and C's stays held (DeliverPhase).
+    // 2. B and C decide another value. Such rounds are often short (Draw), so that A's ballot stays unfinished.
+    // 3. A times out instead of getting its held reply (AdvanceProposer, Resume), and sends a new Prepare.
+    // 4. This method delivers C's old promise. If A counts it, A has a majority that has told it nothing of the decided value.
+    // Returns whether it has delivered the server's held replies.
     private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);
+        // A reply is outdated if it answers the same type of request as the latest one, but was sent in an earlier step.
         if (!Dice.Chance(_odds.LateRepliesPercent) || !Messages.Held.Any(held =>
             held is { IsReply: true, IsAwaited: true } && (held.To, held.Type) == (server.Node, latest?.Type) && held.Step < latest!.Step))
         {
@@ -152,31 +162,39 @@ internal sealed partial class PaxosSearch
         }
 
         Messages.DeliverReplies(server.Node);
+        // Fire the server's timers until it sends its next requests. It reaches no other server ([]), so those stay held.
         _timeOutStep(server, []);
         return true;
     }
 
-    // Delivers the requests of a proposer's current phase to less than a majority, to a bare majority, or to all. Their replies arrive or
-    // are held. Returns whether the proposer should go on.
+    // Delivers the requests of a proposer's current phase. It chooses how many peers they reach, and whether the replies arrive or stay
+    // held. Returns whether the proposer should go on.
     private bool DeliverPhase(PaxosServer server, List<PaxosServer> unreached)
     {
         // Students name their own message types. But the oldest message of the trial, All[0], must be a request of the first phase.
         var isFirstPhase = HeldLatestRequest(server, unreached[0])!.Type == Messages.All[0].Type;
         var reachesNoMajority = Dice.Chance(isFirstPhase ? PaxosOdds.Phase1NoMajorityPercent : _odds.Phase2NoMajorityPercent);
-        // The proposer itself counts towards the majority.
-        var count = reachesNoMajority ? Dice.Between(0, _cluster.Majority - 2)
+        // Reach too few peers, all of them, or just enough. The proposer itself counts towards the majority.
+        var peersToReach = reachesNoMajority ? Dice.Between(0, _cluster.Majority - 2)
             : Dice.Chance(_odds.ReachesAllPercent) ? unreached.Count
             : _cluster.Majority - 1;
+        // Holding the replies of a later phase can leave a value chosen without the proposer's knowledge. In the first phase it only stalls
+        // the ballot before any vote. Halving the chance there is a heuristic.
         var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeldPercent / 2 : _odds.RepliesHeldPercent);
         _callsAtLastPhase[server] = server.Node.Calls;
-        // Late promises: the servers that the proposer doesn't need get the request too, but their replies stay held for a later ballot.
-        var hasLatePromises = isFirstPhase && count < unreached.Count && Dice.Chance(_odds.LateRepliesPercent);
+        // Two variations for rounds with late replies. In the first phase, the remaining peers get the request too, but their promises stay
+        // held (step 1 at DeliverOutdatedReplies). A later phase that reaches a majority is widened to all peers, so that it causes more
+        // replies than the proposer needs.
+        var hasLatePromises = isFirstPhase && peersToReach < unreached.Count && Dice.Chance(_odds.LateRepliesPercent);
         if (hasLatePromises)
-            _deliverRequestsStep(server, [.. unreached.Skip(count)]);
+            _deliverRequestsStep(server, [.. unreached.Skip(peersToReach)]);
         else if (!isFirstPhase && !reachesNoMajority && Dice.Chance(_odds.LateRepliesPercent))
-            count = unreached.Count;
-        if (count > 0)
-            (getsReplies ? DrawRoundTrip : _deliverRequestsStep)(server, [.. unreached.Take(count)]);
+            peersToReach = unreached.Count;
+        // Both alternatives deliver the requests. Only DrawRoundTrip delivers the replies too.
+        if (peersToReach > 0)
+            (getsReplies ? DrawRoundTrip : _deliverRequestsStep)(server, [.. unreached.Take(peersToReach)]);
+        // The proposer goes on if it has completed the phase. After late promises, it sometimes stops anyway, so that another can overtake
+        // it.
         return getsReplies && !reachesNoMajority && !(hasLatePromises && Dice.Chance(PaxosOdds.StopAfterLatePromisesPercent));
     }
 
@@ -204,6 +222,7 @@ internal sealed partial class PaxosSearch
         var order = Dice.Shuffled(_servers);
         (RandomFaults.Left, _odds.FaultAtPointPercent) = (0, 0);
         _odds.ReplyToDuplicatePercent = 0;
+        // The arguments are the proposer, the number of instances, the first instance, and the peers that it reaches.
         _proposeManyStep(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
         // Only an ordinary trial makes sure that an absent server has to learn all these instances. In a large trial, that costs too much.
@@ -212,7 +231,7 @@ internal sealed partial class PaxosSearch
         // From now on, an ordinary trial injects faults into calls that carry much data, such as those with which a server catches up.
         Scale.DrawTransferFaults();
         if (Dice.Chance(PaxosOdds.AbsentServerReturnsPercent))
-            Messages.DeliverAmong(Nodes(order[0], [order[^1]]));
+            Messages.DeliverAmong(Nodes(order[0], others: [order[^1]]));
     }
 
     // One server proposes in two instances at once, and only some of the messages arrive, in random order. A rival then tests the earlier
@@ -222,9 +241,9 @@ internal sealed partial class PaxosSearch
         var (firstMessage, group) =
             (Messages.All.Count, Nodes(server, [.. Dice.Shuffled(_cluster.Except(server)).Take(_cluster.Majority - 1)]));
         var earlier = _instance;
-        ProposeOrRetry(server, []);
+        ProposeOrRetry(server, others: []);
         _instances.Add(_instance = _instances.Max() + 1);
-        ProposeOrRetry(server, []);
+        ProposeOrRetry(server, others: []);
         for (var left = Dice.Pick(PaxosOdds.MessagesPerPeer) * (group.Length - 1); left > 0 && Held() is { Count: > 0 } held; left--)
             Messages.Deliver(Dice.Chance(PaxosOdds.OldestFirstPercent) ? held[0] : Dice.Pick(held));
         _timeOutStep(server, []);
@@ -308,8 +327,8 @@ internal sealed partial class PaxosSearch
         }
     }
 
-    // Lets an unfinished proposer go through up to two phases. Usually it first gets its held replies. With delaysReplies, it gets them
-    // only after it has sent a newer request of the same type.
+    // Lets an unfinished proposer go through up to two phases. Usually it first gets its held replies. With delaysReplies, they stay held
+    // until they are outdated.
     private void Resume(PaxosServer server)
     {
         var delaysReplies = Dice.Chance(_odds.LateRepliesPercent);
@@ -317,7 +336,8 @@ internal sealed partial class PaxosSearch
             Messages.DeliverReplies(server.Node);
         for (var phases = 2; phases > 0 && IsPending(server, _instance); phases--)
         {
-            // If the replies are to be delayed and have not just been delivered, the phase reaches all servers. Otherwise, a bare majority.
+            // A phase usually reaches a bare majority. It reaches all peers only if the old replies are being delayed, and
+            // DeliverOutdatedReplies has not just delivered them.
             var count = !DeliverOutdatedReplies(server) && delaysReplies ? _servers.Count : _cluster.Majority - 1;
             List<PaxosServer> others =
                 [.. AllUndecidedFirst().Where(other => HeldLatestRequest(server, other) is { IsAwaited: true }).Take(count)];

@@ -1,16 +1,20 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The last phase of a trial in the search (randomized test) of the key/value service, which checks that the answers were right
-/// and that the service makes progress again.</summary>
+/// <summary>Ends a randomized test of the key/value service, by checking that the answers were right and that the service works again once
+/// the faults are over.</summary>
 /// <remarks>
-/// <para>After the random steps, the framework runs these in order. <i>Endings</i> are stricter checks that only some trials get.</para>
+/// <para>The difficulty is that a correct service may never work again. Servers have no disk, so if the primary crashes before its backup
+/// has the data, nobody may answer. The README ("The search") therefore requires answers only if the last view's primary has never crashed.
+/// So never simply await an operation here. Use <see cref="AwaitUnlessStoppedAsync"/>, and skip the check if it returns false.</para>
+/// <para>After a trial's random operations and faults, these run in order. An <i>ending</i> is a stricter check that only some trials
+/// get.</para>
 /// <list type="number">
-/// <item>At most one ending after a repair of all faults: without new operations, without one server, or over bad links.</item>
-/// <item>In every trial, the <i>usual end</i>, <see cref="FinishAsync"/>.</item>
-/// <item>Perhaps the healthy ending, which checks that the faults have not left the service slow or wasteful.</item>
+/// <item>At most one ending that repairs all faults and demands progress: without new operations, without one server, or over bad
+/// links.</item>
+/// <item>In every trial, the <i>usual end</i>, <see cref="FinishAsync"/>, which finds out whether the service still answers.</item>
+/// <item>Perhaps <see cref="HealthyAsync"/>, which checks that the faults have not left a working service slow or wasteful.</item>
 /// </list>
-/// <para>Servers have no disk, so crashes can destroy the data and stop even a correct service forever. No check may demand an answer if
-/// that may have happened (<see cref="MayHaveStopped"/>). Operations can then stay pending, so don't await them unconditionally.</para>
+/// <para>After a change, <c>./lab mutants primary-backup --variants</c> checks that correct solutions still pass.</para>
 /// </remarks>
 /// <param name="views">Polls the view service every <see cref="Pace.Ping"/>. A wait of twice that time lets the next poll finish.</param>
 /// <param name="asynchronous">The checks of asynchronous mode (part C), in which a primary answers before its backup has the operation;
@@ -24,7 +28,10 @@ internal sealed class ServiceEndings(
     private Task _progressGet = Task.CompletedTask;
     private bool _checksFaultLimits;
 
-    // Whether the service has answered since the faults ended, and nothing has disturbed it. Only then may a later check demand answers.
+    // Whether later checks may rely on getting answers. It changes at three moments:
+    // 1. The usual end sets it if its reads return.
+    // 2. ConfirmServiceWorksAsync clears it if one more get doesn't return.
+    // 3. The checks of the fault limits clear it, because their crashes stop the service.
     private bool _isKnownToWork;
 
     private PbCluster Cluster => service.Cluster;
@@ -32,16 +39,15 @@ internal sealed class ServiceEndings(
     private SimulatedNode? Primary => views.NodeOf(views.Newest.Primary);
 
     /// <summary>Registers the endings, each with the percentage of trials that get it.</summary>
-    /// <remarks>They may demand progress only where the lab's README promises it.</remarks>
     public void Define(SearchEndings endings)
     {
         endings.Quiet(ServiceOdds.QuietEndingPercent, QuietAsync);
-        // One server stays down, paused or cut off. The first lambda says which sets of servers may be "away", and the second is the check.
+        // One server stays down, paused or cut off. The first lambda says which sets of servers may be absent, and the second is the check.
         endings.WithoutMinority(
             ServiceOdds.AbsentServerEndingPercent,
             service.Servers,
-            away => away.Count == 1 && service.Servers.Count > 1,
-            away => DemandProgressAsync(Rules.AfterFaults, away[0]));
+            absent => absent.Count == 1 && service.Servers.Count > 1,
+            absent => DemandProgressAsync(Rules.AfterFaults, absent[0]));
         // Part B only: the checks of part C must be told of each lost message, and this ending doesn't report its losses to them.
         if (asynchronous is null)
             endings.OverBadLinks(
@@ -49,40 +55,43 @@ internal sealed class ServiceEndings(
         endings.HealthyAgain(ServiceOdds.HealthyEndingPercent, HealthyAsync);
     }
 
-    /// <summary>Makes the usual end also run <see cref="ServiceLimits.CheckFaultLimitsAsync"/>.</summary>
+    /// <summary>Makes the usual end also check the README's limits under single faults.</summary>
+    /// <remarks>The last random step of some trials calls this, and only in part B.</remarks>
     public void EnableFaultLimitChecks() => _checksFaultLimits = true;
 
-    /// <summary>Runs the usual end: checks the history, repairs all faults, and reads each key.</summary>
-    /// <remarks>Part B may then check the limits under single faults. In part C, if the first primary was never replaced, it gets time to
-    /// update its backup and is then crashed. That failover must lose no write.</remarks>
+    /// <summary>Runs the usual end: checks the history, repairs all faults, reads each key, and then adds a check for part B or
+    /// C.</summary>
     /// <param name="repair">Ends all faults.</param>
     public async Task FinishAsync(Action repair)
     {
         Check();
         repair();
-        // In asynchronous mode, a replaced primary may answer until it learns the current view. Keep it from answering the final reads.
+        // In part C, a replaced primary may answer until it learns the current view. Keep it from answering the final reads. Pace.Death is
+        // the silence after which a server counts as dead. The factor 3 is a heuristic margin for a view change and the pings after it.
         if (asynchronous is not null)
             await Cluster.PassAsync(3 * Pace.Death);
         _isKnownToWork = await TryReadAllAsync();
-        if (_checksFaultLimits && service.Servers.Count > 1 && await CalmDownAsync())
+
+        // Part B only: check the limits under single faults, if this trial has asked for that.
+        if (_checksFaultLimits && service.Servers.Count > 1 && await ConfirmServiceWorksAsync())
         {
-            // These faults may stop the service.
+            // These checks end by stopping the service, so the healthy ending must not follow.
             _isKnownToWork = false;
             await ServiceLimits.CheckFaultLimitsAsync(service);
         }
 
+        // The rest is only for part C, with a backup, and with the first primary still in place, so that no write can have been lost yet.
         if (!_isKnownToWork || asynchronous is not { HasFirstPrimary: true } || service.Servers.Count == 1)
             return;
 
-        // Part C, still with the first primary. CatchUp is the time within which it must send everything to its backup. After that, a
-        // failover must leave the whole history linearizable.
+        // Give the primary time to send everything to its backup, and then crash it. That failover must lose no write.
         await Cluster.PassAsync(asynchronous.CatchUp);
         if (!asynchronous.HasFirstPrimary || MayHaveStopped())
             return;
         var primary = service.Node(views.Newest.Primary);
         primary.Crash();
         await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) != primary);
-        // Service.FinishAsync awaits a task within the time limit of Rules.AfterFaults. CheckHistory checks linearizability.
+        // Read each key within the limit of Rules.AfterFaults. The whole history must then be linearizable, even across the failover.
         await service.FinishAsync(readAll());
         service.CheckHistory();
     }
@@ -91,10 +100,11 @@ internal sealed class ServiceEndings(
     // backup has the data, so this crashes the primary. The usual end then reads the keys.
     private async Task QuietAsync()
     {
-        if (!await AwaitUnlessStoppedAsync(Rules.AfterFaults, operations(), null) || service.Servers.Count == 1)
+        if (!await AwaitUnlessStoppedAsync(Rules.AfterFaults, operations(), absent: null) || service.Servers.Count == 1)
             return;
-        // Wait for as long as the backup may take to get the data. Grace is zero except in stress trials, where it grows by 400 ms per
-        // repeated operation. So this allows 25 ms per operation, as CatchUp does.
+        // Wait for as long as the backup may take to get the data, and for one more poll. Part B uses the formula of
+        // AsynchronousWatch.CatchUp without the lag: the README's time for recovery, plus a share of a stress test's extra time (Grace) for
+        // the backlog.
         await Cluster.PassAsync((asynchronous?.CatchUp ?? (Rules.Settled.Limit + (Cluster.Grace / 16))) + (2 * Pace.Ping));
         if (MayHaveStopped() || Primary is not { } primary)
             return;
@@ -111,24 +121,24 @@ internal sealed class ServiceEndings(
         await Cluster.PassAsync(2 * Pace.Ping);
     }
 
-    // Demands that the pending operations and then a new get return, while the links are bad or the server "away" is unavailable.
-    private async Task DemandProgressAsync(TimeRule rule, SimulatedNode? away = null)
+    // Demands that the pending operations and then a new get return, while the links are bad or one server is absent.
+    private async Task DemandProgressAsync(TimeRule rule, SimulatedNode? absent = null)
     {
-        if (!await AwaitUnlessStoppedAsync(rule, operations(), away))
+        if (!await AwaitUnlessStoppedAsync(rule, operations(), absent))
             return;
         // If the service has stopped, this get stays pending. So use the last client, because the usual end reads with the first.
         var client = service.Clients[^1];
-        await AwaitUnlessStoppedAsync(rule, _progressGet = Cluster.RunAsync(() => client.GetAsync("k")), away);
+        await AwaitUnlessStoppedAsync(rule, _progressGet = Cluster.RunAsync(() => client.GetAsync("k")), absent);
     }
 
     // The healthy ending: the limits for a service without faults must hold again.
     private async Task HealthyAsync()
     {
-        if (!await CalmDownAsync())
+        if (!await ConfirmServiceWorksAsync())
             return;
         if (asynchronous is null)
         {
-            // From now on, each operation must return within this rule's time limit.
+            // From now on, each operation must return within this rule's time limit. Operator is the tests' own client, the first one.
             Cluster.PatienceRule = Rules.Operation;
             await ServiceLimits.CheckRequestsAsync(service, service.Operator);
             service.CheckHistory();
@@ -142,25 +152,26 @@ internal sealed class ServiceEndings(
         }
     }
 
-    // Waits until the effects of all faults have died down, and returns whether the service still works. The earlier reads don't prove
-    // that, because right after the repair a replaced primary may have answered them.
-    private async Task<bool> CalmDownAsync()
+    // Waits until the effects of all faults have died down, sends one more get, and updates and returns _isKnownToWork. The earlier reads
+    // aren't enough, because right after the repair a replaced primary may have answered them. A get that DemandProgressAsync has left
+    // pending must return too.
+    private async Task<bool> ConfirmServiceWorksAsync()
     {
         if (!_isKnownToWork)
             return false;
         Cluster.EndFaults();
         await Cluster.PassAsync(Durations.CalmDown);
         var get = Cluster.RunAsync(() => service.Operator.GetAsync("k"));
-        return _isKnownToWork = await AwaitUnlessStoppedAsync(Rules.AfterFaults, Task.WhenAll(_progressGet, get), null);
+        return _isKnownToWork = await AwaitUnlessStoppedAsync(Rules.AfterFaults, Task.WhenAll(_progressGet, get), absent: null);
     }
 
     // Returns true if the task completes, and false if the service may have stopped for good. Fails the trial if neither happens within the
-    // rule's time limit. It also returns false if the unavailable server ("away") is the primary: that server may not have acknowledged its
-    // view, and the view service can't replace it until it does.
-    private async Task<bool> AwaitUnlessStoppedAsync(TimeRule rule, Task task, SimulatedNode? away)
+    // rule's time limit. It also returns false if the absent server is the primary: that server may not have acknowledged its view, and the
+    // view service can't replace it until it does.
+    private async Task<bool> AwaitUnlessStoppedAsync(TimeRule rule, Task task, SimulatedNode? absent)
     {
-        var detail = away is null ? "all clients" : $"without {away.Address}";
-        await Cluster.WithinAsync(rule, "the pending operations", detail, Task.WhenAny(task, UntilStoppedAsync(task, away)));
+        var detail = absent is null ? "all clients" : $"without {absent.Address}";
+        await Cluster.WithinAsync(rule, "the pending operations", detail, Task.WhenAny(task, UntilStoppedAsync(task, absent)));
         return task.IsCompleted;
     }
 
@@ -169,7 +180,7 @@ internal sealed class ServiceEndings(
     {
         // RunAsync starts the reads in the background.
         var reads = Cluster.RunAsync(readAll);
-        await service.FinishAsync(Task.WhenAny(reads, UntilStoppedAsync(reads, null)));
+        await service.FinishAsync(Task.WhenAny(reads, UntilStoppedAsync(reads, absent: null)));
         // Part C fully checks an answer only once a later poll has shown who the primary was.
         if (asynchronous is not null)
             await Cluster.PassAsync(2 * Pace.Ping);
@@ -177,12 +188,12 @@ internal sealed class ServiceEndings(
         return reads.IsCompleted;
     }
 
-    // Polls until the task has completed, the service may have stopped, or the unavailable server is the primary.
-    private async Task UntilStoppedAsync(Task task, SimulatedNode? away)
+    // Polls until the task has completed, the service may have stopped, or the absent server is the primary.
+    private async Task UntilStoppedAsync(Task task, SimulatedNode? absent)
     {
         do
             await Cluster.PassAsync(Rules.NextView.Limit);
-        while (!task.IsCompleted && !MayHaveStopped() && (away is null || away != Primary));
+        while (!task.IsCompleted && !MayHaveStopped() && (absent is null || absent != Primary));
     }
 
     // Whether the primary's node has ever restarted (Incarnation counts its starts). If so, the view may name the server from before the
