@@ -3,27 +3,30 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Checks that a clerk, the student's client library for a key/value service with versions, claims neither more nor less than it
-/// can know from its messages.</summary>
+/// <summary>Catches a key/value client library (a <i>clerk</i>) that makes up an answer, or that says "maybe" when it must know.</summary>
 /// <remarks>
-/// <para>A missing key has version 0. A put names the version that it replaces, and creates the next one. If the key has another version,
-/// the put is refused with the result <see cref="OperationResult.Version"/>. A clerk that has resent a put can't tell whether its own first
-/// request caused such a refusal, so it returns Maybe. Linearizability alone would let a clerk return Maybe for every put, so this class
-/// also counts the messages of the client during each operation.</para>
-/// <para>The key's true version is hidden in the servers. The checks use a lower bound, <see cref="ClientOperation.VersionKnownAtCall"/>:
-/// the highest version that any client's results had revealed when the operation began.</para>
-/// <para>Each check must hold under any faults. If a client's operations overlap, the counts include the messages of the other operations.
-/// That can hide a bug, but can't fail a correct clerk.</para>
+/// <para>A put names the version that it replaces, and is refused if the key has another version. A missing key has version 0. The result
+/// Maybe exists for this case:</para>
+/// <code>
+/// 1. The clerk sends a put with version 3. The server executes it, so the key has version 4. The reply is lost.
+/// 2. The clerk resends the put. The server refuses it with a version mismatch (OperationResult.Version).
+/// 3. The clerk can't tell whether its own first request or another client created version 4, so it returns Maybe.
+/// </code>
+/// <para>Linearizability alone would let a clerk return Maybe for every put. So this class counts the client's messages during each
+/// operation, and looks for proof that these steps can't have happened. The key's true version is hidden in the servers, so the proofs use
+/// a lower bound, the <i>known version</i>: the highest that any client's results had revealed when the operation began.</para>
+/// <para>Each check must hold under any faults, and needs a case in <c>SharedCheckTests</c>. If a client's operations overlap, the counts
+/// include the messages of the other operations. That can hide a bug, but can't fail a correct clerk.</para>
 /// </remarks>
 internal sealed class ClerkChecker(VersionedHistory history)
 {
     // A put that returns Maybe within this time must have sent two requests. In a slower put, the clerk may have decided to resend just as
-    // the reply came, so a single request proves nothing. Keep this below the time after which a correct clerk may resend.
+    // the reply came, so a single request proves nothing. Don't exceed the shortest wait before a resend that a lab allows (10 ms in
+    // kv-server).
     private static readonly TimeSpan PromptReturnMax = TimeSpan.FromMilliseconds(10);
 
-    // The puts that returned Maybe, and whose version was not ahead of the key's known version. CheckAfterMaybes can still prove them
-    // wrong.
-    private readonly List<ClientOperation> _maybePuts = [];
+    // The puts whose Maybe was plausible when they returned, but which a later result can still disprove; see CheckLaterResult.
+    private readonly List<ClientOperation> _disprovableMaybes = [];
 
     /// <summary>Runs a get or a put, and checks its result.</summary>
     /// <param name="run">Performs the operation, and returns what the clerk reported for a put. It must add the operation to the history
@@ -50,23 +53,21 @@ internal sealed class ClerkChecker(VersionedHistory history)
         if (result == OperationResult.Maybe)
             CheckMaybe(operation, node.CallsSent - before.Sent, node.CallsDelivered - before.Delivered);
         else if (operation.Kind == OperationKind.Get || result == OperationResult.Ok)
-            CheckAfterMaybes(operation);
+            CheckLaterResult(operation);
     }
 
-    // Maybe is right only if the clerk resent the put, and the server refused that request because the key had another version. For
-    // example, the first request succeeds, its reply is lost, and the second request is refused. Each check here looks for one kind of
-    // proof that this can't have happened.
+    // Maybe requires a resent request that was refused with a version mismatch. Each check looks for proof that there was none.
     private void CheckMaybe(ClientOperation put, long sent, long delivered)
     {
         if (sent < 2 && put.Returned - put.Called < PromptReturnMax)
             throw Unsafe(put, "but the clerk has sent only one request, so it knows the result", "maybe");
-        // A missing key can't cause a version mismatch. So among the puts that may have been executed, one must have had version 0, which
-        // creates the key.
+        // A put on a missing key gets NoKey, and not a mismatch. So some put must have been able to create the key, which takes version 0.
         var possiblePuts = history.Operations
             .Where(other => other.Kind == OperationKind.Put && other.Key == put.Key && !other.IsRefused).ToList();
         if (!possiblePuts.Exists(other => other.Version == 0))
             throw Unsafe(put, "but the key doesn't exist, so no request of this put was executed", "maybe");
-        // If the put's version was ahead of the key's known version, the server may have refused it as too high. Nothing disproves that.
+        // A put with version 7 on a key known at version 3 may have been refused as too high. The key need not have changed at all, so
+        // neither the check below nor a later result can disprove this Maybe.
         if (put.Version > put.VersionKnownAtCall)
             return;
         // The key had reached the put's version, so a refusal means that something moved the key past that version. This was either an
@@ -74,14 +75,15 @@ internal sealed class ClerkChecker(VersionedHistory history)
         bool mayHaveArrivedTwice = delivered >= 2 || history.WasDuplicatedDuring(put);
         if (!mayHaveArrivedTwice && !possiblePuts.Exists(other => other != put && other.Version == put.Version))
             throw Unsafe(put, "but only one of its requests has arrived, and the key still had this version", "maybe");
-        _maybePuts.Add(put);
+        _disprovableMaybes.Add(put);
     }
 
-    // Maybe implies that the key had moved past the put's version, no matter which put moved it. So an operation that begins afterwards
-    // must not find the key at that version or an older one. later.Version is the version that a get read, or that a put replaced.
-    private void CheckAfterMaybes(ClientOperation later)
+    // If a put with version 3 has returned Maybe on a key known at version 3, the key has reached at least version 4. So an operation that
+    // begins afterwards must not find version 3 or lower. later.Version is the version that a get read, or that a put replaced.
+    private void CheckLaterResult(ClientOperation later)
     {
-        if (_maybePuts.Find(put => put.Key == later.Key && put.Returned < later.Called && put.Version >= later.Version) is { } maybe)
+        if (_disprovableMaybes.Find(put => put.Key == later.Key && put.Returned < later.Called && put.Version >= later.Version)
+            is { } maybe)
             throw Unsafe(maybe, $"but the key kept this version, so none of its requests can have been refused: later, {later} and is told {later.ResultText}", "maybe");
     }
 

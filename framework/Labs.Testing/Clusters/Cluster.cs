@@ -5,17 +5,21 @@ using Labs.Simulation;
 namespace Labs.Testing;
 
 // A change must keep this rule: a stored seed gives the same trial as before. Each await that has to wait is an event of the simulation. So
-// don't add or move an await, extract an async method, or reorder the calls to nodes: each of these changes the trials of every lab.
-// `labs record` and `labs compare` show whether trials have changed.
+// don't add or move an await, extract an async method, or reorder the calls to nodes: each of these changes the trials of every lab. To
+// check an edit, run `./lab record raft before.txt` before it, and `./lab compare raft before.txt` after it.
 
 /// <summary>A scenario's view of the simulated system, through which it causes faults, lets time pass and waits for progress.</summary>
 /// <remarks>
 /// <para>Each trial creates a new cluster, and passes it to the scenario. The scenario itself runs inside the simulation, on a special node
-/// called <c>World.Tester</c>, so its waits take virtual time. The waits that fail the trial at a time limit are in
-/// <c>Cluster.Waiting.cs</c>.</para>
+/// called <c>World.Tester</c>, so its waits take virtual time. A typical scenario has these steps:</para>
+/// <code>
+/// cluster.Profile = cluster.Unreliable;       // 1. Cause faults. Take random choices from RandomFor, which follows the seed.
+/// await cluster.PassAsync(5.Seconds());       // 2. Let the student's servers run under them.
+/// cluster.EndFaults();                        // 3. Repair everything.
+/// await cluster.UntilAsync(rule, ...);        // 4. Demand progress within a time limit; see Cluster.Waiting.cs.
+/// </code>
 /// <para>A lab derives its own cluster, which starts the student's servers and adds what its scenarios do with them. Labs whose servers
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
-/// <para>Every random choice must come from the trial's seed, so use <see cref="RandomFor"/>.</para>
 /// </remarks>
 public abstract partial class Cluster
 {
@@ -75,6 +79,7 @@ public abstract partial class Cluster
     public TimeRule? PatienceRule
     {
         get => _patienceRule;
+        // Keep this order. A tuple is assigned from left to right, and the setter of Patience clears _patienceRule.
         set => (Patience, _patienceRule) = (value?.Limit, value);
     }
 
@@ -102,9 +107,10 @@ public abstract partial class Cluster
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
 
     /// <summary>Runs one of the lab's delegates on the submission's object <paramref name="target"/>.</summary>
-    /// <remarks>If the delegate throws, the cause may be a bad value from the submission, such as null. The trial is then rerun with a spy,
-    /// which records what the submission returns to the delegate. <paramref name="kind"/> and <paramref name="name"/> only identify the
-    /// delegate in messages, as in "the view 'leader'".</remarks>
+    /// <remarks>Normally this just calls <paramref name="code"/>. But suppose that the student's method returns null, and the lab's
+    /// delegate then throws a NullReferenceException: the stack trace shows only the lab's code. So such a trial is run again with
+    /// <c>_spy</c> set, which records the values that the student's object returns. <paramref name="kind"/> and <paramref name="name"/>
+    /// only identify the delegate in messages, as in "the view 'leader'".</remarks>
     [StackTraceHidden]
     private protected TResult CallSubmission<TContract, TResult>(string kind, string name, object target, Func<TContract, TResult> code) =>
         _spy is null ? code((TContract)target) : _spy.Run($"the {kind} '{name}'", (TContract)target, code);
@@ -115,10 +121,11 @@ public abstract partial class Cluster
     public Task PassAsync(TimeSpan time) => World.Tester.Delay(time);
 
     /// <summary>Lets virtual time pass until a condition holds or the time is over. Running out of time doesn't fail the trial.</summary>
+    /// <remarks>It checks every millisecond, whatever the <see cref="PollInterval"/>. Stored seeds depend on that interval.</remarks>
     public async Task PassUntilAsync(TimeSpan atMost, Func<bool> holds)
     {
         ArgumentNullException.ThrowIfNull(holds);
-        // Labs' own tests compare every limit that a scenario applies with a stored list. Null means that this limit has no rule.
+        // Report the limit to the framework's regression tests, which notice if a scenario's limits change. Null means that it has no rule.
         World.OnLimit?.Invoke(null, atMost.Ticks);
         for (var end = World.Now + atMost; !holds() && World.Now < end;)
             await PassAsync(1.Milliseconds());
@@ -158,8 +165,9 @@ public abstract partial class Cluster
         }
     }
 
-    /// <summary>Ends the clock drift, pauses and crashes of some nodes, but leaves their links alone. All paused nodes resume before any
-    /// crashed node restarts.</summary>
+    /// <summary>Ends the clock drift, pauses and crashes of some nodes, but leaves their links alone.</summary>
+    /// <remarks>All paused nodes resume before any crashed node restarts. Don't merge the two loops: stored seeds depend on this order of
+    /// events.</remarks>
     protected static void EndFaultsOf(params IReadOnlyList<SimulatedNode> nodes)
     {
         ArgumentNullException.ThrowIfNull(nodes);

@@ -10,7 +10,16 @@ namespace Labs.Testing;
 /// no term.</para>
 /// <para>Students define their own messages, so a request for votes can't be recognized by its type. Instead, a server counts as a
 /// candidate if it sends any request while it can reach a majority, but no leader. This also catches a pre-vote. An election stays open
-/// until a new leader appears or the next election begins.</para>
+/// until a new leader appears or the next election begins. For example, during a wait of 5 s for a leader:</para>
+/// <code>
+/// 0.30 s  Server 0 sends requests in term 1.   The first election opens.
+/// 0.32 s  Server 1 sends requests in term 1.   It is a rival in the same election, so nothing is logged.
+/// 0.60 s  Server 1 sends requests in term 2.   The first election had no winner, so a second opens, as a repeat.
+/// 0.62 s  Server 1 leads term 2.               The second election has a winner, and closes.
+/// </code>
+/// <para>A wait's limit starts again at each election, except a first attempt that finds a winner. So this wait could have lasted until 5.6
+/// s. Missing an election can thus fail correct code, and logging too many gives slow code extra time. After a change, run
+/// <c>RepeatedElectionTests</c>.</para>
 /// </remarks>
 /// <param name="nodes">The group's servers, indexed by id.</param>
 /// <param name="statusOf">Reads the status of the server with an id; null if the server has no status.</param>
@@ -30,7 +39,12 @@ internal sealed class ElectionObserver(
 
     // The latest election, as long as it has no winner; otherwise null.
     private Election? _openElection;
+
+    // The term of the candidate that was seen last, which need not be the highest term. If a lagging candidate lowers it, the next request
+    // of a newer candidate counts as a new term again.
     private int _lastCandidateTerm;
+
+    // The highest term in which a leader was seen.
     private int _lastLeaderTerm = -1;
 
     /// <summary>Checks whether a node has just begun or won an election. Call it after each event in which a node's code ran.</summary>
@@ -69,8 +83,8 @@ internal sealed class ElectionObserver(
         _lastCandidateTerm = term;
         if (_openElection is not null && now - _openElection.At < gap)
             return;
-        // If an election is still open, it has found no winner, and the new one repeats it. Only a new term proves that the open election
-        // has failed, because in the same term a candidate may just be resending its requests.
+        // IsRepeat makes the election restart a wait's limit even if it finds a winner. FollowsFailure only chooses the wording of a
+        // timeout's message: it may say that an election failed only if a new term proves it.
         _openElection =
             new Election { At = now, IsRepeat = _openElection is not null, FollowsFailure = _openElection is not null && isNewTerm };
         log.Add(_openElection);
@@ -94,11 +108,12 @@ internal sealed class ElectionObserver(
     }
 
     // Reading the status runs the submission's code. StepBudget counts that code's steps (calls and loop iterations), and the count decides
-    // how far a stress test grows. Observing must not change the run, so the steps are refunded by charging a negative amount.
+    // how far a stress test grows. Observing must not change the run, so the steps are refunded.
     private (int Term, bool IsLeader)? Read(SimulatedNode node)
     {
         long stepsLeftBefore = StepBudget.StepsLeft;
         var status = statusOf(node.Id);
+        // If the read took 30 steps, this charges -30.
         StepBudget.Charge(StepBudget.StepsLeft - stepsLeftBefore);
         return status;
     }

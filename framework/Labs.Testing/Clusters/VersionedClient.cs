@@ -3,17 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A scenario's handle on a client of a key/value service whose keys have versions: it calls the student's clerk (client library),
-/// and has the history record and check each result.</summary>
+/// <summary>Lets a scenario get and put keys through the student's client library (the <i>clerk</i>), and checks every result.</summary>
 /// <remarks>
-/// <para>A put is a compare-and-set: it names the version that it replaces, and is refused if the key has another version. A clerk that
-/// can't know whether its put was executed returns Maybe.</para>
-/// <para>A lab derives its own client, which implements the abstract methods by passing a call of its clerk to the protected overloads. If
-/// the clerk may rely on one call at a time, the lab wraps these calls in <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</para>
-/// <para>Each result passes up to three checks. The history compares it with the results of all clients. The history's optional
-/// <c>ClerkChecker</c> compares it with this client's messages: an answer needs a reply, and Maybe needs a resend. Finally, assertions such
-/// as <see cref="GetsAsync"/> compare it with what the scenario expects.</para>
-/// <para>An await that has to wait is an event of the simulation, so adding or moving an await changes the trials of stored seeds.</para>
+/// <para>Keys have versions, and a put is a compare-and-set: it names the version that it replaces. If the key has another version, the put
+/// is refused with a <i>mismatch</i>, <see cref="OperationResult.Version"/>. A clerk that can't know whether its put was executed returns
+/// Maybe.</para>
+/// <para>The methods whose names read as a statement (the client <c>Gets</c>, <c>Puts</c>, <c>FindsNoKey</c>) are assertions.
+/// <c>GetAsync</c> and <c>PutAsync</c> return the result instead. For example, <c>client.GetsAsync("k", "a", 1)</c> runs like this:</para>
+/// <list type="number">
+/// <item>It calls the lab's override of <c>GetAsync</c>, which passes a call of the lab's clerk to the protected overload. If the clerk may
+/// rely on one call at a time, the override wraps this in <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</item>
+/// <item>That overload records the call, and runs the clerk on the client's node.</item>
+/// <item>The history compares the result with the results of all clients.</item>
+/// <item>The optional <c>ClerkChecker</c> compares it with this client's messages: an answer needs a reply, and Maybe needs a
+/// resend.</item>
+/// <item><c>GetsAsync</c> compares it with the expected value "a" and version 1.</item>
+/// </list>
+/// <para>Don't add or move an await: each one that has to wait is an event of the simulation, so stored seeds would give other trials.
+/// After a change, run <c>SharedCheckTests</c>.</para>
 /// </remarks>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
 /// <param name="answers">Converts the lab's result types into the framework's.</param>
@@ -45,8 +52,8 @@ public abstract class VersionedClient<TReply, TResult>(
         bool isMaybe = answers.OfPut(result) == OperationResult.Maybe;
         // The id selects the lab's rule that the failure names.
         string checkId = isMaybe ? "maybe" : "wrong-answer";
-        // Fail on any other result, but excuse Maybe if the servers are real processes. They may answer late even without faults, so that
-        // the clerk resends the put.
+        // A scenario without faults expects a definite result. But real processes on a busy machine can answer so late that a correct clerk
+        // resends the put and returns Maybe. So Maybe is always accepted from them.
         if (!Equals(result, expected) && !(cluster.IsReal && isMaybe))
             throw history.WrongAnswerFailure(
                 $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}", checkId);
@@ -76,6 +83,7 @@ public abstract class VersionedClient<TReply, TResult>(
 
     /// <summary>Gets a key with the student's clerk, and records and checks the result.</summary>
     /// <param name="get">Calls the clerk on the client's node.</param>
+    /// <typeparam name="TProgram">The type of the student's object on this node, which is the lab's interface for clerks.</typeparam>
     protected async Task<TReply> GetAsync<TProgram>(string key, Func<TProgram, Task<TReply>> get)
         where TProgram : class
     {
@@ -86,7 +94,7 @@ public abstract class VersionedClient<TReply, TResult>(
         var reply = await pending;
         var (isFound, value, version) = answers.OfGet(reply);
         string status = isFound ? "" : "NoKey, ";
-        // An empty text tells the history that the clerk has returned null instead of a reply.
+        // The last argument is the reply as messages quote it. A null reply has no text, and EndGet then reports the reply as missing.
         history.EndGet(operation, isFound, value, version, reply is null ? "" : $"{status}\"{value}\", version {version}");
         // The last argument is the outcome of a put. A get always passes Ok, even if the key is missing.
         history.ClerkChecker?.Check(Node, messageCountsBefore, operation, OperationResult.Ok);
@@ -96,6 +104,7 @@ public abstract class VersionedClient<TReply, TResult>(
     /// <summary>Puts a value with the student's clerk, and records and checks the result.</summary>
     /// <param name="version">The version that it replaces.</param>
     /// <param name="put">Calls the clerk on the client's node.</param>
+    /// <typeparam name="TProgram">The lab's interface for clerks.</typeparam>
     protected async Task<TResult> PutAsync<TProgram>(string key, string value, long version, Func<TProgram, Task<TResult>> put)
         where TProgram : class
     {

@@ -2,14 +2,18 @@ namespace Labs.Testing;
 
 /// <summary>Calculates when one wait of a scenario times out, allowing for stress tests and for elections that fail by chance.</summary>
 /// <remarks>
-/// <para>Even correct servers can split their votes, so a fixed limit would sometimes fail them. Each election therefore restarts the
-/// limit, unless it succeeds at the first attempt. <c>elections.RestartsSince</c> lists the elections that count, oldest first and up to a
-/// maximum.</para>
-/// <para>The deadline is the wait's start, plus its usual limit, plus the <see cref="Cluster.Grace"/> of a large trial (a stress test),
-/// plus an <i>extension</i>: the time from the start to the last election that restarted the limit. For example, a wait of 5 s with a grace
-/// of 2 s ends after 7 s. If an election restarts its limit 3 s into the wait, the extension is 3 s, and the wait ends after 10 s.</para>
-/// <para>Grace and extension can change during the wait, so the deadline is calculated afresh each time. This type only reads the clock,
-/// and never waits itself. If the servers are real processes (<c>cluster.IsReal</c>), waits don't time out.</para>
+/// <para>A test may demand "a leader within 5 s". Correct code can miss a fixed limit for two reasons: a stress test has given it much more
+/// work, or its servers happen to split their votes. So the deadline has two additions:</para>
+/// <code>
+/// deadline = start + usual limit + grace + extension
+///     10 s =   0 s +         5 s +   2 s +       3 s
+/// </code>
+/// <para>The <i>grace</i> is the extra time of a stress test (a large trial), and is otherwise zero. The <i>extension</i> is the time from
+/// the start to the last election that restarted the limit. Every election does so, up to a maximum number, except a first attempt that
+/// finds a winner.</para>
+/// <para>Don't cache the deadline. The grace rises as a stress test adds work, which can happen while a parallel wait is open. The
+/// extension grows with each new election, and can shrink when an undecided first attempt finds its winner. After a change, run
+/// <c>RepeatedElectionTests</c>.</para>
 /// </remarks>
 /// <param name="elections">The elections that can restart the limit; null if none can.</param>
 internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, TimeSpan start, ElectionLog? elections)
@@ -29,7 +33,9 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
 
     private bool HasGrace => cluster.Grace != TimeSpan.Zero;
 
-    /// <summary>Whether the deadline has come. Unlike <see cref="HasTimedOut"/>, it makes no exception for real processes.</summary>
+    /// <summary>Whether the deadline has come, even if the servers are real processes.</summary>
+    /// <remarks>A lab that writes its own waiting loop gets this answer, through <c>Cluster.IsPastLimit</c>. The framework's loops use
+    /// <see cref="HasTimedOut"/>.</remarks>
     public bool IsPast()
     {
         var excess = Elapsed - usualLimit - cluster.Grace;
@@ -42,8 +48,7 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
 
     public TimeSpan TimeLeft() => (cluster.IsReal ? InitialLimit : InitialLimit + Extension()) - Elapsed;
 
-    /// <summary>Whether grace or elections have postponed the deadline, so that a wait that slept until the old deadline must go
-    /// on.</summary>
+    /// <summary>Whether a wait that has slept until its deadline must sleep again, because grace or an election has added time.</summary>
     public bool HasMoved() => TimeLeft() > TimeSpan.Zero && cluster.Grace + Extension() > TimeSpan.Zero;
 
     /// <summary>Returns the pause before the wait's condition is checked again.</summary>

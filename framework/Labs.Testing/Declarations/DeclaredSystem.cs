@@ -3,28 +3,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Holds what a lab's author has declared about the system under test, as far as services and protocols have it in common: the
-/// nodes, the faults that they can suffer, and the settings.</summary>
+/// <summary>Stores a lab author's description of the system under test: its nodes, the faults that they must survive, and its time
+/// limits.</summary>
 /// <remarks>
-/// <para>A <i>declaration</i> is a class in which the author describes a service (servers with clients) or a protocol (only servers). From
-/// it, <see cref="ScenarioLadder"/> generates the lab's scenarios. Each is a <i>search</i>: a scenario with random steps, which are
-/// recorded as a <i>plan</i> that can be replayed and edited. The scenarios differ mainly in the faults that they allow.</para>
-/// <para>Each trial has its own instance, which is used in this order: the author's class adds nodes and sets properties, the subclass
-/// calls <see cref="CheckSettings"/>, and the search calls <see cref="ConfigureSearch"/>.</para>
-/// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
-/// points. So add a new pattern of faults to the existing scenarios (see <see cref="PlanGenerator"/>), and not as a new scenario. If a seed
-/// then gives other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. A new kind of fault
-/// or load also needs an entry in <see cref="Stress"/>, so that it is tried in combination with the others.</para>
+/// <para>Instead of writing tests, an author can write one class, the <i>declaration</i>, which says for example "3 servers that may crash
+/// or lose messages". Labs then generates scenarios with random steps: without faults, with lost messages, with crashes, and with both.
+/// This class holds the settings that a <i>service</i> (servers with clients) and a <i>protocol</i> (only servers) share. Each of the two
+/// has a subclass for the rest.</para>
+/// <para>Each trial has its own instance, which is used in this order:</para>
+/// <list type="number">
+/// <item>The author's declaration adds the nodes and sets the properties.</item>
+/// <item><see cref="CheckSettings"/> rejects the author's mistakes.</item>
+/// <item><see cref="ConfigureSearch"/> tells the generator of random steps which faults it may inject in this scenario.</item>
+/// </list>
+/// <para>Existing labs must keep working unchanged, so a new setting needs a default that preserves their behaviour. If a change gives a
+/// seed other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. To add a kind of fault,
+/// follow the steps at the top of <c>ScenarioLadder.cs</c>. <c>ServiceTests</c> tests the messages for authors.</para>
 /// </remarks>
-/// <param name="cluster">The instance of the author's class, which is also the trial's cluster.</param>
-/// <param name="size">The number of servers in this trial.</param>
-/// <param name="path">The source file of the author's class.</param>
+/// <param name="cluster">The author's declaration. It derives from <c>Cluster</c>, so it also gives access to the simulated world.</param>
+/// <param name="size">The number of servers in this trial, which is one of the <see cref="GroupSizes"/>.</param>
+/// <param name="path">The declaration's source file. Generated scenarios have no source of their own, so they name this file.</param>
 internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 {
     /// <summary>The faults that make a node unavailable for a while. Such a node is said to be <i>away</i>.</summary>
     public const Harm OutageFaults = Harm.Crash | Harm.Pause | Harm.Cut;
 
-    // The built-in commands of the interactive prompt of 'labs run', where the names of declared operations are commands too.
+    // The built-in commands of the interactive prompt of 'labs run', where the names of declared operations are commands too. This is a
+    // copy of the names in the grader's Prompt.cs, so update it by hand when you add a command there.
     private static readonly string[] PromptCommands =
         ["kill", "start", "pause", "resume", "cut", "heal", "status", "scenarios", "wait", "help", "quit", "exit"];
 
@@ -53,7 +58,8 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     /// <summary>The union of the faults of all kinds of node.</summary>
     public Harm Faults => _kinds.Aggregate(Harm.None, (all, kind) => all | kind.Faults);
 
-    /// <summary>The numbers of servers to test with. The last scenario picks any of them, and the others use the first.</summary>
+    /// <summary>The numbers of servers to test with; the hardest generated scenario picks any of them, and the others use the
+    /// first.</summary>
     public IReadOnlyList<int> GroupSizes { get; set; } = [3];
 
     /// <summary>Given the number of servers, returns how many may be away while the system must still answer.</summary>
@@ -65,12 +71,15 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     /// <summary>The time after which a typical solution gives up on another node. Most generated durations are derived from it.</summary>
     public TimeSpan Timeout { get; set; } = 500.Milliseconds();
 
-    /// <summary>The fault-free time that must pass before a server may crash, for servers without disks; null for no such limit.</summary>
+    /// <summary>The fault-free time that must pass before a server may crash; null if servers may crash at any time.</summary>
+    /// <remarks>Servers without disks need this time to recover from the last fault, for example to copy the data to a new
+    /// backup.</remarks>
     public TimeSpan? Recovery { get; set; }
 
-    /// <summary>For each class of generated scenario, the letter of the part of the assignment to which it belongs.</summary>
+    /// <summary>The parts of the assignment, by letter, that get the scenarios without faults, with one kind, and with all kinds.</summary>
     public (string WithoutFaults, string OneFault, string AllFaults) Parts { get; set; } = ("A", "B", "C");
 
+    // A chosen bound on GroupSizes. Protocols override it with a higher one.
     protected virtual int ServersMax => 9;
 
     /// <summary>Adds the servers to the simulated world, and starts them.</summary>
@@ -104,6 +113,8 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     }
 
     /// <summary>Validates the servers and the settings. Call it once the declaration is complete.</summary>
+    /// <remarks>The bounds on the times are heuristics that reject implausible values. <see cref="MayBeAway"/> and <see cref="Recovery"/>
+    /// are not checked here.</remarks>
     protected void CheckSettings()
     {
         Require(_kinds.Exists(kind => kind.Name == "server"), $"the {Noun} has no servers; call AddServers");
@@ -130,15 +141,16 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
         [.. kind.Nodes.Select(node => new Handle(node, $"{kind.Name} {node.Id}"))];
 
     /// <summary>Declares a kind of node, and calls <paramref name="create"/> to add its nodes to the world.</summary>
-    /// <remarks>Faults that generated scenarios don't support are silently dropped. <c>Harm.All</c> doesn't include <c>Harm.Stop</c>, a
-    /// crash without a restart.</remarks>
     protected NodeKind AddNodeKind(string name, Harm faults, Func<INode, object> start, Func<IReadOnlyList<SimulatedNode>> create)
     {
         Require(!_kinds.Exists(kind => kind.Name == name), $"the nodes named '{name}' are declared twice; keep one declaration");
+        // Keep only the faults that generated scenarios support. Harm.All lacks Stop, a crash without a restart. The two together cover
+        // every member of Harm, so this drops a fault only if one is added to Harm but not here.
         _kinds.Add(new NodeKind(name, faults & (Harm.All | Harm.Stop), start, create()));
         return _kinds[^1];
     }
 
+    // NodeHandle is abstract, so even a handle without methods of its own needs a subclass.
     private sealed class Handle(SimulatedNode node, string name) : NodeHandle(node, name);
 }
 

@@ -1,16 +1,23 @@
 namespace Labs.Testing;
 
-/// <summary>The main tuning values of the random scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
+/// <summary>The probabilities and limits with which Labs makes up random tests for a lab whose author has only described the
+/// system.</summary>
 /// <remarks>
-/// <para>Each trial runs random steps: a start, a main part that one randomly chosen <i>strategy</i> generates, and an end with failovers,
-/// restarts and checks. The last scenario, the <i>final search</i>, has the most trials, and makes some of them <i>large</i>: they repeat
-/// steps many times, for example, or let hours pass. A <i>point</i> is a moment within a step, just before a message arrives or just after
-/// a node has sent or saved something.</para>
-/// <para>A value is a probability in percent, unless its name or comment says that it is a count or has another unit. From an array, one
-/// value is picked at random, so a value that is listed twice is twice as likely. <see cref="ClientTuning"/> has the values for keys, texts
-/// and the clients' messages, and many more are literals in the subclasses of <see cref="Moves"/>.</para>
+/// <para>A trial warms up, then runs a main part, and ends with failovers, restarts and checks. <see cref="PlanGenerator"/>
+/// picks one <i>strategy</i> for the main part, usually in this order:</para>
+/// <list type="number">
+/// <item>Pairs, if the scenario allows it: two things go wrong together in an otherwise calm run
+/// (<see cref="ServicePairsPercent"/>).</item>
+/// <item>Otherwise a dense strategy, such as Storm or Churn, which injects faults all the time (<see cref="DensePercent"/>).</item>
+/// <item>Otherwise Rounds, which mixes the clients' calls with a few rounds of faults.</item>
+/// </list>
+/// <para>The <i>final search</i> is the last and hardest scenario. It makes some trials <i>large</i>: they repeat steps many times, for
+/// example, or let hours pass.</para>
+/// <para>The values are heuristics: more trials of one kind leave fewer for the bugs that other kinds find. A "chance" or "share" is in
+/// percent, whether or not its name says so. From an array, one value is picked at random, so a value that is listed twice is twice as
+/// likely. <see cref="ClientTuning"/> and the subclasses of <see cref="Moves"/> have further values.</para>
 /// <para>Nearly any change here alters the steps that a seed produces. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run
-/// <c>.ci/long --only declared</c>.</para>
+/// <c>.ci/long --only declared</c>, which checks that correct solutions still pass and that most planted bugs are still found.</para>
 /// </remarks>
 internal static class GeneratorTuning
 {
@@ -35,8 +42,8 @@ internal static class GeneratorTuning
     // The chance that a call with two keys gets the same key twice. A transfer from an account to itself is a classic source of bugs.
     public const int SameKeyTwicePercent = 10;
 
-    // The share of the final search's trials in which a "crowd" of other calls runs before a client retries, and the most repetitions of
-    // those calls. This finds tables of clients that overflow, and client IDs that collide.
+    // The share of the final search's trials in which a client retries only after a "crowd" of other writes, and the most writes in that
+    // crowd. This finds tables of clients that overflow, and client IDs that collide.
     public const int CrowdPercent = 10;
     public const int CrowdMax = 500;
 
@@ -88,16 +95,16 @@ internal static class GeneratorTuning
     // a primary, or the head or tail of a chain.
     public const int TargetLeaderPercent = 70;
 
-    // The next four values apply when a server is cut off so that the others replace it. The chance that it loses only some peers.
+    // The next four values apply when a leader is cut off so that the others replace it. The chance to cut it off from only some peers.
     public const int KeepsSomePeers = 40;
 
-    // The chance that the server is cut off only from the extra nodes that the lab provides, such as a master.
+    // The chance to cut the old leader off only from the nodes whose code is given with the lab, such as a master.
     public const int LosesOnlyGiven = 40;
 
     // The chance to hold back a reply that is already on its way to the server, so that it arrives after the server has been replaced.
     public const int HoldLastReply = 70;
 
-    // The chance to cut off the client that writes next from the server too, so that the client finds the new leader sooner.
+    // The chance that the next client to write also loses its link to the old leader, so that the client finds the new leader sooner.
     public const int WriterLeaves = 60;
 
     // The chance, for each node, that its faults end after a round.
@@ -125,7 +132,7 @@ internal static class GeneratorTuning
     public const int SleepSecondsMax = 1000;
 
     // In a fault-free scenario with concurrent clients: the chance, at each point, to begin another operation that races with the work in
-    // progress.
+    // progress. A "point" is a moment just before a message arrives, or just after a node has sent or saved something.
     public static readonly int[] RaceWithoutFaults = [10, 30, 70];
 
     // The number of pairs of stresses in a trial. A later pair can repair the damage of an earlier one, so some trials have only a few.
@@ -140,7 +147,7 @@ internal static class GeneratorTuning
     // The rate of faults in a scenario whose only fault is lost, late or duplicated messages. It is never 0, or the trial might have none.
     public static readonly int[] FaultsPerMilleOfOneKind = [20, 50, 150];
 
-    // A fault in the middle of an operation happens at one of its first N points. These are the choices for N.
+    // How deep into an operation a fault can strike, counted in points. If 8 is picked, the fault comes at any of the next 8 points.
     public static readonly int[] StrikePointsMax = [3, 8, 20];
 
     // The share of operations that inspect the state, as opposed to changing it.
