@@ -1,17 +1,16 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Tests of parts B and C: a configuration change must survive a controller that crashes, stalls or competes with
-/// others.</summary>
+/// <summary>Tests that shards move safely between groups even if the controller crashes (part B) or competes with others (C).</summary>
 /// <remarks>
-/// <para>A <i>change</i> is a join, a leave or a move of a shard. The controller first writes its <i>plan</i>, the intended change, to the
-/// <i>store</i>. It then moves each shard with three <i>orders</i>: freeze at the old owner, install at the new owner, and delete at the
-/// old owner. Finally, it stores the new configuration. In a <i>recovery</i>, another controller completes the stored plan.</para>
-/// <para><c>StartAsync(groups, clients)</c> joins the groups, puts all keys at version 1, and returns a controller.
-/// <c>controller.JoinAsync</c> and the like only call the student's code, whereas <c>cluster.JoinAsync</c> and the like also limit the time
-/// and check the new configuration. <c>Patience</c> limits each client operation (null: no limit), and <c>PatienceRule</c> sets it
-/// from a rule. <c>ConcludeAsync</c> ends all faults, crashes each group's leader, reads all keys, and checks linearizability.</para>
-/// <para>After you change a scenario's steps, set its <c>ChangedIn</c> to the next release. "6.5840" names the matching tests of MIT's
-/// course.</para>
+/// <para>To make a <i>change</i> (a join, a leave or a move), a controller writes its plan to the configuration store. It then moves each
+/// shard with three <i>orders</i>: freeze at the old owner, install at the new owner, and delete at the old owner. Finally, it stores the
+/// new configuration. If it crashes after a freeze, nobody serves the shard until another controller completes the plan in a
+/// <i>recovery</i>. So a typical scenario begins a change, interrupts the controller, has a successor take over, and reads all keys.</para>
+/// <para><c>controller.JoinAsync</c> and the like only call the student's code, so they suit a change that will be interrupted.
+/// <c>cluster.ChangedAsync</c> adds a time limit to such a call. <c>cluster.JoinAsync</c> and the like also check the new configuration.
+/// Each round of a loop, and each helper such as <c>ControllerStops</c>, must begin and end with no change under way.</para>
+/// <para>Even an added wait changes the trials of old seeds, so after any edit set the scenario's <c>ChangedIn</c> to the next release.
+/// Maintainers check it with <c>./lab mutants shard-kv</c>, with and without <c>--variants</c>. "6.5840" names MIT's matching tests.</para>
 /// </remarks>
 public sealed class ControllerScenarios
 {
@@ -23,19 +22,20 @@ public sealed class ControllerScenarios
     [Scenario(Part = "B", ChangedIn = "1.12.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 3);
+        var controller = await cluster.StartAsync(groups: 2, clients: 3);
         var (first, second) = (cluster.Groups[0], cluster.Groups[1]);
         (Group Down, bool IsLeaving)[] changes = [(first, true), (first, false), (second, true), (second, false)];
         foreach (var (round, (down, isLeaving)) in changes.Index())
         {
             var otherGroup = down == first ? second : first;
             var before = await controller.QueryAsync();
+            // A failure's report quotes the latest announcement. With "using", the previous one is restored at the end of the block.
             using var phase = cluster.World.Announce(
                 $"{down} is told to {(isLeaving ? "leave" : "join")} while it is down; later it restarts");
             down.CrashAll();
             var change = isLeaving ? controller.LeaveAsync(down) : controller.JoinAsync(down);
             // The first outage is long enough to expose a controller that limits its retries, or that backs off without a bound.
-            await cluster.PassAsync(round == 0 ? 25.Seconds() : Limits.NoAnswer);
+            await cluster.PassAsync(round == 0 ? 25.Seconds() : Limits.NoAnswer); // The others last just long enough to see the call block.
             var method = isLeaving ? "LeaveAsync" : "JoinAsync";
             controller.CheckUnfinished(change, $"{method} of {down} has returned, but all of its servers were down, so no shard could move");
             var now = await cluster.AddController().QueryAsync();
@@ -51,8 +51,8 @@ public sealed class ControllerScenarios
         // Crashes a controller while it moves a shard to this group, which is down, and demands that a recovery completes the move.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
         cluster.World.Announce("a controller crashes during a change; while another one recovers, groups are down for minutes");
-        await LongRecovery.RunAsync(cluster, cluster.RandomFor(4));
-        await cluster.ConcludeAsync();
+        await LongRecovery.RunAsync(cluster, cluster.RandomFor(round: 4)); // The loop has used the random numbers of rounds 0 to 3.
+        await cluster.ConcludeAsync(); // Ends all faults, crashes each group's leader, reads all keys, and checks linearizability.
     }
 
     /// <summary>A group can leave although it has no shards, having lost them through an interrupted move and then ordinary
@@ -61,7 +61,7 @@ public sealed class ControllerScenarios
     [Scenario(Part = "B", AddedIn = "1.5.0", ChangedIn = "1.10.0")]
     public async Task A_group_without_shards_can_leave(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 1);
+        var controller = await cluster.StartAsync(groups: 2, clients: 1);
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[0]);
         cluster.World.Announce("all shards are given to group 1, one after the other");
         for (var shard = 0; shard < Shards.Count; shard++)
@@ -82,9 +82,9 @@ public sealed class ControllerScenarios
         cluster.World.Announce("a controller recovers before the first change, while the store is empty");
         var early = cluster.AddController();
         await cluster.ChangedAsync($"{early}", early.RecoverAsync());
-        cluster.World.Announce("");
-        await cluster.StartAsync(2, 4);
-        cluster.Patience = null;
+        cluster.World.Announce(""); // Ends the phase, so that a report doesn't blame it for a later failure.
+        await cluster.StartAsync(groups: 2, clients: 4);
+        cluster.Patience = null; // Lifts the time limit of client operations, because a frozen shard blocks them until the recovery.
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients.Take(3));
         Crash[] crashes = [Crash.AtTheEnd, Crash.AtRandom, Crash.AtRandom];
@@ -93,18 +93,18 @@ public sealed class ControllerScenarios
             var random = cluster.RandomFor(round);
             var (crashing, successor, group) = (cluster.AddController(), cluster.AddController(), cluster.Groups[1]);
             var before = await successor.QueryAsync();
-            var next = before.Groups.Count == 2 ? before.Without(group.Id) : before.With(group.Contract);
-            await cluster.PassAsync(1.Milliseconds());
+            var next = before.Groups.Count == 2 ? before.Without(group.Id) : before.With(group.Contract); // Group 2 leaves or joins.
+            await cluster.PassAsync(1.Milliseconds()); // No check needs this wait, but the trials of stored seeds include it.
             using var phase = cluster.World.Announce(crash == Crash.AtTheEnd
                 ? "a controller loses contact with the store during a change, and crashes; another one recovers"
                 : "a controller crashes at a random step of a change, or after it; another one recovers");
             if (crash == Crash.AtTheEnd)
-                await CrashAtTheEndAsync(cluster, crashing, ChangeAsync);
+                await CrashAtTheEndAsync(cluster, crashing, LeaveOrJoinAsync);
             else
             {
-                // Crash at the controller's n-th request from now. Moving six shards takes 18 orders, plus the calls to the store.
+                // Crash at the controller's n-th request from now. 24 is an estimate: 18 orders for six shards, plus calls to the store.
                 crashing.CrashAt(EffectKind.Send, random.Next(1, 24), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
-                await UnlessItCrashesAsync(ChangeAsync());
+                await UnlessItCrashesAsync(LeaveOrJoinAsync());
             }
 
             crashing.Crash();
@@ -122,16 +122,17 @@ public sealed class ControllerScenarios
                 $"a controller crashed during a change, and the recovery left {ShardCluster.Text(after)}, "
                 + $"which is neither the old {ShardCluster.Text(before)} nor the new {ShardCluster.Text(next)}");
             // All shards must be served again, and the configuration must not change after the recovery has returned.
-            await cluster.GetByLastClientAsync(ShardCluster.Keys);
+            await cluster.GetByLastClientAsync(ShardCluster.Keys); // That client is not part of the workload.
             var later = await successor.QueryAsync();
             Rules.RightConfiguration.Check(
                 later.Number == after.Number,
                 $"the recovery returned too early: configuration {after.Number} changed to configuration {later.Number} shortly "
                 + $"afterwards");
 
-            Task ChangeAsync() => before.Groups.Count == 2 ? crashing.LeaveAsync(group) : crashing.JoinAsync(group);
+            Task LeaveOrJoinAsync() => before.Groups.Count == 2 ? crashing.LeaveAsync(group) : crashing.JoinAsync(group);
         }
 
+        // Random crashes can miss a narrow window, so also crash a controller before and after each of its calls to the store in turn.
         cluster.World.Announce("a controller crashes at one call to the store after the other, and a second one takes over");
         await ControllerStops.CrashAtEachCallAsync(cluster);
         await cluster.ConcludeAsync(load.StopAsync());
@@ -144,10 +145,10 @@ public sealed class ControllerScenarios
     [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Late_orders_of_a_dead_controller_undo_nothing(ShardCluster cluster)
     {
-        cluster.LogLimit = 500;
-        await cluster.StartAsync(2, 4);
+        cluster.LogLimit = 500; // Snapshots are frequent, so a restart exposes a group that leaves something out of them.
+        await cluster.StartAsync(groups: 2, clients: 4);
         var observer = cluster.Clients[3]; // The only client outside the workload.
-        cluster.Patience = null;
+        cluster.Patience = null; // No time limit, because a frozen shard blocks operations until the recovery.
         // The first four keys are in shards 0 and 1, which are the shards that move.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Take(4)], PauseMax = 60.Milliseconds() };
         load.Start(cluster.Clients.Take(3));
@@ -159,8 +160,8 @@ public sealed class ControllerScenarios
             using var phase = cluster.World.Announce(
                 "a controller's orders to one group become seconds late; it crashes, and another one takes over");
             var change = UnlessItCrashesAsync(MoveToOtherGroupAsync(cluster, crashing, shard));
-            // Slow down the links to one group at a random moment, so that the freeze, the install or the delete is delayed. An order takes
-            // 1 ms, or longer while the controller looks for the leader, so the nested Next favors short waits.
+            // Slow down the links to one group at a random moment, so that the freeze, the install or the delete is delayed. The wait is
+            // below a random bound, and so usually short: an order takes only 1 ms, unless the controller must look for the leader.
             await cluster.PassAsync(random.Next(random.Next(1, 60)).Milliseconds());
             foreach (var server in cluster.Groups[random.Next(2)].Servers)
                 cluster.Network.SetLatency(crashing.Node, server.Node, 1.Seconds(), Limits.LateOrder);
@@ -181,7 +182,7 @@ public sealed class ControllerScenarios
         // The rounds above may never have needed a recovery: a controller can crash after finishing its move, and the next move can hide
         // that a recovery did nothing. So stage a move that only a recovery can complete.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
-        await cluster.FinishAsync("all clients", load.StopAsync());
+        await cluster.FinishAsync("all clients", load.StopAsync()); // Only waits for the pending operations, with a time limit.
         cluster.World.Announce("two shards move, and one moves back; copies of a crashed controller's orders arrive late");
         await DeliverOrdersTwiceAsync(cluster, observer);
         await cluster.ConcludeAsync();
@@ -193,9 +194,9 @@ public sealed class ControllerScenarios
     [Scenario(Part = "B", AddedIn = "1.4.0", ChangedIn = "1.10.0")]
     public async Task A_recovery_removes_moved_content(ShardCluster cluster)
     {
-        cluster.LogLimit = 4000; // The limit in CheckDisks assumes this value, and twelve values of 1,000 bytes in each group.
-        var crashing = await cluster.StartAsync(1, 1);
-        var (oldOwner, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(0));
+        cluster.LogLimit = 4000; // Don't change this or the values' length alone: the disk size that CheckDisks allows assumes both.
+        var crashing = await cluster.StartAsync(groups: 1, clients: 1);
+        var (oldOwner, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(round: 0));
         await PutLongValuesAsync(version: 1);
         cluster.World.Announce("a group is down when it is told to join; it restarts, and the controller crashes");
         // While the new owner is down, the controller can only freeze the shards.
@@ -209,7 +210,7 @@ public sealed class ControllerScenarios
         joining.RestartAll();
         await joining.LeaderAsync();
         if (!isCutOff)
-            crashing.CrashAt(EffectKind.Send, random.Next(1, 18), Boundary.Before);
+            crashing.CrashAt(EffectKind.Send, random.Next(1, 18), Boundary.Before); // An estimate: six shards take 18 orders in all.
         await cluster.PassAsync(2.Seconds());
         crashing.Crash();
         await change;
@@ -252,18 +253,20 @@ public sealed class ControllerScenarios
         cluster.World.Announce("two controllers each let a group join at the same time, before there is any configuration");
         Group[] founders = [cluster.AddGroup(), cluster.AddGroup()];
         List<Task> joins = [.. founders.Select(group => cluster.RunAsync(() => JoinAsync(cluster.AddController(), group)))];
-        await cluster.WithinAsync(Rules.SlowChange, "the first two joins", "at the same time", Task.WhenAll(joins));
-        cluster.World.Announce("");
-        await cluster.StartAsync(0, 3); // The two founders are the only groups so far.
-        cluster.Patience = null;
-        if (cluster.RandomFor(0).Next(2) == 0)
+        // A timeout's message joins the two texts as "what (of)".
+        await cluster.WithinAsync(Rules.SlowChange, what: "the first two joins", of: "at the same time", Task.WhenAll(joins));
+        cluster.World.Announce(""); // Ends the phase, so that a report doesn't blame it for a later failure.
+        await cluster.StartAsync(groups: 0, clients: 3); // The two founders are the only groups so far.
+        cluster.Patience = null; // No time limit, because operations may have to wait for many changes.
+        if (cluster.RandomFor(round: 0).Next(2) == 0)
             cluster.Profile = cluster.Unreliable;
         cluster.World.Announce("four controllers let different groups join and leave at the same time, while clients work");
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients);
         var groups = Enumerable.Range(0, 4).Select(_ => cluster.AddGroup()).ToList();
         List<Task> changes = [.. groups.Select(group => cluster.RunAsync(() => JoinAndLeaveAsync(cluster, group)))];
-        await cluster.WithinAsync(Rules.SlowChange, "the changes of four controllers", "that work at once", Task.WhenAll(changes));
+        await cluster.WithinAsync(
+            Rules.SlowChange, what: "the changes of four controllers", of: "that work at once", Task.WhenAll(changes));
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
@@ -275,11 +278,13 @@ public sealed class ControllerScenarios
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task An_old_controller_that_resumes_does_no_harm(ShardCluster cluster)
     {
-        await cluster.StartAsync(2, 4);
-        cluster.Patience = null;
+        await cluster.StartAsync(groups: 2, clients: 4);
+        cluster.Patience = null; // No time limit, because a frozen shard blocks operations until a successor takes over.
+        // At each of a controller's calls to the store in turn: it pauses, a rival begins a move and crashes, and the first controller
+        // resumes and loses its next request. It must then complete the rival's move, and not mistake the rival's plan for its own.
         cluster.World.Announce("a controller pauses while another begins a move and crashes; then it loses a request to the store");
         await ControllerStops.OvertakeAtEachCallAsync(cluster);
-        cluster.World.Announce("");
+        cluster.World.Announce(""); // Ends the phase, so that a report doesn't blame it for a later failure.
         var load = new KvWorkload(cluster) { PauseMax = 50.Milliseconds() };
         load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 5; round++)
@@ -288,7 +293,7 @@ public sealed class ControllerScenarios
             var (old, successor) = (cluster.AddController(), cluster.AddController());
             var joining = cluster.AddGroup();
             // If the joining group is down, the old controller gets stuck in the middle of the join. Otherwise, it is stopped at a random
-            // moment in the first milliseconds.
+            // moment in the first 12 ms, a heuristic bound: with a longer one, more joins would be over before the fault.
             var isGroupDown = random.Next(2) == 0;
             if (isGroupDown)
                 joining.CrashAll();
@@ -316,8 +321,8 @@ public sealed class ControllerScenarios
             joining.RestartAll();
             await cluster.WithinAsync(
                 isGroupDown ? Rules.TakesOver : Rules.Change,
-                "another controller's change to finish",
-                $"{successor}, after {old}",
+                what: "another controller's change to finish",
+                of: $"{successor}, after {old}",
                 completion);
             // If the old controller was stopped before it stored its plan, the new group has not joined, and can't get a shard.
             var recovered = await successor.QueryAsync();
@@ -337,6 +342,7 @@ public sealed class ControllerScenarios
                 $"{old} says that {joining} has joined, but configuration {current.Number} doesn't have it");
         }
 
+        // Pause a controller before and after each of its calls to the store in turn. This needs a third group, which the loop has added.
         cluster.World.Announce("a controller is paused at one call to the store after the other, while a second one takes over");
         await ControllerStops.PauseAtEachCallAsync(cluster);
         await cluster.ConcludeAsync(load.StopAsync());
@@ -348,7 +354,7 @@ public sealed class ControllerScenarios
     [Scenario(Part = "C", AddedIn = "1.4.0")]
     public async Task An_old_controller_needs_no_group_that_has_left(ShardCluster cluster)
     {
-        var successor = await cluster.StartAsync(2, 1);
+        var successor = await cluster.StartAsync(groups: 2, clients: 1);
         var (leaving, staying) = (cluster.Groups[0], cluster.Groups[1]);
         // The group that is down decides where the old controller gets stuck: first at the freeze, and then at the install.
         foreach (var down in new[] { leaving, staying })
@@ -361,10 +367,11 @@ public sealed class ControllerScenarios
             old.Node.Pause();
             down.RestartAll();
             await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
-            await cluster.LeaveAsync(successor, leaving);
+            await cluster.LeaveAsync(successor, leaving); // Changes nothing, unless the old controller hadn't stored its plan yet.
             cluster.World.Announce($"{leaving} has left and is shut down; the paused controller that began this change resumes");
             leaving.CrashAll();
             old.Node.Resume();
+            // If this times out, the report points to the hints on stuck changes, instead of those on stuck client operations.
             await cluster.WithinAsync(
                 Rules.AfterFaults.WithHints("no-change"), "a completed change to return", $"{old}; {leaving} has left", change);
             cluster.World.Announce($"{leaving} restarts, and joins again");
@@ -406,10 +413,11 @@ public sealed class ControllerScenarios
     private static async Task MoveToOtherGroupAsync(ShardCluster cluster, Controller controller, int shard)
     {
         var owner = (await controller.QueryAsync()).Owners[shard];
-        await controller.MoveAsync(shard, cluster.Groups[2 - owner]); // Group IDs start at 1, but indexes at 0.
+        await controller.MoveAsync(shard, cluster.Groups[2 - owner]); // Owner 1 gives Groups[1], which is group 2, and vice versa.
     }
 
     /// <summary>Begins a change, and crashes its controller when it has sent all orders, but hasn't stored the new configuration.</summary>
+    /// <remarks>The two waits are heuristics. A controller that needs longer simply crashes at an earlier step.</remarks>
     private static async Task CrashAtTheEndAsync(ShardCluster cluster, Controller controller, Func<Task> beginChange)
     {
         // First, the controller reaches only the store, so that it can record its plan but send no order.
@@ -456,7 +464,7 @@ public sealed class ControllerScenarios
         for (var i = 0; i < 3; i++)
         {
             var controller = cluster.AddController();
-            await controller.RecoverAsync();
+            await controller.RecoverAsync(); // Unlike in part B, this recovery can overlap the changes of live controllers.
             await controller.JoinAsync(group);
             await CheckMembershipAsync(controller, group, isMember: true);
             await controller.LeaveAsync(group);

@@ -1,25 +1,28 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search (randomized test) for leases, which looks for a leader that still answers reads from its lease after another leader
-/// has committed.</summary>
+/// <summary>A randomized test that tries to get a stale read from a Raft leader that trusts its lease for too long.</summary>
 /// <remarks>
-/// <para>A lease rests on the followers' promise not to vote for a while, so it is safe only if it ends before those promises do. Each
-/// round gives a leader a lease, cuts the leader off or has it hand over, lets a successor commit as early as possible, and then asks the
-/// old leader for a read index. The cluster fails the trial if any index misses an earlier commit.</para>
-/// <para>Unlike in the other Raft searches, the clocks run, because leases may rely on them. They must stay within the README's bound on
-/// drift, 10 %, or a correct solution would fail. With transfers (part F), the leader sends its target an <i>order</i> to begin an election
-/// (<c>TimeoutNow</c>). Voters answer in that election despite their promises, and the order can arrive late.</para>
-/// <para>A trial runs <see cref="Draw"/>, which chooses <i>steps</i> at random, and then <see cref="FinishAsync"/>. The steps are recorded
-/// as the trial's <i>plan</i>, and a replay runs only that plan. So <see cref="Draw"/> may change the world only through steps: this
-/// class's delegates, <c>Time.Wait</c>, and the actions of <c>Faults</c> and <c>Messages</c>. A step itself must not use <c>Dice</c>. A
-/// <i>held</i> message stays in the network until a step delivers it.</para>
+/// <para>A leader with a lease answers reads without asking its followers, because they have promised not to vote for a while. Each round
+/// gives a leader a lease, lets a successor commit as early as possible, and then asks the old leader for a read index. The cluster fails
+/// the trial if that index misses the commit. <see cref="Draw"/> has three ways to get the successor elected:</para>
+/// <list type="bullet">
+/// <item>Cut off or pause the leader. This finds a lease that outlasts the promises, and a promise that is lost in a restart.</item>
+/// <item>Transfer the leadership (part F). The leader sends its target an <i>order</i> to run for election (<c>TimeoutNow</c>), and the
+/// voters answer despite their promises. This finds a lease that survives the transfer, or returns while the order is in flight.</item>
+/// <item>Hold the leader's requests in the network. This also prepares the race that is described at <see cref="DrawAt"/>.</item>
+/// </list>
+/// <para>A replay runs only the recorded <i>steps</i>, and not <see cref="Draw"/>. So change the world only through the <c>_...Step</c>
+/// delegates, <c>Time.Wait</c>, <c>Faults</c> and <c>Messages</c>, and never use <c>Dice</c> inside a step. Keep the clocks' drift within
+/// the README's 10 %, or correct solutions will fail.</para>
+/// <para>An edit can disable an attack without failing any test. So maintainers should compare the wrong solutions that
+/// <c>./lab mutants raft --scenario "Search_*leases"</c> detects before and after it. With <c>--variants</c>, no trial may fail.</para>
 /// </remarks>
 internal sealed class LeaseSearch : PlanSearch
 {
     private const int Rounds = 3;
 
-    // The highest latency that a step may give a link; SlowDown ignores a higher one. It needs a bound, because HealthyAsync must wait for
-    // the slow messages that are still in flight when all faults end.
+    // The highest latency that a step may give a link; a step with a higher one does nothing. The bound tells HealthyAsync how long
+    // to wait for the slow messages that are still in flight when all faults end.
     private static readonly TimeSpan LatencyMax = 2500.Milliseconds();
 
     private readonly RaftCluster _cluster;
@@ -32,7 +35,7 @@ internal sealed class LeaseSearch : PlanSearch
     private readonly Action<int> _waitForLeaderStep;
     private readonly Action<RaftServer> _readStep;
     private readonly Action<RaftServer> _waitForRequestStep;
-    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _slowDownStep;
+    private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _setInboundLatencyStep;
     private readonly Action<RaftServer, RaftServer> _transferStep;
 
     // The leader whose requests are being held, so that they can arrive under a later leader; usually null.
@@ -53,7 +56,7 @@ internal sealed class LeaseSearch : PlanSearch
         cluster.DemandCopies(onDisk: true);
 
         // A step is recorded as its sentence, and a StepWord prints and parses the value for each {}. Saved plans contain the sentences, so
-        // don't reword them.
+        // don't reword them. Passive only labels a step for reports, as one that calls no server.
         var server = StepWord.OneOf(_all);
         _commitAfterTermStep = Steps.Define(
             "a leader after term {} commits a command, if one is elected within {}",
@@ -66,8 +69,8 @@ internal sealed class LeaseSearch : PlanSearch
             term => Time.WaitUntil(Rules.Election.Limit, () => _cluster.LastLedTerm > term));
         _readStep = Steps.Define("{} is asked for a read index", server, Read);
         _waitForRequestStep = Steps.Passive.Define("wait until {} sends a request", server, WaitForRequest);
-        _slowDownStep = Steps.Passive.Define(
-            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
+        _setInboundLatencyStep = Steps.Passive.Define(
+            "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SetInboundLatency);
         _transferStep = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
         // A coverage goal, which doesn't affect a trial's result. Leaders lists the servers that believe they lead, ordered by term.
         Sometimes("a leader has committed while another server still believes that it leads", _ =>
@@ -87,9 +90,9 @@ internal sealed class LeaseSearch : PlanSearch
             if (_cluster.Leaders is not [.., var leader] || _all.Count < 2)
                 continue;
 
-            // others[0] will be the rival: the target of a transfer, or the first server to lose contact with the leader. Targets of
-            // earlier transfers come first, because their vote requests may wrongly still override the voters' promises. Among equals, a
-            // server with held requests comes last.
+            // others[0] will be the rival: the target of a transfer, or the first server to lose contact with the leader.
+            // - Prefer the target of an earlier transfer. A buggy one still marks its elections as transfers, so voters break promises.
+            // - Avoid a server whose requests are held. The race at DrawAt needs that server as a voter.
             var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).ToArray());
             others = [.. others.OrderBy(other => !_transferTargets.Contains(other)).ThenBy(HasHeldRequests)];
             bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? LeaseOdds.Transfer : LeaseOdds.TransferInTheLastRound);
@@ -101,13 +104,14 @@ internal sealed class LeaseSearch : PlanSearch
             Wait(LeaseOdds.MillisecondsBeforeReadMax);
             _readStep(leader);
 
-            // 3. The leader loses its followers, or hands over. Sometimes it loses them because DrawAt holds its requests. DeliverAmong
-            // delivers those requests in a later round, when their sender is one of the others.
-            bool hasSlowReplies = SlowRepliesAndStartRival(leader, others, isTransfer);
+            // 3. The leader hands over, or loses its followers: by a cut, by a pause, or because DrawAt holds its requests. Requests are
+            // held only if a later round can use them.
+            bool hasSlowReplies = MaybeDelayRepliesAndStartRival(leader, others, isTransfer);
             if (!isTransfer && round < Rounds - 1 && !_all.Any(HasHeldRequests) && Dice.Chance(LeaseOdds.HoldRequests))
                 _leaderWhoseRequestsAreHeld = leader;
             else if (!isTransfer || Dice.Chance(LeaseOdds.CutDuringTransfer))
                 CutOffOrPause(leader, others);
+            // If an earlier round has held a former leader's requests, release them now (stage 3 of the race at DrawAt).
             if (others.Any(HasHeldRequests))
                 Messages.DeliverAmong(Nodes(others));
 
@@ -122,13 +126,20 @@ internal sealed class LeaseSearch : PlanSearch
             _leaderWhoseRequestsAreHeld = null;
             foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);
+            // No step restores a link's default latency, so make the replies fast instead. The small delay of vote requests stays.
             if (hasSlowReplies)
-                _slowDownStep(leader, others, 1.Milliseconds());
+                _setInboundLatencyStep(leader, others, 1.Milliseconds());
             Wait(LeaseOdds.MillisecondsAfterRoundMax);
         }
     }
 
-    // Runs in the middle of each step, for example just before a message arrives. It replaces the base class's random faults.
+    // Runs in the middle of each step, for example just before a message arrives, in place of the base class's random faults.
+    //
+    // The requests that it holds set up a race over two rounds, which finds a follower that forgets its promise on seeing a newer term:
+    // 1. A leads, but its requests are held. So B is elected, and A becomes a follower.
+    // 2. In a later round, B has a lease that rests on A's promise. C loses contact with B, and runs for election in a newer term.
+    // 3. C's vote request to A is delayed. Meanwhile, A's old request reaches C, and C's reply tells A the newer term.
+    // 4. If A now forgets its promise, it votes for C. C commits while B still answers reads from its lease.
     protected override void DrawAt(SearchPoint point)
     {
         if (point.Message is { IsReply: false } request && request.From == _leaderWhoseRequestsAreHeld?.Node)
@@ -161,28 +172,29 @@ internal sealed class LeaseSearch : PlanSearch
     // Whether any requests that this server has sent are being held.
     private bool HasHeldRequests(RaftServer server) => Messages.Held.Any(request => request.From == server.Node);
 
-    // Sometimes slows down the replies to the leader, which exposes a lease that is counted from a reply's arrival. Then others[0] may
-    // become a rival, by a transfer or by losing contact with the leader. Returns whether the replies have been slowed down.
-    private bool SlowRepliesAndStartRival(RaftServer leader, RaftServer[] others, bool isTransfer)
+    // Prepares the leader's replacement in two independent stages, and returns whether the first has delayed the replies.
+    private bool MaybeDelayRepliesAndStartRival(RaftServer leader, RaftServer[] others, bool isTransfer)
     {
+        // First, sometimes delay the replies to the leader. A lease that is counted from a reply's arrival then ends too late.
         bool hasSlowReplies = Dice.Chance(isTransfer ? LeaseOdds.SlowRepliesAtTransfer : LeaseOdds.SlowReplies);
         if (hasSlowReplies)
         {
             int milliseconds = Dice.Pick(isTransfer ? LeaseOdds.ReplyMillisecondsAtTransfer : LeaseOdds.ReplyMilliseconds);
-            _slowDownStep(leader, others, milliseconds.Milliseconds());
+            _setInboundLatencyStep(leader, others, milliseconds.Milliseconds());
             _readStep(leader);
             Wait(LeaseOdds.MillisecondsOfSlowRepliesMax);
         }
 
+        // Second, make others[0] run for election: by a transfer, or sometimes by separating it from the leader.
         if (isTransfer)
         {
             // Slow down the link from the leader to the target only while the transfer begins, so that the order may arrive after the
-            // leader has given up.
+            // leader has given up. Two orders in three get no delay.
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
-            _slowDownStep(others[0], [leader], delay);
+            _setInboundLatencyStep(others[0], [leader], delay);
             _transferStep(leader, others[0]);
             _transferTargets.Add(others[0]);
-            _slowDownStep(others[0], [leader], TimeSpan.Zero);
+            _setInboundLatencyStep(others[0], [leader], TimeSpan.Zero);
             if (Dice.Chance(LeaseOdds.OrderArrivesFirst))
                 Time.Wait(delay);
         }
@@ -190,10 +202,9 @@ internal sealed class LeaseSearch : PlanSearch
         {
             // The largest minority stops hearing from the leader, and keeps asking for votes.
             Faults.Separate([leader.Node], Nodes(others.Take(_all.Count - _cluster.Majority)), SearchFaults.Forever);
-            // A server with held requests is the leader of an earlier round. Delay the rival's vote requests to that server, so that its
-            // held requests and their replies can overtake them.
+            // Stage 3 of the race at DrawAt: the rival's vote request must reach the former leader after the reply to its old request.
             foreach (var voter in others.Skip(1).Where(HasHeldRequests))
-                _slowDownStep(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
+                _setInboundLatencyStep(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
             // A follower that sends a request has begun to ask for votes.
             _waitForRequestStep(others[0]);
         }
@@ -266,7 +277,8 @@ internal sealed class LeaseSearch : PlanSearch
         Time.WaitUntil(Rules.Election.Limit, () => server.Node.Calls > calls);
     }
 
-    private void SlowDown(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
+    // Sets the latency of the links from the senders to the receiver, until another step sets it or all faults end.
+    private void SetInboundLatency(RaftServer receiver, IReadOnlyList<RaftServer> senders, TimeSpan time)
     {
         foreach (var sender in senders.Where(sender => sender != receiver && time <= LatencyMax))
             _cluster.Network.SetLatency(sender.Node, receiver.Node, time, time + TimeSpan.FromMicroseconds(500));
@@ -275,42 +287,42 @@ internal sealed class LeaseSearch : PlanSearch
 
 /// <summary>The probabilities of <see cref="LeaseSearch"/>, chosen to find leases that last too long, and promises that a follower
 /// forgets.</summary>
-/// <remarks>A number is a chance in percent, unless its name has a unit. From an array, one value is picked at random. Changing any value
-/// changes the trial that a seed produces. A latency above <c>LeaseSearch.LatencyMax</c> has no effect.</remarks>
+/// <remarks>The values are heuristics. A number is a chance in percent, unless its name has a unit. From an array, one value is picked at
+/// random. Changing any value changes the trial that a seed produces.</remarks>
 file static class LeaseOdds
 {
     // The shares of the trials that end with HealthyAsync, and that become stress tests.
     public const int Healthy = 15;
     public const int Large = 4;
 
-    public const int HoldRequests = 30;
-    public const int VoteDelayMilliseconds = 5;
-    public const int Transfer = 85;
-    public const int TransferInTheLastRound = 30;
-    public const int Drift = 90;
+    public const int HoldRequests = 30; // The leader's requests are held, instead of a cut or a pause.
+    public const int VoteDelayMilliseconds = 5; // The delay of the rival's vote request to a former leader with held requests.
+    public const int Transfer = 85; // A round is a transfer, if the search has transfers.
+    public const int TransferInTheLastRound = 30; // Lower, so that an earlier transfer's target often runs without an order.
+    public const int Drift = 90; // For each server: its clock drifts in the direction that endangers the lease.
     public const int MillisecondsBeforeReadMax = 250;
-    public const int CutDuringTransfer = 30;
-    public const int SuccessorIsAsked = 15;
+    public const int CutDuringTransfer = 30; // A leader that has begun a transfer is also cut off or paused.
+    public const int SuccessorIsAsked = 15; // The successor is asked for a read index before it gets a command.
     public const int MillisecondsAfterRoundMax = 150;
-    public const int SlowRepliesAtTransfer = 70;
-    public const int SlowReplies = 35;
-    public const int MillisecondsOfSlowRepliesMax = 400;
-    public const int OrderMillisecondsMax = 2500;
-    public const int OrderArrivesFirst = 40;
+    public const int SlowRepliesAtTransfer = 70; // The replies to the leader are delayed, in a round with a transfer.
+    public const int SlowReplies = 35; // The same in any other round.
+    public const int MillisecondsOfSlowRepliesMax = 400; // How long the leader works with slow replies before the round goes on.
+    public const int OrderMillisecondsMax = 2500; // The order's delay. Keep it at most LeaseSearch.LatencyMax.
+    public const int OrderArrivesFirst = 40; // The round waits until the order is due, before it may cut the leader off.
 
-    // The chance that a minority is cut off from the leader and runs for election. The first value applies in a search with transfers, or
-    // while an old leader's requests are held.
+    // The chance that a minority is cut off from the leader and runs for election. "AfterOthers" applies in a search with transfers, or
+    // while a former leader's requests are held. It is higher because both attacks need a rival in a later round.
     public const int MinorityRunsAfterOthers = 80;
     public const int MinorityRuns = 40;
 
-    public const int Pause = 25;
-    public const int Partition = 60;
+    public const int Pause = 25; // CutOffOrPause pauses the leader.
+    public const int Partition = 60; // If there is no pause: a partition, rather than cuts of the leader's outgoing links.
     public const int LeadersClockIsSetBack = 30;
     public const int OtherClocksAreSetAhead = 15;
     public const int FollowersRestart = 35;
-    public const int MillisecondsAfterElectionMax = 300;
+    public const int MillisecondsAfterElectionMax = 300; // The wait before AskSuccessor's read.
 
-    public static readonly int[] MillisecondsForSuccessor = [700, 2500];
+    public static readonly int[] MillisecondsForSuccessor = [700, 2500]; // How long a round waits for the successor's election.
     public static readonly int[] ReplyMillisecondsAtTransfer = [10, 40];
     public static readonly int[] ReplyMilliseconds = [40, 120, 200, 280];
     public static readonly int[] SecondsBack = [-3600, -1];

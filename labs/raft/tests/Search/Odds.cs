@@ -1,17 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The tuning of <see cref="RaftSearch"/>, the randomized test of parts A to D: how often it sets up each situation and
-/// fault.</summary>
+/// <summary>The probabilities and sizes with which <see cref="RaftSearch"/>, the randomized Raft test, picks its situations and
+/// faults.</summary>
 /// <remarks>
-/// <para>A single number is a chance in percent, unless its name has another unit or ends in <c>Max</c>. From an array, one value is picked
-/// at random, so a repeated value is more likely. Arrays hold counts or sizes, except in <see cref="Style"/>.</para>
-/// <para>A trial consists of a few <see cref="Rounds"/>. In most rounds, two sides take <i>turns</i> at leading, and both need one shared
-/// server, the <i>witness</i>, for a majority. All clocks are stopped, and a message is <i>held</i> unless a step lets it <i>reach</i> its
-/// receiver. The lab's parts are A (elections), B (commands, without crashes), C (crashes) and D (snapshots).</para>
-/// <para>Most groups say which bugs they help to find. Lowering a value can let such a bug slip through. Any change also alters the trials
-/// that seeds generate, so set <c>ChangedIn</c> to the next release on the affected <see cref="SearchScenarios"/>. The searches of the
-/// optional parts E to G use some of the values in <see cref="Trial"/>, <see cref="Ending"/>, <see cref="Style"/> and
-/// <see cref="Election"/> too.</para>
+/// <para>A trial first picks its rare ingredients (<see cref="Trial"/>). It then plays a few rounds, and ends with checks of progress
+/// (<see cref="Ending"/>). Each round picks its fault rates (<see cref="Style"/>) and its kind (<see cref="Round"/>). In a typical round,
+/// server A wins the vote of server W and commits an entry with it, W is restarted, and server B asks W for its vote. W is the
+/// <i>witness</i>, which both sides need for a majority. Each side's attempt is a <i>turn</i>. A message that the test doesn't let reach
+/// its receiver is <i>held</i>, and can arrive late.</para>
+/// <para>A single number is a chance in percent, whether or not its name ends in <c>Percent</c>, and its comment says what then happens.
+/// The exceptions end in <c>Max</c> or <c>Bytes</c>. From an array, one value is picked at random, so a repeated value is more likely.
+/// The lab's parts are A (elections), B (commands, without crashes), C (crashes) and D (snapshots).</para>
+/// <para>The values are heuristics: making one situation more likely takes trials from the others. To check a change, maintainers compare
+/// the wrong solutions that <c>./lab mutants raft --scenario "Search_*"</c> detects before and after it. Any change also alters the trials
+/// of old seeds, so set <c>ChangedIn</c> to the next release on the affected <see cref="SearchScenarios"/>. The searches of the optional
+/// parts E to G use some values of <see cref="Trial"/>, <see cref="Ending"/>, <see cref="Style"/> and <see cref="Election"/> too.</para>
 /// </remarks>
 internal static class Odds
 {
@@ -31,25 +34,27 @@ internal static class Odds
         public const int WithUnusualCommands = 10, UnusualInSuchATrial = 40;
 
         // A long log has entries for several batches, which are then sent, replaced or committed under the usual faults. LongLogNowPercent
-        // is the chance to create it at each opportunity.
+        // is the chance to create it at each opportunity. It has between half of LongLogMax and LongLogMax extra commands.
         public const int LongLogNowPercent = 35, LongLogMax = 200;
 
-        public static readonly int[] Rounds = [1, 3, 4, 5];
+        public static readonly int[] Rounds = [1, 3, 4, 5]; // The number of rounds in a trial.
 
-        // Part B has the fewest trials, and so needs the largest share. Part D has the most.
+        // The share of the trials with a long log. Part B runs the fewest trials, and so needs the largest share.
         public static int WithLongLog(RaftSteps steps) => steps switch { { HasSnapshots: true } => 2, { HasCrashes: true } => 3, _ => 6 };
 
-        // The share of the trials that become stress tests. Each costs as much as twenty other trials. Part A has little that can grow, and
-        // part D has many trials.
+        // The share of the trials that become stress tests. Each costs as much as twenty other trials. Part A has no log to stress, and
+        // part D runs so many trials that a small share is enough.
         public static int LargePercent(char part) => part switch { 'A' => 2, 'D' => 2, _ => 5 };
     }
 
     /// <summary>The shares of the trials that have an extra check of progress after their faults.</summary>
     public static class Ending
     {
-        // Progress without any new command, while a minority stays unavailable, and over slow or lossy links. A trial has at most one of
-        // these three checks, so their sum must not exceed 100.
-        public const int Quiet = 25, WithoutMinority = 18, BadLinksPercent = 4;
+        // A trial has at most one of these three checks, so their sum must not exceed 100.
+        public const int
+            Quiet = 25, // The servers must catch up without any new command.
+            WithoutMinority = 18, // They must make progress while a minority stays unavailable.
+            BadLinksPercent = 4; // They must make progress over slow or lossy links.
 
         // Finds a server that keeps its log for a lagging follower, and so never sends a snapshot.
         public const int ForceSnapshotPercent = 1;
@@ -59,13 +64,13 @@ internal static class Odds
         public static int HealthyPercent(char part) => part switch { 'A' => 3, 'B' => 6, 'C' => 1, 'D' => 2, _ => 12 };
     }
 
-    /// <summary>The chance of each kind of round. Each kind has a group of its own below, which describes it.</summary>
-    /// <remarks><see cref="Rounds.Draw"/> tries the kinds in a fixed order, so each chance applies only if no earlier kind was chosen. A
-    /// round that gets none of these kinds is a <see cref="Duel"/>.</remarks>
+    /// <summary>The chance of each kind of round, whose details are in the class of a similar name below.</summary>
+    /// <remarks><see cref="Rounds.Draw"/> takes the first kind whose chance comes up, in this order: final lag, open elections, ballots,
+    /// lagging witness, rivals, comeback. If none does, the round is a <see cref="Duel"/>. So raising one chance makes all later kinds
+    /// rarer. For example, with three servers in part C, the 45 of <see cref="Round.Comeback"/> yields about 28 % of the rounds.</remarks>
     public static class Round
     {
-        // The chance that a trial with a long log or many repetitions ends with a lagging witness, because both matter most while a
-        // follower misses them.
+        // A trial with a long log or many repeated steps ends with a lagging witness, which then has a lot to catch up on.
         public const int FinalLagPercent = 85;
 
         public const int Ballots = 10, BallotsWithSnapshots = 15;
@@ -84,25 +89,25 @@ internal static class Odds
         }
     }
 
-    /// <summary>The chances from which each round picks its <see cref="RoundStyle"/>, which explains them. Many are 0, so that a round has
-    /// few kinds of fault, and combines them more often.</summary>
+    /// <summary>The fault rates from which each round picks its <see cref="RoundStyle"/>.</summary>
+    /// <remarks>These arrays hold chances. For example, half of the rounds pick 0 from <see cref="Twice"/>, and a quarter pick 80, which
+    /// duplicates 80 % of the requests. Many values are 0, so that a round has few kinds of fault, and combines them more often.</remarks>
     public static class Style
     {
         // Large snapshots find bugs in solutions that send a snapshot in chunks, when a restart interrupts the transfer.
         public const int LargeSnapshots = 25, LargeSnapshotBytes = 9000, SmallSnapshotBytes = 16;
 
-        // The chance, in thousandths, of one of the framework's generic faults at each message or effect (such as a save).
-        public static readonly int[] RandomFaultsPerMille = [0, 0, 0, 0, 0, 0, 20];
-        public static readonly int[] HoldRestPercents = [0, 0, 0, 0, 0, 4];
-        public static readonly int[] LateReplies = [0, 0, 0, 0, 0, 15, 40];
-        public static readonly int[] Twice = [0, 0, 40, 80];
-        public static readonly int[] RacePercents = [0, 0, 0, 5];
-        public static readonly int[] MinorityPercents = [15, 40, 60, 75];
-        public static readonly int[] DisturbPercents = [0, 50, 100, 100, 100];
-        public static readonly int[] CrashInStepPercents = [0, 20, 60, 60];
-        public static readonly int[] Restart = [0, 60, 60, 100, 100];
-        public static readonly int[] OldRepliesPercents = [0, 30, 30, 90, 90];
-        public static readonly int[] EqualCommandPercents = [0, 0, 50];
+        public static readonly int[] RandomFaultsPerMille = [0, 0, 0, 0, 0, 0, 20]; // A generic fault, at each message, send or save.
+        public static readonly int[] HoldRestPercents = [0, 0, 0, 0, 0, 4]; // At each message: it and the step's later messages are held.
+        public static readonly int[] LateReplies = [0, 0, 0, 0, 0, 15, 40]; // At each reply: it and the step's later replies are held.
+        public static readonly int[] Twice = [0, 0, 40, 80]; // A request arrives twice in a row.
+        public static readonly int[] RacePercents = [0, 0, 0, 5]; // A disturbance overtakes a message that is about to arrive.
+        public static readonly int[] MinorityPercents = [15, 40, 60, 75]; // A leader's command reaches only a minority.
+        public static readonly int[] DisturbPercents = [0, 50, 100, 100, 100]; // A server is disturbed between two turns.
+        public static readonly int[] CrashInStepPercents = [0, 20, 60, 60]; // A server crashes in the middle of a step.
+        public static readonly int[] Restart = [0, 60, 60, 100, 100]; // A server restarts between two turns.
+        public static readonly int[] OldRepliesPercents = [0, 30, 30, 90, 90]; // A leader or candidate gets its held replies.
+        public static readonly int[] EqualCommandPercents = [0, 0, 50]; // A command comes from a small set, and so may repeat.
 
         // A count. With 0, services take snapshots only when a step tells them to.
         public static readonly int[] CommandsBetweenSnapshots = [0, 0, 0, 0, 1, 2];
@@ -114,10 +119,11 @@ internal static class Odds
         // The candidate is the first server of its side, and not a random one.
         public const int FirstOfTheSideRuns = 85;
 
-        // OldLeaderLearnsTheTerm: a replaced leader that is chosen as the candidate first hears of the later term, and so steps down.
-        // OldRepliesFirst: a candidate with held replies first begins an election in which these may arrive.
-        // OneVoterAnswersOften: a single voter first answers several of the candidate's requests.
-        public const int OldLeaderLearnsTheTerm = 85, OldRepliesFirst = 20, OldRepliesFirstInPartA = 50, OneVoterAnswersOften = 15;
+        public const int
+            OldLeaderLearnsTheTerm = 85, // A candidate that is an outdated leader first hears of the later term, and steps down.
+            OldRepliesFirst = 20, // A candidate with held replies first begins an election in which these may arrive.
+            OldRepliesFirstInPartA = 50,
+            OneVoterAnswersOften = 15; // A single voter first answers several of the candidate's requests.
 
         // If a server crashes during the election, the chance that it is the witness and not the candidate.
         public const int WitnessMayCrash = 85;
@@ -130,40 +136,45 @@ internal static class Odds
     /// the loser with the winner.</summary>
     public static class OpenElection
     {
-        // Interleaved: the vote requests are shuffled, instead of arriving candidate by candidate.
-        // RepliesArriveEarly: a candidate gets its replies right after a vote request was delivered, and not only after all requests.
-        public const int Interleaved = 35, RequestStaysHeld = 10, RepliesArriveEarly = 15;
+        public const int
+            Interleaved = 35, // The vote requests are shuffled, instead of arriving candidate by candidate.
+            RequestStaysHeld = 10, // A vote request or a first heartbeat is not delivered.
+            RepliesArriveEarly = 15; // A request's sender gets its replies right away, and not only after all requests.
 
-        // Before an election, the logs get conflicting entries (LogsConflict), or else only some logs get a command (CommandFirst).
-        // After it, the winner's first heartbeats arrive (WinnerIsHeard), and it may send another round of them (WinnerGoesOn).
-        public const int LogsConflict = 35, CommandFirst = 80, WinnerIsHeard = 70, CommandBeforeHeartbeats = 50, WinnerGoesOn = 30;
+        public const int
+            LogsConflict = 35, // Before an election, the logs get conflicting entries.
+            CommandFirst = 80, // If they don't, only some logs get a command.
+            WinnerIsHeard = 70, // After the election, the winner's first heartbeats are delivered.
+            CommandBeforeHeartbeats = 50, // The winner accepts a command before those heartbeats arrive.
+            WinnerGoesOn = 30; // The winner then sends all servers another heartbeat.
 
-        public static readonly int[] Elections = [3, 4];
+        public static readonly int[] Elections = [3, 4]; // The number of elections in the round.
     }
 
     /// <summary>What a leader does in its turn. This finds copies that are counted twice, too early, or in the wrong term.</summary>
     public static class Leading
     {
-        // Command: the leader sends a command, and not a heartbeat.
-        // StopAfterCommit: the turn ends at the first commit, before heartbeats spread the entry.
-        // LastCommand: the leader gets one more command before the other side's turn.
-        // MinorityOfTwo: a command that must stay on a minority reaches one follower, and not none.
-        // WitnessMayCrash: a crash during the step hits the witness, and not the leader.
-        public const int Command = 75, StopAfterCommit = 80, LastCommand = 60, MinorityOfTwo = 60, WitnessMayCrash = 75;
+        public const int
+            Command = 75, // The leader sends a command, and not a heartbeat.
+            StopAfterCommit = 80, // The turn ends at the first commit, before heartbeats spread the entry.
+            LastCommand = 60, // The leader gets one more command before the other side's turn.
+            MinorityOfTwo = 60, // A command that must stay on a minority reaches one follower, and not none.
+            WitnessMayCrash = 75; // A crash during the step hits the witness, and not the leader.
 
-        // MinorityAnswersOften: the minority answers several requests for the same command.
-        // MinorityRestarts: one of those servers first restarts.
-        // OldRepliesAfterHeartbeat: the leader's held replies may arrive after a heartbeat, as they may after each command.
-        public const int MinorityAnswersOften = 30, MinorityRestarts = 50, OldRepliesAfterHeartbeat = 30;
+        public const int
+            MinorityAnswersOften = 30, // The minority answers several requests for the same command.
+            MinorityRestarts = 50, // One of those servers first restarts.
+            OldRepliesAfterHeartbeat = 30; // The leader's held replies may arrive after a heartbeat, as they may after each command.
 
-        // Extra commands before the actual one: a command that the service proposes from inside Apply, and long commands.
-        public const int CommandInsideApply = 5, LongCommandReaches = 50, LongCommandsMax = 4;
+        // Extra commands before the actual one.
+        public const int
+            CommandInsideApply = 5, // The service will propose a command from inside Apply.
+            LongCommandReaches = 50, // A long command reaches the same followers as the actual one, instead of being held.
+            LongCommandsMax = 4; // The number of long commands in a row.
 
-        // MovesPerTurn: the commands or heartbeats in a turn. RetryCounts: how often a server resends its requests to a minority.
-        // EarlierCommands: the commands that reach nobody, just before the actual one.
-        public static readonly int[] MovesPerTurn = [1, 1, 1, 2, 3];
-        public static readonly int[] RetryCounts = [1, 2];
-        public static readonly int[] EarlierCommands = [0, 0, 0, 0, 0, 0, 1, 2];
+        public static readonly int[] MovesPerTurn = [1, 1, 1, 2, 3]; // The commands or heartbeats in a turn.
+        public static readonly int[] RetryCounts = [1, 2]; // How often a server resends its requests to a minority.
+        public static readonly int[] EarlierCommands = [0, 0, 0, 0, 0, 0, 1, 2]; // Held commands just before the actual one.
         public static readonly int[] LongCommandBytes = [1000, 5000, 5000, 20_000];
     }
 
@@ -172,44 +183,57 @@ internal static class Odds
     public static class Disturbing
     {
         // A disturbance, such as an old message or a rival's vote request, is aimed at one server, the victim.
-        // AtWitnessPercent: the victim is the witness, and not a random server.
-        // RestartBetweenTwo: the victim may restart between two disturbances.
-        // UsualOtherServer: the rival is the server that the round suggests, and not a random one.
-        // RaceAtTheReceiver: a disturbance just before a message arrives hits the receiver, and not the sender.
-        public const int AtWitnessPercent = 85, RestartBetweenTwo = 50, UsualOtherServer = 80, RaceAtTheReceiver = 60;
+        public const int
+            AtWitnessPercent = 85, // The victim is the witness, and not a random server.
+            RestartBetweenTwo = 50, // Style.Restart also applies between two disturbances.
+            UsualOtherServer = 80, // The rival is the server that the round passes in, and not a random one.
+            RaceAtTheReceiver = 60; // A disturbance just before a message arrives hits the receiver, and not the sender.
 
-        // To stall a server is to keep it stuck in any short wait inside its handlers. "IfItWaits" applies to solutions with such waits.
-        // CrashAtSave: a crash within a step comes right after a save, and not after just any effect, such as a send.
-        public const int StallPercent = 8, StallIfItWaitsPercent = 40, CrashAtSave = 50, DisturbWhileStalled = 70, RestartAfterStall = 30;
+        // Some solutions await a short delay inside a handler. A stall keeps a server stuck there, with its work half done.
+        public const int
+            StallPercent = 8, // A step stalls its victim.
+            StallIfItWaitsPercent = 40, // The same, once the solution has been seen to await such delays.
+            CrashAtSave = 50, // A crash within a step comes right after a save, and not after just any send or other effect.
+            DisturbWhileStalled = 70, // The stalled victim gets a disturbance.
+            RestartAfterStall = 30; // The victim then restarts, even if it is no longer stuck.
 
-        // The details of single disturbances. A backlog consists of held requests of one type to the victim.
-        public const int CandidateRestartsFirst = 70, CandidateReachesOne = 50, TimeoutReachesNobody = 50, CommandReaches = 70;
-        public const int HeartbeatReaches = 80, BacklogInOrder = 60, BacklogIsAnswered = 75, EarlierElectionsMax = 2;
+        // The details of single disturbances.
+        public const int
+            CandidateRestartsFirst = 70, // A rival that leads is restarted, so that it can become a candidate.
+            CandidateReachesOne = 50, // The rival's vote request reaches only the victim, and not a majority.
+            TimeoutReachesNobody = 50, // When the victim times out, its requests are held, instead of reaching the rival.
+            CommandReaches = 70; // A new command reaches the victim and the leader's side, instead of being held.
 
-        // The share of snapshots among the disturbances, if the victim must remember a vote, must remember entries, or is stalled.
-        public const int VoteSnapshotPercent = 60, EntrySnapshotPercent = 20, StallSnapshotPercent = 30;
+        public const int
+            HeartbeatReaches = 80, // The leader's heartbeat reaches the victim, instead of being held.
+            BacklogInOrder = 60, // A backlog (held requests of one type) arrives whole and in order, and not as a shuffled sample.
+            BacklogIsAnswered = 75, // The backlog's sender then gets the replies.
+            EarlierElectionsMax = 2; // The elections with which the rival raises its term before the victim times out.
+
+        // The chance that a disturbance is a snapshot, by situation.
+        public const int
+            VoteSnapshotPercent = 60, // In a round of ballots, which tests the memory of votes.
+            EntrySnapshotPercent = 20, // Where the memory of log entries is tested.
+            StallSnapshotPercent = 30; // While the victim is stalled.
 
         // When a long time passes, the leader's side keeps running (RunClocksPercent, for up to RunSecondsMax). Otherwise, only the
         // victim's clock jumps ahead, by up to SleepSecondsMax.
         public const int RunClocksPercent = 60, RunSecondsMax = 130, SleepSecondsMax = 7200;
 
-        // Times: the disturbances between two turns. EffectsBeforeCrash: the sends, saves and other effects before a crash within a step.
-        // RecentMessages: how far back to look for an old message. ShuffledRequests: how many requests of a shuffled backlog arrive.
-        // CommandsAfterSnapshot: the applied commands that a snapshot leaves out.
-        public static readonly int[] Times = [1, 1, 2, 4];
-        public static readonly int[] EffectsBeforeCrash = [1, 1, 1, 2, 2, 3];
-        public static readonly int[] RecentMessages = [10, 30, 80];
-        public static readonly int[] ShuffledRequests = [1, 2, 5];
-        public static readonly int[] CommandsAfterSnapshot = [0, 0, 0, 1, 2];
+        public static readonly int[] Times = [1, 1, 2, 4]; // The disturbances between two turns.
+        public static readonly int[] EffectsBeforeCrash = [1, 1, 1, 2, 2, 3]; // The sends, saves and so on before a crash within a step.
+        public static readonly int[] RecentMessages = [10, 30, 80]; // How far back to look for an old message.
+        public static readonly int[] ShuffledRequests = [1, 2, 5]; // How many requests of a shuffled backlog arrive.
+        public static readonly int[] CommandsAfterSnapshot = [0, 0, 0, 1, 2]; // The applied commands that a snapshot leaves out.
     }
 
     /// <summary>The rounds in which both sides compete for the witness's vote. They find votes that are forgotten, for example when a
     /// snapshot is saved.</summary>
     public static class Ballots
     {
-        // WitnessLags: the witness misses the command before the elections.
-        // InTheLeadersTerm: the candidate runs in a term that already has a leader, and not in a new term.
-        public const int WitnessLags = 40, InTheLeadersTerm = 90;
+        public const int
+            WitnessLags = 40, // The witness misses the command before the elections.
+            InTheLeadersTerm = 90; // The candidate runs in a term that already has a leader, and not in a new term.
 
         public static readonly int[] Turns = [2, 4, 6];
     }
@@ -228,27 +252,35 @@ internal static class Odds
     /// next and match indexes, and snapshots that don't fit the log.</summary>
     public static class Lagging
     {
-        // MinorityPercent replaces the value in the round's RoundStyle.
-        // AllTypesAtOnce: the witness is stalled, and gets a request of each type.
-        public const int MinorityPercent = 10, AllTypesAtOnce = 15, AllTypesAtOnceIfItWaits = 60;
+        public const int
+            MinorityPercent = 10, // Replaces the round's pick from Style.MinorityPercents.
+            AllTypesAtOnce = 15, // The witness is stalled, and gets a missed request of each type.
+            AllTypesAtOnceIfItWaits = 60; // The same, once the solution has been seen to await delays inside its handlers.
 
-        // After the missed requests, the leader sends a command instead of a heartbeat (Command), or an extra heartbeat to the witness
-        // (HeartbeatPercent). The witness restarts (Restart), or restarts with nothing but a snapshot (CompactPercent).
-        public const int Command = 85, HeartbeatPercent = 35, Restart = 25, CompactPercent = 15;
+        // After the witness has got missed requests.
+        public const int
+            Command = 85, // The leader sends a command, and not a heartbeat.
+            HeartbeatPercent = 35, // The witness gets an extra heartbeat.
+            Restart = 25, // The witness restarts.
+            CompactPercent = 15; // Before the other side's turn, the witness restarts with nothing but a snapshot.
 
-        // ChallengeAfterLongLog: the other side gets a turn after the witness has begun to catch up on the long log.
-        public const int LongLogIsCommitted = 40, ChallengeAfterLongLog = 30, WitnessMissesCommand = 85;
+        public const int
+            LongLogIsCommitted = 40, // The long log reaches all followers but the witness, and not nobody.
+            ChallengeAfterLongLog = 30, // The other side gets a turn after the witness has begun to catch up on the long log.
+            WitnessMissesCommand = 85; // Without a long log: a command reaches all followers but the witness.
 
-        // RepeatedCommand: the step that a stress test repeats is a command, and not a heartbeat.
-        public const int RepeatedCommand = 55, RepeatedCommandReachesNobody = 50;
+        public const int
+            RepeatedCommand = 55, // The step that a stress test repeats is a command, and not a heartbeat.
+            RepeatedCommandReachesNobody = 50; // That command is held for all followers, and not just for the witness.
+
+        // While the witness lags, a held heartbeat follows a command, and a command precedes a snapshot of the leader.
         public const int HeartbeatAfterCommand = 40, HeartbeatAfterLastCommand = 80, CommandBeforeSnapshot = 50;
 
         // Finds a leader that counts its failed calls to a follower. Only part B needs this: the parts with crashes have scripted scenarios
         // in which a server is down for a long time.
         public const int LongSilence = 15, SilenceSecondsMax = 60;
 
-        // MovesAfterBacklog: the leader's commands or heartbeats after the witness has got the missed requests of one type.
-        public static readonly int[] MovesAfterBacklog = [0, 1, 1, 2];
+        public static readonly int[] MovesAfterBacklog = [0, 1, 1, 2]; // Commands or heartbeats after each type of missed request.
         public static readonly int[] HeartbeatsAfterLongLog = [1, 2, 4];
         public static readonly int[] MissedCommands = [1, 1, 2, 3];
         public static readonly int[] MissedSnapshots = [0, 1, 1, 1, 2];
@@ -258,14 +290,22 @@ internal static class Odds
     /// back, and match indexes that are left over from an earlier term.</summary>
     public static class Comeback
     {
-        // An ally is the one follower that may get the entries that the former leader will lose.
-        public const int CommandFirst = 70, HasAlly = 70, AllyHearsHeartbeat = 50, AllyGetsRequest = 60;
+        public const int
+            CommandFirst = 70, // The round begins with a command that reaches all servers.
+            HasAlly = 70, // One follower, the ally, may get the entries that the former leader will lose. It needs four servers or more.
+            AllyHearsHeartbeat = 50, // The former leader's heartbeat reaches the ally.
+            AllyGetsRequest = 60; // The newest held message to the ally arrives.
 
-        // AsManyAsWereLost: the successor gets as many commands as the former leader loses, and not just one.
-        // FirstRequestsArriveLate: held requests reach the former leader before the successor's heartbeat.
-        // StaysFollower: the former leader doesn't lead again. CompactPercent: it then restarts with nothing but a snapshot.
-        public const int SuccessorProposes = 85, AsManyAsWereLost = 30, SuccessorReachesAll = 50, FirstRequestsArriveLate = 25;
-        public const int StaysFollower = 70, StaysFollowerInALargeGroup = 30, CompactPercent = 60;
+        public const int
+            SuccessorProposes = 85, // The successor gets commands of its own.
+            AsManyAsWereLost = 30, // It gets as many as the former leader loses, and not just one.
+            SuccessorReachesAll = 50, // The successor's heartbeat reaches all servers, and not just the former leader.
+            FirstRequestsArriveLate = 25; // Held requests reach the former leader before that heartbeat.
+
+        public const int
+            StaysFollower = 70, // The former leader doesn't try to lead again.
+            StaysFollowerInALargeGroup = 30, // The same among five or more servers.
+            CompactPercent = 60; // As a follower, it restarts with nothing but a snapshot.
 
         public static readonly int[] LostCommands = [1, 2, 2, 3, 4, 7, 12, 12];
     }
@@ -274,9 +314,9 @@ internal static class Odds
     /// copies of an earlier term, as in figure 8 of the Raft paper.</summary>
     public static class Rivals
     {
-        // NewCommands: a re-elected leader gets commands of its new term, which reach a single follower.
-        // OnlyTheRivalHears: that follower is the rival, and not a random voter.
-        public const int NewCommands = 55, OnlyTheRivalHears = 65;
+        public const int
+            NewCommands = 55, // A re-elected leader gets commands of its new term, which reach a single follower.
+            OnlyTheRivalHears = 65; // That follower is the rival, and not a random voter.
 
         public static readonly int[] Turns = [2, 3, 4];
         public static readonly int[] Commands = [1, 2, 3];

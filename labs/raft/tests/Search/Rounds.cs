@@ -1,24 +1,27 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Generates the random steps of a <see cref="RaftSearch"/> trial as a few rounds, each of which sets up a situation in which Raft
-/// is easy to get wrong.</summary>
+/// <summary>Generates random Raft tests in which safety depends on what a single server remembers.</summary>
 /// <remarks>
-/// <para>A server that forgets a vote or an entry usually gets away with it, because other servers remember. So most rounds make a decision
-/// depend on a single server, the <i>witness</i>, then disturb that server with crashes or old messages, and then challenge the decision.
-/// This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
-/// <para><c>Sides.Assign([0, 1, 2, 3, 4])</c> makes server 0 the witness, 1 and 2 the active side, and 3 and 4 the waiting side. Only a
-/// server's first place in that list counts. Neither side has a majority without the witness, and <c>Sides.QuorumPeersOf(a)</c> is the rest
-/// of a's side plus the witness. In a <i>turn</i>, the active side tries to win an election and to commit.</para>
-/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
-/// late. So <c>Steps.TimeOut(leader, [])</c> sends heartbeats that nobody gets yet. To <i>draw</i> a step is to choose it at random and run
-/// it at once.</para>
-/// <para><see cref="Odds"/> has the chances, in percent. The order of the calls to <c>Dice</c> decides which steps a seed generates. If you
-/// change it, set <c>ChangedIn</c> to the next release on the scenarios in <see cref="SearchScenarios"/>.</para>
+/// <para>A server that forgets a vote or an entry usually gets away with it, because other servers remember. So most rounds of a
+/// <see cref="RaftSearch"/> trial split the servers into two sides, which both need one shared server, the <i>witness</i>, for a majority.
+/// In a <i>turn</i>, the active side tries to win an election and to commit while the other side waits. With servers A, B and W:</para>
+/// <list type="number">
+/// <item>A is elected by the witness W, and commits an entry that only A and W have.</item>
+/// <item>W is disturbed, for example by an old message and a restart.</item>
+/// <item>The sides swap, and B asks W for its vote. If W has lost the entry, B wins, and the cluster's invariants fail the trial.</item>
+/// </list>
+/// <para>That is <see cref="DrawDuel"/>. The comment of each other kind of round names the bug that it finds. A round gets new sides and
+/// new fault rates, but inherits the logs, terms and undelivered messages of earlier rounds. So it must cope with any state, and with
+/// losing any election.</para>
+/// <para>All clocks are stopped, and each step lists the servers that its messages reach. So <c>Steps.TimeOut(leader, [W])</c> sends
+/// heartbeats that only W gets. The other messages are <i>held</i>, and can be delivered late.</para>
+/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates. If you change it, set <c>ChangedIn</c> to the next
+/// release in <see cref="SearchScenarios"/>. An edit can also disarm a round without failing any test. So maintainers should compare the
+/// wrong solutions that <c>./lab mutants raft --scenario "Search_*"</c> detects before and after it.</para>
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
-    // Generates elections and commands, with the round's faults mixed in. TryElect runs no election if the candidate already leads, and its
-    // voters default to Sides.QuorumPeersOf. Turn returns whether the active side has won.
+    // Generates elections and commands, with the round's faults mixed in. TryElect and Turn return whether the candidate leads afterwards.
     private readonly Turns _turns = new(drawing, disturbances);
 
     // Whether this trial was chosen to get one long log, and has not got it yet.
@@ -28,27 +31,27 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     /// <remarks>The lab's part decides what can occur: commands (all parts but A), crashes (all but B), and snapshots (only D).</remarks>
     public void Draw()
     {
-        // Decide once per trial which rare ingredients it has. Drawing.Scale.Drawn is None, except in a stress test. In a stress test with
-        // Repetitions, some steps are repeated many times, so no step may propose long commands or many at once (AllowsBulk is false).
+        // Pick the trial's rare ingredients, in this order: long stretches of time, long commands, and unusual command texts. Each
+        // element is the chance of using that ingredient at an opportunity, and is 0 in most trials.
         int longTimesPercent = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
         Drawing.RarePercents = (
             Dice.Chance(longTimesPercent) ? Odds.Trial.LongTimeInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithLongCommands) && Drawing.AllowsBulk ? Odds.Trial.LongCommandsInSuchATrial : 0,
             Dice.Chance(Odds.Trial.WithUnusualCommands) ? Odds.Trial.UnusualInSuchATrial : 0);
+        // Only a trial that is not already a stress test can get a long log.
         _wantsLongLog = Drawing.Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Trial.WithLongLog(Steps));
         for (int left = Dice.Pick(Odds.Trial.Rounds); left > 0; left--)
         {
             Sides.Assign(Dice.Shuffled(All));
             DrawStyle();
-            // A long log or many repeated steps matter most while a follower misses them, so a trial with either usually ends with a
-            // lagging witness.
+            // Catching up is hardest after a long log or many repeated steps, so a trial with either usually ends with a lagging witness.
             bool wantsLag = _wantsLongLog || Drawing.Scale.Drawn == Dimensions.Repetitions;
             if (left == 1 && Steps.HasCommands && wantsLag && Dice.Chance(Odds.Round.FinalLagPercent))
                 DrawLaggingWitness(isLastRound: true);
             else if (All.Count > 2 && Dice.Chance(Odds.Round.OpenElections(Steps, All.Count)))
                 new OpenElections(Drawing, disturbances, _turns).Draw();
             else if (!Steps.HasCommands || Dice.Chance(Steps.HasSnapshots ? Odds.Round.BallotsWithSnapshots : Odds.Round.Ballots))
-                CompeteForVote();
+                DrawBallots();
             else if (Dice.Chance(Steps.HasSnapshots ? Odds.Round.LaggingWitnessWithSnapshots : Odds.Round.LaggingWitness))
                 DrawLaggingWitness(isLastRound: left == 1);
             else if (All.Count > 2 && Dice.Chance(All.Count > 3 ? Odds.Round.RivalsInALargeGroup : Odds.Round.Rivals))
@@ -56,7 +59,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             else if (All.Count > 2 && Dice.Chance(Odds.Round.Comeback))
                 DrawComeback();
             else
-                CompeteWithEntries();
+                DrawDuel();
         }
     }
 
@@ -65,8 +68,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         var faults = Drawing.RandomFaults;
         faults.DrawStyle();
-        // Harms are the kinds of fault to choose from. Cuts and pauses are not allowed while the clocks are stopped. The Pivot gets a
-        // larger share of the faults.
+        // Cuts and pauses are not allowed while the clocks are stopped. As the Pivot, the witness gets a larger share of the faults.
         faults.Harms = [.. faults.Harms.Where(harm => harm is not (Harm.Cut or Harm.Pause))];
         (faults.PerMille, faults.Pivot) = (Dice.Pick(Odds.Style.RandomFaultsPerMille), Witness.Node);
         Drawing.Style = RoundStyle.Draw(Dice, Steps.HasCrashes);
@@ -76,16 +78,16 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Steps.SnapshotEvery(bytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
     }
 
-    // The round whose probabilities are in Odds.Ballots. Both sides have the same log, so only the witness's memory of its vote keeps them
-    // from leading in the same term. DisturbBetweenTurns may disturb and restart a server, usually the witness; its second argument is the
-    // preferred rival for a disturbance such as a vote request.
-    private void CompeteForVote()
+    // Finds a forgotten vote. The sides ask for the witness's vote alternately, usually in the same term, and the witness is disturbed in
+    // between. Both sides have the same log, so only the witness's memory of its vote prevents two leaders in one term.
+    private void DrawBallots()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
-            SyncLogs(without: Steps.HasSnapshots && Dice.Chance(Odds.Ballots.WitnessLags) ? Witness : null, hasCommand: true);
+            SyncLogs(leftBehind: Steps.HasSnapshots && Dice.Chance(Odds.Ballots.WitnessLags) ? Witness : null, hasCommand: true);
         for (int left = Dice.Pick(Odds.Ballots.Turns); left > 0; left--)
         {
             _ = Dice.Chance(Odds.Ballots.InTheLeadersTerm) ? _turns.RunInTheLeadersTerm(Sides.Active[0]) : _turns.TryElect(Dice.Pick(All));
+            // If the disturbance is a vote request, it usually comes from Sides.Active[0].
             disturbances.DisturbBetweenTurns(DisturbanceMix.ForVotes, Sides.Active[0]);
             Sides.Swap();
         }
@@ -93,25 +95,29 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.RunInTheLeadersTerm(Sides.Active[0]);
     }
 
-    // The round whose probabilities are in Odds.Duel. The sides get different entries, and only the witness's log keeps one side from
+    // Finds lost entries and wrong comparisons of logs. The sides get different entries, and only the witness's log keeps one side from
     // replacing what the other side has committed.
-    private void CompeteWithEntries()
+    private void DrawDuel()
     {
         for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)
         {
             if (!_turns.Turn())
             {
-                // The active side lost, presumably because it lacks an entry. Reassign the servers so that the round can go on:
-                // - One of the losers becomes the witness.
-                // - A server that is ahead heads the active side, and so is its usual candidate. The other losers stay on that side.
-                // - The remaining servers wait.
+                // The active side lost, presumably because it lacks an entry. So that the round can go on, one loser becomes the witness,
+                // and a server that is ahead takes its place. For example, the losers 1, 2 and the others 3, 0, 4 give witness 1, active
+                // side 3, 2 and waiting side 0, 4.
                 var (behind, ahead) = (Sides.Active, Dice.Shuffled(Sides.Waiting.Append(Witness).Except(Sides.Active)));
-                Sides.Assign([behind[0], .. ahead.Take(1), .. behind.Skip(1), .. All.Except([.. ahead, .. behind]), .. ahead.Skip(1)]);
+                Sides.Assign([
+                    behind[0], // The witness.
+                    .. ahead.Take(1), .. behind.Skip(1), // The active side, whose first server is its usual candidate.
+                    .. All.Except([.. ahead, .. behind]), // Always empty, because each server is the witness or on a side.
+                    .. ahead.Skip(1)]); // The waiting side.
                 if (!_turns.Turn())
                     continue;
             }
 
-            // If the solution waits in the middle of its handlers, sometimes let a command and a vote request race at the witness.
+            // A handler that awaits a short delay, for example for a disk, can be interrupted by another request. If the solution has been
+            // seen to wait like that, sometimes let a command and a vote request race at the witness.
             if (Time.HasShortWaits && Dice.Chance(Odds.Duel.CommandDuringVote))
                 disturbances.RaceCommandWithVote();
             else
@@ -122,8 +128,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.Turn();
     }
 
-    // One leader stays in office while the witness falls behind. The witness then gets the requests that it has missed, one type of request
-    // after another.
+    // Finds wrong next and match indexes, and snapshots that don't fit the log. One leader stays in office while the witness falls behind.
+    // The witness then gets the requests that it has missed, one type of request after another.
     private void DrawLaggingWitness(bool isLastRound)
     {
         var leader = _turns.ElectAnyLeader(Drawing.Leader ?? Sides.Active[0]);
@@ -181,15 +187,14 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     private List<SearchMessage> LeaveWitnessBehind(RaftServer leader, bool isLastRound)
     {
         var (messagesBefore, others) = (Messages.All.Count, Cluster.Except(leader, Witness));
-        // In a stress test with repetitions, DrawNow repeats the command or heartbeat many times. This catches a leader that gives up on a
-        // silent follower, which shows only if that leader is still in office at the end.
+        // Catches a leader that gives up on a silent follower, which shows only if that leader is still in office at the end.
         if (isLastRound && Drawing.Scale.Drawn == Dimensions.Repetitions)
         {
             if (Dice.Chance(Odds.Lagging.RepeatedCommand))
                 Propose(leader, Dice.Chance(Odds.Lagging.RepeatedCommandReachesNobody) ? [] : others);
             else
                 Steps.TimeOut(leader, others);
-            Drawing.Scale.DrawNow();
+            Drawing.Scale.DrawNow(); // Repeats the command or heartbeat many times.
         }
 
         for (int left = Dice.Pick(Odds.Lagging.MissedCommands); left > 0; left--)
@@ -210,19 +215,20 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Steps.TimeOut(leader, []);
         }
 
-        return HeldRequests(Witness, Messages.All.Count - messagesBefore);
+        // Look only among the messages that were sent during this method.
+        return HeldRequests(Witness, among: Messages.All.Count - messagesBefore);
     }
 
-    // The witness is a former leader, whose uncommitted entries a successor replaces. Then either a commit depends on the witness, or the
-    // witness leads again.
+    // Finds replaced entries that come back, and match indexes that are left over from an earlier term. The witness is a former leader,
+    // whose uncommitted entries a successor replaces. Then either a commit depends on the witness, or the witness leads again.
     private void DrawComeback()
     {
-        if (SyncLogs(without: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } formerLeader)
+        if (SyncLogs(leftBehind: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } formerLeader)
             return;
         Sides.Assign([formerLeader, .. Dice.Shuffled(All)]);
         var leader = Sides.Waiting[0];
 
-        // The former leader gets entries that reach no majority; at most one ally hears of them.
+        // The former leader gets entries that reach no majority. One follower, its ally, may get them if two servers are still a minority.
         int lostCommands = Dice.Pick(Odds.Comeback.LostCommands);
         IReadOnlyList<RaftServer> allies = Cluster.Majority > 2 && Dice.Chance(Odds.Comeback.HasAlly) ? [Sides.Active[0]] : [];
         ProposeToNobody(formerLeader, lostCommands);
@@ -255,6 +261,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         }
         else if (_turns.TryElect(formerLeader, Cluster.Except(formerLeader)))
         {
+            // Reach one follower only if that follower and the former leader are still a minority.
             IReadOnlyList<RaftServer> others = Cluster.Majority > 2 ? [leader] : [];
             _turns.ProposeWithExtras(formerLeader, others);
             Messages.DeliverReplies(formerLeader.Node);
@@ -262,11 +269,11 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         }
     }
 
-    // Modeled on figure 8 of the Raft paper. Two servers each get entries that no other server has. They are then elected alternately, and
-    // each spreads its entries to some of the other servers.
+    // Finds a leader that commits an entry of an earlier term by counting its copies, as in figure 8 of the Raft paper. Two servers each
+    // get entries that no other server has. They are then elected alternately, and each spreads its entries to some of the other servers.
     private void DrawRivals()
     {
-        if (SyncLogs(without: null, hasCommand: true) is not { } leader)
+        if (SyncLogs(leftBehind: null, hasCommand: true) is not { } leader)
             return;
         var rival = Dice.Pick(Cluster.Except(leader));
         var voters = Cluster.Except(leader, rival);
@@ -281,7 +288,11 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             bool hasNewCommands = Dice.Chance(Odds.Rivals.NewCommands);
             if (hasNewCommands)
                 ProposeToNobody(leader, Dice.Pick(Odds.Rivals.Commands));
-            Steps.TimeOut(leader, !hasNewCommands ? voters : Dice.Chance(Odds.Rivals.OnlyTheRivalHears) ? [rival] : [Dice.Pick(voters)]);
+            Steps.TimeOut(
+                leader,
+                !hasNewCommands ? voters
+                : Dice.Chance(Odds.Rivals.OnlyTheRivalHears) ? [rival]
+                : [Dice.Pick(voters)]);
             (leader, rival) = (rival, leader);
         }
 
@@ -302,21 +313,22 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Restart(Witness);
         }
 
+        // This mix leaves out the disturbances that aim at a new election.
         disturbances.DisturbBetweenTurns(DisturbanceMix.ForOneTerm, leader);
         Sides.Swap();
         _turns.Turn();
     }
 
-    // Suspends the round's faults, finds or elects a leader, and brings all logs up to date, except that of "without" if it isn't null.
+    // Suspends the round's faults, finds or elects a leader, and brings all logs up to date, except that of leftBehind if it isn't null.
     // Returns the leader, or null if no server wins. Any winner will do, because a winner has all committed entries.
-    private RaftServer? SyncLogs(RaftServer? without, bool hasCommand)
+    private RaftServer? SyncLogs(RaftServer? leftBehind, bool hasCommand)
     {
         var (style, perMille) = (Style, Drawing.RandomFaults.PerMille);
         (Drawing.Style, Drawing.RandomFaults.PerMille) = (RoundStyle.Calm, 0);
         var leader = _turns.ElectAnyLeader(Sides.Waiting[0]);
         if (leader is not null)
         {
-            var others = Cluster.Except(leader, without ?? leader);
+            var others = Cluster.Except(leader, leftBehind ?? leader); // Naming the leader twice excludes nobody else.
             if (hasCommand)
                 Propose(leader, others);
             Steps.TimeOut(leader, others);
@@ -326,8 +338,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         return leader;
     }
 
-    // Proposes a command, and has DrawFill repeat that step many times with new commands. From then on, DrawFill also aims faults at calls
-    // that carry much data.
+    // Gives the leader the trial's long log, by repeating one proposal many times with new commands. For the rest of the trial, faults
+    // are also aimed at calls that carry much data.
     private void LengthenLog(RaftServer leader, IReadOnlyList<RaftServer> reached)
     {
         _wantsLongLog = false;
