@@ -1,12 +1,19 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <content>
-/// <para>Generates the faults that aim at replication, to find a backup that lacks data when it takes over. They hit single operations, a
-/// backlog of operations, or a <i>transfer</i>, which is the copy of all data to a new backup.</para>
-/// <para>Students design their own messages, so any request from the primary to another server counts as replication. In part B, the
-/// primary answers only once its backup has the operation. In part C (<c>_asynchronous</c> is set), it answers first.</para>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
-/// the world only by calling steps. A crash with a duration of zero is an immediate restart, which empties the node.</para>
+/// <para>A backup that lacks data goes unnoticed as long as its primary lives. So each attack in this file disturbs the primary's messages
+/// to its backup. A crash of the primary then lets later reads show what is missing. The target is a single write, a backlog of writes, or
+/// a <i>transfer</i>, which is the copy of all data to a new backup.</para>
+/// <para>The view service replaces a server after five missed pings (<c>Pace.Death</c>, 500 ms), and announces the new primary and backup
+/// as a new <i>view</i>. Servers learn of it from their next ping (<c>Pace.Ping</c>, 100 ms). The attacks allow 300 ms for acting on a view
+/// (<c>ViewReactionTime</c>), and 400 ms for a transfer (<c>TransferTime</c>). These two are estimates: if a solution is slower, the attack
+/// merely misses.</para>
+/// <para><see cref="DrawRound"/> picks at most one attack per round, so add a new attack there. An attack need not clean up, even after a
+/// fault that lasts <c>Forever</c>: the round usually ends the faults afterwards, and the final checks always do.</para>
+/// <para>A replay runs only the recorded steps, so change the world only through <c>Faults</c>, <c>Messages</c>, <c>Time</c> and the
+/// <c>Draw...</c> helpers. Any change to the random choices gives old seeds other trials, so set <c>ChangedIn</c> in
+/// <see cref="SearchScenarios"/> to the next release. Instructors then run <c>./lab mutants primary-backup</c>, to see that the faulty
+/// solutions still fail.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {
@@ -27,6 +34,7 @@ internal sealed partial class ServiceSearch
     }
 
     // Runs "meanwhile", and calls "act" just before each request of the primary reaches another server. The requests are numbered from 1.
+    // Students design their own messages, so any such request counts as replication. Calls must not be nested.
     private void InterceptReplication(SimulatedNode primary, Action<SearchMessage, int> act, Action meanwhile)
     {
         (_interception, _interceptedRequests) = ((primary, act), 0);
@@ -34,12 +42,15 @@ internal sealed partial class ServiceSearch
         _interception = null;
     }
 
-    // Holds a write back on its way to the backup, lets other clients read, and crashes the primary. If a get has seen the write, the write
-    // must survive the failover.
+    // Part B: finds a primary that shows a write to readers before its backup has it.
+    // 1. A client writes, and the primary's request to the backup is held back.
+    // 2. Other clients read.
+    // 3. The primary crashes. A duration of zero restarts it at once, without its data.
+    // 4. A client reads from the new primary. If a get in 2 has seen the write, the write must still be there.
     private void CrashDuringWrite()
     {
-        // Wait for a backup that can take over. Like AwaitView below, this wait may give up.
-        AwaitSuccessor();
+        // This wait and AwaitView give up after a while, so every attack must cope with any view.
+        AwaitReadyBackup();
         if (Primary is not { } primary)
             return;
         // DrawOperation begins an operation of a free client, if there is one. It waits for the answer only if it is given a time.
@@ -49,7 +60,6 @@ internal sealed partial class ServiceSearch
         // Usually restart the clients that are still waiting. Otherwise the writer would retry, and hide that its write was lost.
         foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashPercent)))
             Faults.Crash(client.Node, TimeSpan.Zero);
-        // In most rounds, this spares a primary that may have the only copy of the data.
         CrashIfAllowed(primary, TimeSpan.Zero);
         AwaitView();
         // A restarted client has to look up the new primary. DrawReads makes it get the keys that have been used.
@@ -60,23 +70,22 @@ internal sealed partial class ServiceSearch
     // again. The lost writes must not come back with it.
     private void ReplaceAndReturn()
     {
-        AwaitSuccessor();
+        AwaitReadyBackup();
         if (Primary is not { } primary)
             return;
         Faults.Separate([primary], [_service.ViewService, .. _service.Except(primary)], SearchFaults.Forever);
         for (var left = Dice.Between(1, ServiceOdds.UnsentWritesMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
         AwaitView();
-        // The argument is a chance in percent, so this ends the faults of every node, even those that last Forever.
-        DrawRecovery(100);
+        // End all faults. The wait is a rough allowance for the old primary to rejoin and get the data.
+        DrawRecovery(percent: 100);
         Time.Wait(2 * Pace.Death);
         DrawReads(RestartClient());
-        // This crashes the primary, but only if its backup seems ready to take over.
-        FailOver();
+        FailOverIfReady();
     }
 
     // Replaces the backup once or several times, while clients write. All transfers but the last break off after their first requests.
-    private void DisturbTransfers()
+    private void InterruptTransfers()
     {
         if (Primary is not { } primary)
             return;
@@ -88,25 +97,26 @@ internal sealed partial class ServiceSearch
                 primary, (request, number) => DisturbRequest(request, number, requestsThatArrive, isSlow), () => ReplaceBackup(backup));
         }
 
-        if (_asynchronous is null)
-            FailOver();
+        // Part B tests the last backup at once. Part C leaves that to the failovers at the end of the trial, of which it has more.
+        if (_partCChecks is null)
+            FailOverIfReady();
     }
 
-    // Writes so many keys that a transfer may need several messages. Then one primary after another crashes, so that the receiver of each
-    // transfer takes over.
+    // Writes so many keys that a solution may split a transfer into chunks. Then one primary after another crashes, so that the receiver of
+    // each transfer takes over. Draw runs this attack before the first round.
     private void TransferManyKeys()
     {
-        AwaitSuccessor();
+        AwaitReadyBackup();
         DrawOperation(AnyReady(), isWrite: true);
-        // Repeats that write with new keys. Unless the trial is already a stress test, it also aims faults at messages with much data.
+        // Repeat that write with new keys. In an ordinary trial, this also turns on random faults of large messages, such as the chunks.
         Scale.DrawFill(ServiceOdds.ManyKeysMax);
         if (Backup is { } backup)
             ReplaceBackup(backup);
         for (var left = ServiceOdds.ManyKeysFailoverCount; left > 0; left--)
         {
-            // The write may fall between two chunks. In part B, its answer also shows that the backup has all data.
+            // Write while the transfer may be under way. In part B, the answer to this write also means that the transfer is complete.
             Time.Wait(Pace.Ping);
-            DrawOperation(AnyReady(), isWrite: true, Pace.Death);
+            DrawOperation(AnyReady(), isWrite: true, within: Pace.Death);
             Time.Wait(ServiceOdds.ViewReactionTime);
             CrashIfAllowed(Primary ?? PickServer(), TimeSpan.Zero);
             AwaitView();
@@ -123,18 +133,18 @@ internal sealed partial class ServiceSearch
         // pauses of servers.
         if (Faults.Allows(Harm.Pause, backup) && Dice.Chance(ServiceOdds.LongAbsencePercent))
         {
-            DrawOperation(AnyReady(), isWrite: true, ServiceOdds.ViewReactionTime);
+            DrawOperation(AnyReady(), isWrite: true, within: ServiceOdds.ViewReactionTime);
             Scale.DrawSleep(World.Nodes, ServiceOdds.AbsenceMax);
         }
 
-        DrawRecovery(100);
+        DrawRecovery(percent: 100);
         for (var left = Dice.Pick(ServiceOdds.WritesDuringTransfer); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
         Time.Wait(ServiceOdds.TransferTime);
     }
 
-    // Breaks the link once the allowed number of requests has arrived. In a slow transfer, each of the first requests is delayed, and a
-    // write begins meanwhile.
+    // Breaks the link once the allowed number of requests has arrived. The next ReplaceBackup ends that cut. In a slow transfer, each of
+    // the first requests is delayed, and a write begins meanwhile.
     private void DisturbRequest(SearchMessage request, int number, int requestsThatArrive, bool isSlow)
     {
         if (number > requestsThatArrive)
@@ -171,7 +181,7 @@ internal sealed partial class ServiceSearch
 
     // The primary can reach no other server, so each new backup is removed again without having got the data. In the end, the faults are
     // repaired, and the backup of that time must be able to take over.
-    private void BreakTransfer()
+    private void BlockAllTransfers()
     {
         if (Primary is not { } primary)
             return;
@@ -180,16 +190,16 @@ internal sealed partial class ServiceSearch
         {
             Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
             AwaitView();
-            // Recover ends only the cuts that name this node first, so the primary stays separated from the other servers.
+            // A cut belongs to the first group given to Separate. So this ends the backup's cut, and leaves the primary's cut in place.
             Faults.Recover(backup);
             Time.Wait(ServiceOdds.TransferTime);
         }
 
-        FailOver();
+        FailOverIfReady();
     }
 
-    // Part C: clients write steadily for longer than the backup may lag, and then the primary crashes. This finds a primary that updates
-    // its backup only when its clients pause.
+    // Part C: clients write steadily for longer than the 1 s by which the backup may lag, and then the primary crashes. This finds a
+    // primary that updates its backup only when its clients pause.
     private void WriteWithoutPause()
     {
         var (pause, end) = (Dice.Pick(ServiceOdds.PauseMilliseconds).Milliseconds(), World.Now + Durations.Lag + ServiceOdds.TransferTime);

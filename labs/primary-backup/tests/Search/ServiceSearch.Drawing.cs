@@ -1,36 +1,43 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <content>
-/// <para>Generates the random steps of a trial: a few <i>rounds</i>, each with one pattern of faults, and often some final failovers. Bugs
-/// cluster around view changes. So most faults hit the servers of the current view, and operations come before, during and after each
-/// change. <see cref="ServiceOdds"/> has the probabilities. <c>_asynchronous</c> is null in synchronous mode (part B), and set in part
-/// C.</para>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
-/// the world only by calling steps, such as those of <c>Faults</c> and <c>Time</c>. Any change to the use of <c>Dice</c> changes the trial
-/// that a seed produces. A choice that is listed twice is twice as likely.</para>
-/// <para><c>Primary</c> and <c>Backup</c> come from the last polled view, and may be null. A crash with a duration of zero is an immediate
-/// restart, which empties the node.</para>
+/// <para>Generates a trial's random operations and faults. Bugs cluster around view changes, when a primary or backup is replaced. So most
+/// faults hit those two servers, and operations come before, during and after each change. A typical trial goes like this:</para>
+/// <list type="number">
+/// <item>The servers get time to start.</item>
+/// <item>Up to three <i>rounds</i> follow, each with one pattern of faults. For example: cut the primary off from the view service, wait
+/// for the next view, write to the new primary, and let a client that still knows the old primary send its requests there.</item>
+/// <item>After each round, most faults end, and a client may read the keys.</item>
+/// <item>Finally, the primary may crash once or twice more, so that the last reads show what its backup lacked.</item>
+/// </list>
+/// <para>A replay runs only the recorded <i>steps</i>, and none of this code. So read anything, but change the world only through the
+/// inherited helpers: <c>Faults</c>, <c>RandomFaults</c>, <c>Time</c>, <c>Scale</c> and the <c>Draw...</c> methods. They all record
+/// whatever they do as steps, and so does <c>AwaitView</c>. The waits give up silently, so <c>Primary</c> and <c>Backup</c> may be null or
+/// out of date anywhere.</para>
+/// <para>Any change to the use of <c>Dice</c> gives old seeds other trials, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the
+/// next release. Instructors then run <c>./lab mutants primary-backup</c>, to see that the faulty solutions still fail.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {
-    // Whether this round may crash a primary that has no successor, which can stop the service forever.
+    // Whether this round may crash a primary whose backup isn't ready, which can stop the service forever.
     private bool _allowsAnyCrash;
 
-    // This round's probability of HinderServers before a view change.
-    private int _hinderPercent;
+    // This round's probability of a fault between the primary and other servers before a view change.
+    private int _linkFaultPercent;
 
     // The number of the last view whose primary or backup CrashIfAllowed has crashed.
     private long _lastCrashView;
 
-    // Called once per trial, unless a plan is replayed. Scale.Drawn says how a stress trial is to grow, and is None in other trials.
+    // A few trials are stress tests. Scale.Drawn says in which way, such as many repeated steps or a very long wait.
     protected override void Draw()
     {
-        // Apply MayCrash to the framework's random crashes, too, unless this trial repeats steps. A replay doesn't have this filter, so it
-        // would execute the repeated crashes that the filter has refused.
+        // Make the framework's random crashes obey MayCrash, too. A replay lacks this filter. That is usually harmless, because the
+        // framework asks the filter before it records a crash. But a single step "repeat the last steps" can contain many crashes, and a
+        // replay would execute those that the filter has refused. So trials with repetitions get no filter.
         if (Scale.Drawn != Dimensions.Repetitions)
             Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
         // Choose the trial's keys and values. Part C identifies lost writes by their values, so its values must be unique.
-        DrawInput(mayRepeat: _asynchronous is null);
+        DrawInput(mayRepeat: _partCChecks is null);
         if (Dice.Chance(ServiceOdds.WaitAtStartPercent))
             Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
         if (Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations)
@@ -42,27 +49,34 @@ internal sealed partial class ServiceSearch
 
         // The final failovers get no new random faults in the middle of their steps.
         DrawNothingAtPoints();
-        for (var left = Dice.Pick(_asynchronous is null ? ServiceOdds.FailoverCounts : ServiceOdds.AsynchronousFailovers); left > 0; left--)
-            FailOver();
+        for (var left = Dice.Pick(_partCChecks is null ? ServiceOdds.FailoverCounts : ServiceOdds.AsynchronousFailovers); left > 0; left--)
+            FailOverIfReady();
+        // The final checks must run as they do in a replay, without the filter.
         Faults.Permits = null;
-        if (_asynchronous is null && Dice.Chance(ServiceOdds.FaultLimitsEndingPercent))
-            _checkFaultsAtEndStep();
+        // In part B (which has no _partCChecks), sometimes make the final checks also test the README's limits, under one fault at a time.
+        if (_partCChecks is null && Dice.Chance(ServiceOdds.FaultLimitsEndingPercent))
+            _enableFaultLimitsStep();
     }
 
     private void DrawRound(bool isLast)
     {
-        var isSynchronous = _asynchronous is null;
+        var isSynchronous = _partCChecks is null;
         // Choose this round's mix of operations, and how often the framework injects random faults in the middle of steps.
         DrawStyle();
         _allowsAnyCrash = Dice.Chance(isLast ? ServiceOdds.AnyCrashInLastRoundPercent : ServiceOdds.AnyCrashEarlierPercent);
         // The pivot is a node at which random faults are more likely.
-        (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.LinkFaultPercents), PickServer());
+        (_linkFaultPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.LinkFaultPercents), PickServer());
+        // The first three branches attack replication, and their methods are in ServiceSearch.Copies.cs:
+        // - The backup falls behind the primary's writes.
+        // - No new backup gets the data.
+        // - The copy of the data to a new backup breaks off, or the primary is replaced before it has passed on a write.
+        // The last branch mostly changes the view. A choice that is listed twice is twice as likely.
         if (!isSynchronous && Dice.Chance(ServiceOdds.BacklogRoundPercent))
             Dice.OneOf<Action>(CauseBacklog, CauseBacklog, CauseBacklog, WriteWithoutPause)();
         else if (Dice.Chance(ServiceOdds.BrokenTransferPercent))
-            BreakTransfer();
+            BlockAllTransfers();
         else if (Dice.Chance(isSynchronous ? ServiceOdds.ReplicationRoundPercent : ServiceOdds.AsynchronousReplicationRoundPercent))
-            Dice.OneOf<Action>(DisturbTransfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
+            Dice.OneOf<Action>(InterruptTransfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
         else
             Dice.OneOf(
                 MixAtRandom,
@@ -71,10 +85,10 @@ internal sealed partial class ServiceSearch
                 ChangeViewRepeatedly,
                 // DrawRetry loses the reply to a client, and cuts the client off, so that its retry arrives after the view changes.
                 () => DrawRetry(Dice.OneOf<Action>(ChangeView, ChangeView, ChangeViewRepeatedly)))();
-        // End each node's faults with this chance in percent, even those that last Forever.
-        DrawRecovery(ServiceOdds.Recovery);
+        // Usually end each node's faults, even those that last Forever.
+        DrawRecovery(percent: ServiceOdds.Recovery);
         Time.Wait(Dice.Pick(isSynchronous ? ServiceOdds.RestMilliseconds : ServiceOdds.AsynchronousRestMilliseconds).Milliseconds());
-        // DrawReads lets a client get the keys that have been used, until a get goes unanswered.
+        // Sometimes let a client get the keys that have been used, until a get goes unanswered.
         if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReadsPercent))
             DrawReads();
     }
@@ -84,8 +98,8 @@ internal sealed partial class ServiceSearch
     // its retry.
     private void DrawLargeRound()
     {
-        AwaitSuccessor();
-        if (_asynchronous is not null && (Primary, Backup) is ({ } primary, { } backup))
+        AwaitReadyBackup();
+        if (_partCChecks is not null && (Primary, Backup) is ({ } primary, { } backup))
         {
             Faults.CutLink(primary, backup, SearchFaults.Forever);
             // AnyReady picks a free client, if there is one. DrawOperation begins its operation, and waits for the answer only if it is
@@ -94,7 +108,7 @@ internal sealed partial class ServiceSearch
             Scale.DrawNow();
             Faults.Recover(primary);
             // After CatchUp, the backup must have all writes.
-            Time.Wait(_asynchronous.CatchUp + (2 * Pace.Ping));
+            Time.Wait(_partCChecks.CatchUp + (2 * Pace.Ping));
         }
         else
         {
@@ -102,18 +116,16 @@ internal sealed partial class ServiceSearch
         }
 
         // Fail over twice: the first successor got the operations one by one, and the second gets all data in a transfer.
-        FailOver();
-        FailOver();
+        FailOverIfReady();
+        FailOverIfReady();
     }
 
     // Operations and faults in any order. Each round uses a random subset of the kinds of fault, so that these interact more often.
-    // DrawOldMessages delivers held messages or duplicates of earlier requests to a node. DrawSlowLink(from, to) delays some of the next
-    // messages on a link.
     private void MixAtRandom()
     {
         List<Action> moves = [DrawOperation, DrawOperation, DrawOperation, DrawWait, .. Dice.SomeOf<Action>(
             ReplaceServer,
-            HinderServers,
+            DrawLinkFault,
             DrawClientFault,
             DrawClientFault,
             () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServerPercent) ? PickServer() : _service.ViewService),
@@ -144,6 +156,7 @@ internal sealed partial class ServiceSearch
             DrawWait();
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
             DrawOperation(idleClient, within: ServiceOdds.ViewReactionTime);
+        // A restarted client finds the new primary, so its reads show whether the idle client's writes have got there.
         DrawReads(RestartClient());
         Reserved = null;
     }
@@ -153,8 +166,8 @@ internal sealed partial class ServiceSearch
     // One view change, with operations before, during and after it. "replace" injects the fault that should cause the change.
     private void ChangeView(Action replace)
     {
-        if (Dice.Chance(_hinderPercent))
-            HinderServers();
+        if (Dice.Chance(_linkFaultPercent))
+            DrawLinkFault();
         for (var left = Dice.Pick(ServiceOdds.OperationsBeforeChange); left > 0; left--)
             DrawOperation();
         if (Dice.Chance(ServiceOdds.WaitAtChangePercent))
@@ -181,8 +194,8 @@ internal sealed partial class ServiceSearch
         {
             var client = RestartClient();
             if (Dice.Chance(ServiceOdds.NewClientReadsFirstPercent))
-                DrawOperation(client, isWrite: false, Pace.Death);
-            DrawOperation(client, isWrite: true, Pace.Death);
+                DrawOperation(client, isWrite: false, within: Pace.Death);
+            DrawOperation(client, isWrite: true, within: Pace.Death);
         }
 
         if (Dice.Chance(ServiceOdds.OldMessagesAtChangePercent))
@@ -193,24 +206,27 @@ internal sealed partial class ServiceSearch
     private void CutPrimaryFromViewService()
     {
         var primary = Primary ?? PickServer();
-        var isAlone = Dice.Chance(_asynchronous is null ? ServiceOdds.PrimaryAlonePercent : ServiceOdds.AsynchronousPrimaryAlonePercent);
+        var isAlone = Dice.Chance(_partCChecks is null ? ServiceOdds.PrimaryAlonePercent : ServiceOdds.AsynchronousPrimaryAlonePercent);
         Faults.Separate([primary], [_service.ViewService, .. isAlone ? _service.Except(primary) : []], SearchFaults.Forever);
     }
 
-    // Makes a server hear of the next view just while it works on an operation of the old view.
+    // Makes a server, usually the backup, hear of the next view just while it works on an operation of the old view.
+    // 1. The primary is cut off from the view service, which will replace it after about Pace.Death.
+    // 2. Two pings earlier, Ambush begins to hold the view service's replies to the server. The margin is needed because the primary's
+    //    silence began at its last ping, before the cut.
+    // 3. The view changes, but neither the old primary nor the server knows that.
+    // 4. A client writes. If the old primary forwards the write to the server, the held replies arrive right behind it.
     private void ChangeViewDuringOperation()
     {
         CutPrimaryFromViewService();
-        // Shortly before the primary counts as dead, begin to hold the view service's replies to one server. Ambush delivers them right
-        // after that server's next request from another node.
         Time.Wait(Pace.Death - (2 * Pace.Ping));
         RandomFaults.Ambush(
             _service.ViewService, Dice.Chance(ServiceOdds.ViewSurprisesBackupPercent) ? Backup ?? PickServer() : PickServer());
         AwaitView();
         Time.Wait(Pace.Ping);
-        DrawOperation(AnyReady(), isWrite: true, Pace.Ping);
-        if (_asynchronous is null && Dice.Chance(ServiceOdds.FailoverAfterSurprisePercent))
-            FailOver();
+        DrawOperation(AnyReady(), isWrite: true, within: Pace.Ping);
+        if (_partCChecks is null && Dice.Chance(ServiceOdds.FailoverAfterSurprisePercent))
+            FailOverIfReady();
     }
 
     // Makes the view service take a server for dead, by a crash or a cut. After a cut, the server may go on in its old role.
@@ -228,7 +244,7 @@ internal sealed partial class ServiceSearch
     }
 
     // Messages between the primary and other servers are late or lost, in one direction or both.
-    private void HinderServers()
+    private void DrawLinkFault()
     {
         var primary = Primary ?? PickServer();
         if (_service.Except(primary) is not { Count: > 0 } others)
@@ -244,7 +260,7 @@ internal sealed partial class ServiceSearch
             () => Faults.Separate([primary], others, time))();
     }
 
-    // Restarts a client and returns it. The client has forgotten the primary, so it asks the view service and finds the newest one.
+    // Restarts a client at once, and returns it. The client has forgotten the primary, so it asks the view service for the newest one.
     private KvClient RestartClient()
     {
         var client = AnyReady() ?? Dice.Pick([.. Clients.Where(one => one != Reserved)]);
@@ -253,11 +269,11 @@ internal sealed partial class ServiceSearch
     }
 
     // Ends all faults, and crashes the primary if the backup becomes ready to take over. Later reads then show what that successor lacks.
-    private void FailOver()
+    private void FailOverIfReady()
     {
-        DrawRecovery(100);
+        DrawRecovery(percent: 100);
         _allowsAnyCrash = false;
-        AwaitSuccessor();
+        AwaitReadyBackup();
         if (Dice.Chance(ServiceOdds.ReadsBeforeFailoverPercent))
             DrawReads();
         if (Dice.Chance(ServiceOdds.OldMessagesBeforeFailoverPercent))
@@ -276,17 +292,17 @@ internal sealed partial class ServiceSearch
     }
 
     // A service that has stopped shows few bugs, so most rounds spare a primary that may have the only copy of the data.
-    private bool MayCrash(SimulatedNode node) => node != Primary || _allowsAnyCrash || HasSuccessor();
+    private bool MayCrash(SimulatedNode node) => node != Primary || _allowsAnyCrash || IsBackupReady();
 
-    private void AwaitSuccessor()
+    private void AwaitReadyBackup()
     {
-        for (var left = ServiceOdds.SuccessorWaitsMax; left > 0 && !HasSuccessor(); left--)
+        for (var left = ServiceOdds.SuccessorWaitsMax; left > 0 && !IsBackupReady(); left--)
             Time.Wait(ServiceOdds.ViewReactionTime);
     }
 
     // Guesses whether the backup can take over: it is up, CrashIfAllowed has hit no server of this view, and the view is old enough for the
     // backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
-    private bool HasSuccessor() =>
+    private bool IsBackupReady() =>
         Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.ViewReactionTime;
 
     // Returns a server, usually one of the current view.

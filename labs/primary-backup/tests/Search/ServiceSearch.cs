@@ -1,29 +1,39 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The search (randomized test) of the whole key/value service, in synchronous mode (part B) or asynchronous mode (part
-/// C).</summary>
+/// <summary>Tests the whole primary/backup key/value service with random operations and faults, in synchronous mode (part B of the lab) or
+/// asynchronous mode (part C).</summary>
 /// <remarks>
-/// <para>A trial runs random operations and faults, and records these <i>steps</i> as a <i>plan</i>, which can be replayed, minimized and
-/// edited by hand. The constructor defines the allowed faults and the lab's own steps. The base class then replays a plan, or calls
-/// <see cref="Draw"/> to generate one. Last come <see cref="FinishAsync"/> and the other checks of <see cref="ServiceEndings"/>.</para>
+/// <para>Each operation, fault or wait is a <i>step</i>, and is recorded as a line of text. A trial's lines form its <i>plan</i>, which can
+/// be replayed, minimized and edited by hand. This file holds what a replay needs too. A trial runs in this order:</para>
+/// <list type="number">
+/// <item>The constructor declares which faults are allowed, and defines the lab's own steps and checks.</item>
+/// <item>The base class replays a saved plan, or calls <see cref="Draw"/> to generate one. The generator is in ServiceSearch.Drawing.cs,
+/// and its attacks on replication are in ServiceSearch.Copies.cs.</item>
+/// <item><see cref="ServiceEndings"/> ends all faults, reads each key, and checks all answers.</item>
+/// </list>
 /// <para>No crash excuses a wrong answer. But servers have no disk, so crashes can stop even a correct service forever. The final checks
 /// therefore demand answers only if the last view's primary has never crashed. The checks must be fair for any plan, however it was edited,
 /// so they can't rely on how the steps are chosen.</para>
-/// <para>Students save plans as text, so don't change the text or the effect of a step that has been released.</para>
+/// <para>Students save plans as text, so don't change the text or the effect of a released step. Keep the order of the definitions, too: if
+/// a saved line fits several steps, the first one wins. Instructors check a change with <c>./lab mutants primary-backup</c>: faulty
+/// solutions must still fail and, with <c>--variants</c>, correct ones must still pass.</para>
 /// </remarks>
 internal sealed partial class ServiceSearch : KvSearch
 {
     private readonly Service _service;
 
-    // The checks of part C, in which a primary answers before its backup has the operation. It is null in part B, so it also tells the two
-    // modes apart.
-    private readonly AsynchronousWatch? _asynchronous;
+    // In part C, a primary answers before its backup has the operation, so a failover may lose writes. These checks judge which losses and
+    // delays are allowed. The field is null in part B, so "is null" means synchronous mode throughout this class.
+    private readonly AsynchronousWatch? _partCChecks;
 
-    // Calling a step records it in the plan and runs it. The second step exists only in part B.
+    // Calling a step records it in the plan and runs it. In part C, _enableFaultLimitsStep keeps its empty default.
     private readonly Action<TimeSpan> _awaitViewStep;
-    private readonly Action _checkFaultsAtEndStep = () => { };
+    private readonly Action _enableFaultLimitsStep = () => { };
 
+    // Polls the view service in the background for the whole trial, to learn which servers are the primary and the backup.
     private readonly ViewObserver _views;
+
+    // The final checks. Some trials also get a stricter one, an "ending", such as progress while one server stays away.
     private readonly ServiceEndings _endings;
 
     private ServiceSearch(Service service, ReplicationMode mode)
@@ -41,26 +51,26 @@ internal sealed partial class ServiceSearch : KvSearch
         }
         else
         {
-            // Servers don't pause here, and clients' requests are never late or duplicated. Such a request, or one that waits at a paused
-            // server, could make even a correct solution execute a lost operation again.
+            // A write that a failover has lost must stay lost, but an old copy of its request would make even a correct solution execute it
+            // again. So clients' requests are never late or duplicated, and servers don't pause, which would keep a request waiting.
             Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages | Harm.Jump, service.Servers);
             Faults.Allow(Harm.Crash | Harm.Cut | Harm.Lose | Harm.Jump, Clients);
             Faults.Allow(Harm.Pause | Harm.Cut | Harm.Jump, service.ViewService);
-            _asynchronous = new AsynchronousWatch(service);
+            _partCChecks = new AsynchronousWatch(service);
             // Check the history even if the trial times out, so that a timeout can't hide a wrong answer.
-            World.AtAnyEnd(_asynchronous.Check);
-            // Called when a fault begins or ends, except for faults of clocks. The checks need to know when faults excuse a slow answer or
-            // a lagging backup.
+            World.AtAnyEnd(_partCChecks.Check);
+            // Faults can excuse a slow answer (Answers) or a lagging backup, so report each fault's start and end, except for clocks.
             Faults.Changed = (harm, node, _) =>
             {
-                _asynchronous.Answers.RecordFaultChange(harm, node);
-                // Faults of clients, and servers that stay down, don't excuse a primary from updating its backup.
+                _partCChecks.Answers.RecordFaultChange(harm, node);
+                // For a lagging backup: report whether an excuse remains. Faults of clients, and servers that stay down, are no excuse.
                 if (!IsClient(node))
-                    _asynchronous.RecordFaultChange(Faults.InForce.Any(fault => fault.Harm != Harm.Crash && !IsClient(fault.Node)));
+                    _partCChecks.RecordFaultChange(
+                        isAnyLeft: Faults.InForce.Any(fault => fault.Harm != Harm.Crash && !IsClient(fault.Node)));
             };
         }
 
-        _views = new ViewObserver(service, _asynchronous);
+        _views = new ViewObserver(service, _partCChecks);
         // A passive step calls no node. Its text is its line in a plan, with the argument in place of {}.
         _awaitViewStep = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
         {
@@ -79,18 +89,19 @@ internal sealed partial class ServiceSearch : KvSearch
             Faults.CutOff(Primary ?? service.Servers[0], SearchFaults.Forever);
             AwaitView();
         });
-        // Coverage goals: "labs soak" reports how often trials reach these situations. They never fail a trial. A "point" is a moment in
-        // the middle of a step, and has a Message if that message is about to arrive. Incarnation counts a node's starts.
+        // Coverage goals: "labs soak" reports how often trials reach these situations. They never fail a trial, so the view numbers, which
+        // only rule out the first few views, are safe to change. Incarnation counts a node's starts.
         Sometimes("the service has had five views", _ => _views.Newest.Number >= 5);
         Sometimes("a request of a client reaches a replaced primary", point => point?.Message is { IsReply: false } message
             && IsClient(message.From) && service.Servers.Contains(message.To) && message.To != Primary && _views.Newest.Number > 2);
         Sometimes("a server that has restarted is the primary", _ =>
             Primary is { Incarnation: > 1, IsUp: true } && _views.Newest.Number > 4);
 
-        _endings = new ServiceEndings(service, _views, _asynchronous, () => Operations, ReadAllAsync);
+        _endings = new ServiceEndings(service, _views, _partCChecks, () => Operations, ReadAllAsync);
         _endings.Define(Endings);
-        if (_asynchronous is null)
-            _checkFaultsAtEndStep =
+        // This step makes the final checks inject one fault at a time, and test the limits that the README sets for synchronous mode.
+        if (_partCChecks is null)
+            _enableFaultLimitsStep =
                 Steps.Passive.Define("at the end, the limits under single faults must hold", _endings.EnableFaultLimitChecks);
         // Lets some trials grow into stress tests. This call must come last, because it defines steps from the nodes and settings so far.
         Scale.Allow(Dimensions.All, ServiceOdds.LargeTrialPercent);

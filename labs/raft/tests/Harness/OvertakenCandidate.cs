@@ -1,27 +1,36 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Delivers a candidate's request for a vote after its term is over, in a way that also works for solutions with a
-/// pre-vote.</summary>
+/// <summary>Checks that a Raft server refuses a vote request from an old term, even if it has not yet voted in its current term.</summary>
 /// <remarks>
-/// <para>Suppose that all servers begin in term 1. The candidate asks for votes in term 2, and these requests are delayed. Another server
-/// wins term 2, enters term 3 without voting, and then gets the old request. It must refuse, although it has not voted in its current term.
-/// Otherwise term 2 gets a second leader, and the cluster fails the trial.</para>
-/// <para>A pre-vote is a trial election: a server enters a new term only if a majority would vote for it. Such a server never enters a new
-/// term while it is cut off. So each fault here begins just after a candidate's first request, which lets the pre-vote through and hits the
-/// real request. To decide whose election timer fires next, servers are restarted with slow or fast clocks.</para>
-/// <para>The waits with <c>PassUntilAsync</c> give up silently. If a solution's timing doesn't fit, or an edit breaks the order of events,
-/// the trial passes without testing the late request.</para>
+/// <para>This sequence is for solutions with a <i>pre-vote</i>: a trial election, which a server must win before it enters a new term. Such
+/// a server never enters a new term while it is cut off. So the faults must let the pre-vote through, and hit only the real request. With
+/// all servers in term 1, and times counted from the candidate's first request:</para>
+/// <list type="number">
+/// <item>At 10 ms, the candidate has won its pre-vote, and asks for votes in term 2. These requests will take 1,450 ms.</item>
+/// <item>At 15 ms, the candidate is cut off. One of the two other servers then wins term 2.</item>
+/// <item>That leader restarts, and is led into term 3 without voting.</item>
+/// <item>At 1,460 ms, it gets the old request. If it grants its vote, term 2 has a second leader, and the cluster fails the trial.</item>
+/// </list>
+/// <para>To decide who times out next, servers are restarted with slow or fast clocks. Steps 2 and 3 need three election timeouts on clocks
+/// that run three times as fast. So they fit if the solution's timeout is below about 1.4 s and no vote is split, although the README
+/// allows 2 s. Without a pre-vote, the first requests are the real ones, and arrive on time. The calling scenario tests such solutions
+/// separately.</para>
+/// <para>If the sequence misses, the trial passes without testing anything. So after an edit, instructors run <c>./lab mutants raft</c>: a
+/// solution with a pre-vote that grants old requests must still fail <c>A_request_of_an_old_term_gets_no_vote</c>. Also set that scenario's
+/// <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 internal static class OvertakenCandidate
 {
-    // Drifts of a clock, in parts per million.
+    // Drifts of a clock, in parts per million. The factor 10 in the times below converts a timeout to the slow clock, so change them
+    // together.
     private const int TenTimesSlower = -900_000;
     private const int ThreeTimesFaster = 2_000_000;
 
     // The time that a message takes in one direction.
     private static readonly TimeSpan Latency = 5.Milliseconds();
 
-    // Just under the shortest election timeout on a slow clock, so the candidate is still in the same election when its request arrives.
+    // 10 * 150 ms - 50 ms. This is just under the shortest election timeout on the slow clock, so the candidate is still in the same
+    // election when its request arrives.
     private static readonly TimeSpan RequestDelay = (10 * Waits.ElectionTimeoutMin) - Waits.InFlight;
 
     /// <summary>Stages the whole sequence, and ends all faults afterwards.</summary>
@@ -36,6 +45,7 @@ internal static class OvertakenCandidate
         // Gives every link this fixed delay. The later call with a server delays only the messages that this server sends.
         cluster.SlowDown(Latency, Latency);
         Restart(candidate, TenTimesSlower);
+        // Let the candidate start and set its election timer.
         await cluster.PassAsync(Latency);
         // After this pause, the candidate's election timer is overdue even on its slow clock. So it is the first to ask when it resumes.
         candidate.Node.Pause();
@@ -44,15 +54,15 @@ internal static class OvertakenCandidate
             Restart(voter, ThreeTimesFaster);
         candidate.Node.Resume();
         await PassUntilRequestAsync(cluster, candidate);
-        // The first requests are in flight. If they are pre-votes, their replies arrive after two latencies, and the real requests that
-        // follow get the long delay. After three latencies, those have left too, and they still arrive although the candidate is cut off.
+        // Step 1. The pre-vote requests are already in flight, so only the real requests get the long delay. These leave after two
+        // latencies, and still arrive although the candidate is cut off after three.
         cluster.SlowDown(candidate, RequestDelay, RequestDelay);
         await cluster.PassAsync(3 * Latency);
         cluster.Isolate(candidate);
         // Not awaited yet: this timer runs during the steps below, and ends after the delayed requests have arrived.
         var requestArrival = cluster.PassAsync(RequestDelay + Latency);
 
-        // Meanwhile, the two voters' fast clocks make them elect a leader.
+        // Step 2. The two voters' fast clocks make them elect a leader.
         await cluster.PassUntilAsync(RequestDelay, () => voters.Any(voter => voter.Leads));
         if (voters.FirstOrDefault(voter => voter.Leads) is { } leader)
         {
@@ -66,25 +76,28 @@ internal static class OvertakenCandidate
         // Timers that were set under a slow clock would stay slow. The crash discards them, and EndFaults restarts the servers.
         cluster.CrashAll();
         cluster.EndFaults();
+        // Outlast any message that is still in flight with the long delay.
         await cluster.PassAsync(RequestDelay);
     }
 
-    // Brings the leader into the next term without a vote. The follower starts an election, and the restarted leader grants its pre-vote,
-    // but the real request is lost. The former leader then learns the new term from a reply, which gives it nobody to vote for.
-    private static async Task EnterNextTermAsync(RaftCluster cluster, RaftServer leader, RaftServer follower)
+    // Step 3. A server that learns a new term from a vote request may vote in it. So the former leader must learn it from a reply:
+    // 1. The restart ends its leadership, and its slow clock lets the follower time out first.
+    // 2. It grants the follower's pre-vote. The follower enters the next term, but the link is cut before its real request leaves.
+    // 3. Both restart with swapped clocks, so that the former leader times out first. The reply to its request carries the new term.
+    private static async Task EnterNextTermAsync(RaftCluster cluster, RaftServer formerLeader, RaftServer follower)
     {
-        var term = leader.Term;
-        Restart(leader, TenTimesSlower);
+        var term = formerLeader.Term;
+        Restart(formerLeader, TenTimesSlower);
         await PassUntilRequestAsync(cluster, follower);
-        cluster.CutOneWay(follower, leader);
+        cluster.CutOneWay(follower, formerLeader);
         await cluster.PassAsync(3 * Latency);
 
-        // Swap the clocks, so that the former leader times out first. The follower's reply to its request carries the new term.
         Restart(follower, TenTimesSlower);
-        Restart(leader, ThreeTimesFaster);
-        cluster.ConnectOnly(leader, follower);
+        Restart(formerLeader, ThreeTimesFaster);
+        cluster.ConnectOnly(formerLeader, follower);
+        // Let both servers start before the term is read.
         await cluster.PassAsync(Latency);
-        await cluster.PassUntilAsync(Waits.ElectionTimeoutMax, () => leader.Term > term);
+        await cluster.PassUntilAsync(Waits.ElectionTimeoutMax, () => formerLeader.Term > term);
     }
 
     // Waits until the server sends its next request. For a server that doesn't lead, that is the start of an election or a pre-vote.
@@ -94,8 +107,8 @@ internal static class OvertakenCandidate
         return cluster.PassUntilAsync(Waits.ElectionTimeoutMax, () => server.Node.Calls > callsBefore);
     }
 
-    // Timers that are already set ignore a change of the clock's speed, and by the new clock could fire early. So change it only while the
-    // server is down.
+    // Changes a clock's speed while its server is down. A running server's timers would keep their old due times. So on a clock that was
+    // slowed down, they would seem to fire early, which would be unfair to the solution.
     private static void Restart(RaftServer server, int drift)
     {
         server.Crash();

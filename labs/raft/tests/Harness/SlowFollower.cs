@@ -1,27 +1,30 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Sets up situations in which a follower gets a snapshot of entries that it already has, because its replies are late or
-/// lost.</summary>
+/// <summary>Makes a Raft leader send a follower a snapshot of entries that the follower already has, by delaying or losing its
+/// replies.</summary>
 /// <remarks>
-/// <para>The leader doesn't know how far the follower has got, so it may send a snapshot that covers only a prefix of the follower's log.
-/// The follower must keep the later entries, because its delayed replies still count them towards a majority. If it drops them, a committed
-/// command can be lost, which the cluster's background checks detect. Nothing here verifies that such a snapshot was sent, so a wrong delay
-/// silently disarms the test.</para>
-/// <para>There are three servers: the leader, the <i>slow</i> follower, and the <i>absent</i> follower, which confirms enough entries for a
-/// snapshot and is then cut off. Replies that are already in flight survive that cut. <c>SetLatency(from, to, least, most)</c> delays one
-/// direction only, so the leader's requests stay fast. The delays are chosen relative to each other, so change them together.</para>
-/// <para>Each server's <i>service</i>, the tests' state machine, makes the snapshots: at each multiple of the number given to
-/// <c>SnapshotEvery</c> (0 for never), taking the time given to <c>SnapshotWithin</c> (null for 0 and 20 ms in turn).</para>
+/// <para>For example, a follower has entries 1 to 12, but its confirmations are still in flight. The leader believes that it lags, and
+/// sends a snapshot of 1 to 8. The follower must keep 9 to 12, because the leader will commit them when the confirmations arrive. If it
+/// drops them, a committed command can be lost, which the cluster's background checks detect.</para>
+/// <para>There are three servers: the leader, the <i>slow</i> follower, and the <i>absent</i> follower. The absent follower confirms enough
+/// entries for a snapshot, and is then cut off, so that later commits depend on the slow follower alone. Replies that are already in flight
+/// survive that cut. Only replies are delayed; the leader's requests stay fast.</para>
+/// <para>Nothing here verifies that such a snapshot was sent, so a wrong delay silently disarms the test. After an edit, instructors run
+/// <c>./lab mutants raft</c>: solutions in which a snapshot discards the later entries, or takes the service back to an older state, must
+/// still fail <c>Entries_after_a_snapshot_are_kept</c>. Also set the calling scenario's <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 internal static class SlowFollower
 {
     /// <summary>Makes a late reply commit entries after the follower has been sent an older snapshot.</summary>
-    /// <remarks>Both followers get the first commands, but only the slow follower gets the rest. The leader hears from the absent follower
-    /// first, commits the first commands, and sends the slow follower a snapshot. Then the slow follower's replies arrive, and complete a
-    /// majority for the rest. The caller must have enabled snapshots, often enough for the first commands to cause one.</remarks>
+    /// <remarks>Both followers get the first 8 commands, but only the slow follower gets the rest. The leader hears from the absent
+    /// follower first, commits the 8 commands, and sends the slow follower a snapshot. Then the slow follower's replies arrive, and
+    /// complete a majority for the rest. The caller must have set <c>SnapshotEvery</c> to between 1 and 8. The faults stay in place, and
+    /// the caller must then cut the leader off to reveal a loss.</remarks>
     public static async Task AnswerLateAsync(
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
+        // Make snapshots quick (0 or 20 ms), whatever was set before. The leader needs its snapshot before the slow follower's replies
+        // arrive.
         cluster.SnapshotWithin(null);
         // Keep this order: the first wait < the absent follower's delay < the slow follower's delay < the last wait.
         cluster.Network.SetLatency(absent.Node, leader.Node, 200.Milliseconds(), 300.Milliseconds());
@@ -34,24 +37,28 @@ internal static class SlowFollower
     }
 
     /// <summary>Sends the slow follower snapshots that cover less than it has already applied.</summary>
-    /// <remarks>Services take long to create snapshots here, so a snapshot is out of date by the time it is sent. The absent follower's
-    /// quick replies keep committing commands, which the slow follower applies long before the leader hears from it. The caller must have
-    /// enabled snapshots.</remarks>
+    /// <remarks>Unlike in <see cref="AnswerLateAsync"/>, commands keep coming, and each snapshot takes long to create. So a snapshot is out
+    /// of date by the time it is sent. The caller must have enabled snapshots, and the faults stay in place.</remarks>
     public static async Task AnswerSlowlyAsync(
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
+        // Keep this order: the absent follower's delay + a snapshot's time (at most 90 + 150 ms) < the slow follower's delay. The leader
+        // then commits an entry and makes a snapshot of it before the slow follower's confirmation arrives. The counts are heuristics.
         cluster.SnapshotWithin(150.Milliseconds());
         cluster.Network.SetLatency(slow.Node, leader.Node, 300.Milliseconds(), 600.Milliseconds());
         await cluster.ProposeToLeadersAsync([leader], random.Next(6, 12));
         await cluster.PassAsync(300.Milliseconds());
+        // The first commands are committed. With this delay, commits trail the proposals, so the logs usually end in uncommitted entries.
         cluster.Network.SetLatency(absent.Node, leader.Node, 20.Milliseconds(), 90.Milliseconds());
-        await ProposeSlowlyAsync(cluster, leader, random, 15);
+        await ProposeSlowlyAsync(cluster, leader, random, commands: 15);
+        // From here on, only the slow follower's replies can commit new commands, so it must not drop what it has confirmed.
         cluster.Isolate(absent);
-        await ProposeSlowlyAsync(cluster, leader, random, 15);
+        await ProposeSlowlyAsync(cluster, leader, random, commands: 15);
     }
 
-    /// <summary>Sets up the situation of <see cref="AnswerLateAsync"/> under a new leader, whose snapshot ends with an entry of an earlier
+    /// <summary>Stages the situation of <see cref="AnswerLateAsync"/> under a new leader, whose snapshot ends with an entry of an earlier
     /// term.</summary>
+    /// <remarks>It also checks that no command is lost, and ends all faults.</remarks>
     public static async Task AnswerInNextTermAsync(RaftCluster cluster)
     {
         // With snapshots turned off, the slow follower misses one command.
@@ -60,27 +67,30 @@ internal static class SlowFollower
         var others = cluster.Except(slow);
         slow.Crash();
         var missed = await cluster.AgreeAsync(others); // Fails the trial unless these servers apply a new command in time.
-        // Restart the others, so that the next leader doesn't know that this command is committed. Otherwise the slow follower would learn
-        // of the commit from the leader, and ignore the snapshot.
+        // Restart the others, so that the next leader doesn't know that this command is committed. A leader that knew would tell the slow
+        // follower, which could then ignore the snapshot as covering nothing new.
         cluster.CrashAll();
         foreach (var server in others)
             server.Restart();
         var leader = await cluster.LeaderAsync(Rules.Election, others);
         var absent = cluster.Except(leader, slow)[0];
 
-        // The slow follower's rejection of the first request arrives after 0.7 s, and its confirmation of all entries after 1.4 s. In
-        // between, the absent follower's reply commits the missed command, and the leader makes a snapshot at that index.
+        // Keep these events in order. The times are approximate, and count from the slow follower's restart:
+        // 0.3 s  (FirstHeartbeat) The absent follower has got one new command, and is cut off. Two more commands are proposed.
+        // 0.7 s  The slow follower's rejection arrives, because it lacks the missed command. The leader sends it all entries.
+        // 0.95 s The absent follower's reply commits the missed command, and the leader replaces that entry by a snapshot. The slow
+        //        follower has confirmed nothing yet, so the leader believes that it needs this snapshot.
+        // 1.4 s  The slow follower's confirmation of all entries arrives, and commits the last two commands.
         cluster.Network.SetLatency(slow.Node, leader.Node, 700.Milliseconds(), 700.Milliseconds());
         cluster.Network.SetLatency(absent.Node, leader.Node, 950.Milliseconds(), 950.Milliseconds());
         cluster.SnapshotWithin(TimeSpan.Zero);
         cluster.SnapshotEvery(missed.Index);
         slow.Restart();
         await cluster.ProposeToLeadersAsync([leader], 1);
-        // Let this command reach the absent follower. Only the slow follower gets the next two.
         await cluster.PassAsync(Waits.FirstHeartbeat);
         cluster.Isolate(absent);
         await cluster.ProposeToLeadersAsync([leader], 2);
-        // Wait longer than those 1.4 s, so that the slow follower's confirmation commits the last commands.
+        // Wait until well after the slow follower's confirmation.
         await cluster.PassAsync(1700.Milliseconds());
 
         // Without the leader, the last commands survive only if the slow follower has kept them.
@@ -93,10 +103,11 @@ internal static class SlowFollower
     /// <summary>Lets a follower apply four commands while its replies are lost, and then gives only the leader a snapshot, which covers the
     /// first three.</summary>
     /// <remarks>The leader believes that the follower lacks these entries, so it may send a snapshot that is older than the follower's
-    /// state. The third server's replies commit the commands.</remarks>
+    /// state. The third server's replies commit the commands. In the end, all faults are over, and all servers must apply a new
+    /// command.</remarks>
     public static async Task AnswerNothingAsync(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(0);
+        cluster.SnapshotEvery(0); // No automatic snapshots.
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
         var snapshotIndex = cluster.LastCommitted + 3;

@@ -1,23 +1,27 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Generates the disturbances of <see cref="RaftSearch"/>: stale messages, rival candidates, snapshots and crashes that try to
-/// make a server forget a vote or a log entry.</summary>
+/// <summary>Tries to make a Raft server forget a vote or a log entry, by hitting it with stale messages, rival candidates, snapshots and
+/// crashes.</summary>
 /// <remarks>
-/// <para>The search splits the servers into two <see cref="Sides"/>, which take <i>turns</i> at electing a leader and committing. Both need
-/// one shared server, the <i>witness</i>, for a majority. So safety depends on what that server remembers, and most disturbances are aimed
-/// at it. <c>Sides.Waiting</c> is the side whose turn is next, and <c>Sides.QuorumPeersOf(a)</c> is the rest of a's side plus the
-/// witness.</para>
-/// <para>All clocks are stopped, and messages are <i>held</i> until a step delivers them. A step lists the servers that it reaches:
-/// <c>Steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only b gets the requests. To
-/// <i>draw</i> a step is to choose it at random and run it at once. A replay runs only the recorded steps, so this class may change servers
-/// and messages only through steps.</para>
-/// <para>Chances are in percent. <c>Odds</c> holds the fixed ones, and <c>Style</c> those that the search picks anew for each round of
-/// turns. The order of the calls to <c>Dice</c> decides which trial a seed produces, so even reordering a condition changes the
-/// trials.</para>
+/// <para><see cref="RaftSearch"/> splits the servers into two sides, which take turns at leading. Both need one shared server, the
+/// <i>witness</i>, for a majority. So safety depends on what the witness remembers. For example, with the sides A and B:</para>
+/// <list type="number">
+/// <item>A wins term 2 with the witness's vote. B hears nothing.</item>
+/// <item><see cref="DisturbBetweenTurns"/> makes the witness take a snapshot, and restarts it.</item>
+/// <item>B runs in term 2. If saving the snapshot has erased the vote, B wins too, and the trial fails.</item>
+/// </list>
+/// <para>All clocks are stopped, and messages are held back until a <i>step</i>, a recorded action, lets them arrive. For example,
+/// <c>Steps.TimeOut(a, [b])</c> fires a's timer, and only b gets the resulting heartbeat or vote request. A replay runs only the steps, and
+/// none of this class. So act only through <c>Steps</c>, <c>Messages</c>, <c>Time</c>, <c>Drawing.Scale</c> and the helpers of
+/// <see cref="Moves"/>. Every action here on those is recorded, including stalls and holds.</para>
+/// <para>Each argument of <c>Dice.Chance</c> is a percentage, tuned by heuristics: <c>Odds</c> has the fixed ones, and <c>Style</c> those
+/// of the current round. Even reordering calls to <c>Dice</c> gives old seeds other trials. So after a change, set <c>ChangedIn</c> in
+/// <see cref="SearchScenarios"/> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions
+/// still fail.</para>
 /// </remarks>
 internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 {
-    // How many of the newest held messages are searched for replies to deliver after a stall.
+    // A rough guess at how many of the newest held messages stem from a stall. Delivering an unrelated reply as well does no harm.
     private const int RecentHeldAfterStall = 4;
     private const int BacklogRequestsMax = 5;
 
@@ -28,25 +32,30 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
     /// <summary>May inject a fault in the middle of a step: the planned crash just after a node's effect, or a random fault just before a
     /// message arrives.</summary>
-    /// <remarks><c>point.Message</c> is null after an effect, and <c>point.What</c> then names the effect. <c>HoldAll</c> and
-    /// <c>HoldReplies</c> apply to the rest of the current step.</remarks>
+    /// <remarks>The search calls this from inside any running step, including the steps of this class. So disturbances can nest. This class
+    /// sets no limit on the depth; each further level just needs another hit of <c>Style.RacePercent</c>. All levels share
+    /// <c>_plannedCrash</c>, so a nested disturbance can trigger the crash that an outer one has planned.</remarks>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
         {
+            // A crash between two effects finds state that is saved too late, or in two parts.
             if (point.Node == _plannedCrash.Node && (!_plannedCrash.AtSave || point.What == "save") && --_plannedCrash.EffectsLeft == 0)
                 Restart(All[point.Node.Id]);
         }
         else if (Dice.Chance(Style.HoldRestPercent))
         {
+            // Cut the step short: this message and all its later ones are held, and can arrive out of date.
             Messages.HoldAll();
         }
         else if (message.IsReply && Dice.Chance(Style.LateReplies))
         {
+            // The step's requests still arrive, but their senders don't learn the results yet.
             Messages.HoldReplies();
         }
         else if (!message.IsReply && Dice.Chance(Style.Twice))
         {
+            // The request arrives twice in a row, which finds handlers that aren't idempotent.
             Messages.Duplicate(TimeSpan.Zero);
         }
         else if (Dice.Chance(Style.RacePercent))
@@ -79,7 +88,8 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
     /// <summary>Runs a step, and sometimes crashes the server in the middle of it, or stalls the server instead.</summary>
     /// <remarks>Some solutions await a short delay in the middle of their work, for example for a disk. A <i>stall</i> holds the server at
-    /// such a wait, so that a disturbance or a crash can hit it while the work is half done.</remarks>
+    /// such a wait, so that a disturbance or a crash can hit it while the work is half done. A stall needs no cleanup: it expires when the
+    /// next top-level step is over.</remarks>
     public void MaybeCrashDuring(RaftServer server, Action step)
     {
         // Calm is the style of a round without faults. HasShortWaits says whether the solution has been seen to wait in this way.
@@ -99,29 +109,34 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
             Disturb(server, Draw(DisturbanceMix.ForStalledServer));
         if (Steps.HasCrashes && (Time.IsWorking(server.Node) || Dice.Chance(Odds.Disturbing.RestartAfterStall)))
             Restart(server);
-        // The step is over, so any replies that the server has sent since are held. Deliver them, so that their callers act on them.
+        // The step is over, so any replies that the server has sent since are held. Deliver them, so that their callers act on them. This
+        // takes the newest held replies for the server's, without checking their sender.
         var replies = Messages.Held.TakeLast(RecentHeldAfterStall).Where(held => held.IsReply);
         foreach (var caller in replies.Select(held => held.To).Distinct().ToList())
             Messages.DeliverReplies(caller);
     }
 
-    /// <summary>Draws the steps of one disturbance, or of a heartbeat if that disturbance is impossible right now.</summary>
+    /// <summary>Runs the steps of one disturbance, or of a heartbeat if that disturbance is impossible right now.</summary>
     /// <param name="server">The server to disturb.</param>
     /// <param name="disturbance">The kind of disturbance.</param>
-    /// <param name="usual">The preferred second server, such as the rival candidate; by default, the server whose turn is next.</param>
-    public void Disturb(RaftServer server, Disturbance disturbance, RaftServer? usual = null)
+    /// <param name="preferredOther">The preferred second server, such as the rival candidate; by default, the server whose turn is
+    /// next.</param>
+    public void Disturb(RaftServer server, Disturbance disturbance, RaftServer? preferredOther = null)
     {
-        var (leader, other) = (Drawing.Leader, Dice.Chance(Odds.Disturbing.UsualOtherServer) ? usual ?? Sides.Waiting[0] : Dice.Pick(All));
+        var (leader, other) =
+            (Drawing.Leader, Dice.Chance(Odds.Disturbing.UsualOtherServer) ? preferredOther ?? Sides.Waiting[0] : Dice.Pick(All));
         // How far back to look for old or held messages, counting the messages between all servers.
         int recentMessages = Dice.Pick(Odds.Disturbing.RecentMessages);
         switch (disturbance)
         {
+            // This case and the next find a server that lets an outdated message undo newer state.
             case Disturbance.OldMessage when Drawing.RandomFaults.OldMessage(server.Node, recentMessages) is { } old:
                 Deliver(old);
                 break;
             case Disturbance.Backlog when PickBacklog(server, recentMessages) is [_, ..] backlog:
                 DeliverBacklog(server, backlog);
                 break;
+            // Finds a server that votes twice in a term, or for a candidate that lacks entries.
             case Disturbance.Candidate:
                 // A leader's timeout only sends heartbeats, so a leader must restart to become a candidate.
                 if (other.Leads && Steps.HasCrashes && Dice.Chance(Odds.Disturbing.CandidateRestartsFirst))
@@ -139,6 +154,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 Propose(leader,
                     Dice.Chance(Odds.Disturbing.CommandReaches) ? [.. Sides.QuorumPeersOf(leader).Prepend(server).Distinct()] : []);
                 break;
+            // This case and the next find a vote or entries that get lost when a snapshot is taken or installed.
             case Disturbance.Snapshot:
                 Snapshot(server);
                 break;
@@ -158,7 +174,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
     /// <summary>Delivers a held message, or a copy of a request that has arrived before.</summary>
     /// <remarks>If the sender of a request still awaits its reply, the request sometimes arrives a second time, and the sender then gets
-    /// the reply to that copy.</remarks>
+    /// the reply to that copy. This happens at half the round's rate of duplicates.</remarks>
     public void Deliver(SearchMessage message)
     {
         Messages.Deliver(message);

@@ -1,19 +1,25 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The base class of the searches (randomized tests) for the optional parts: reads, leadership transfers and membership
-/// changes.</summary>
+/// <summary>The base class of the randomized Raft tests for reads, leadership transfers and membership changes, which hands the leadership
+/// from one server to the next.</summary>
 /// <remarks>
-/// <para>These features tend to break when an old leader doesn't know that it has been replaced, or when some servers lag. So a trial
-/// elects one leader after another, each by the smallest possible majority and mostly behind the previous leader's back. A subclass decides
-/// in <see cref="DrawLeadership"/> what each new leader does.</para>
-/// <para>All clocks are stopped, and each step lists the servers that its messages <i>reach</i>. The other messages are held, and can be
-/// delivered late. For example, <c>_steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only
-/// b gets the requests.</para>
-/// <para>A trial runs <see cref="Draw"/> and then <see cref="FinishAsync"/>, while the cluster checks safety after every event. To
-/// <i>draw</i> a step is to choose it at random, record it and run it at once. A <i>move</i> is a method that draws a few steps. A replay
-/// runs only the recorded steps, so a move must not change the servers in any other way, and a step must not use <c>Dice</c>.</para>
-/// <para>With membership changes, servers can disagree about who the members are. So a majority is always counted among the members that
-/// the acting server knows (<see cref="RaftServer.Voters"/>).</para>
+/// <para>These features tend to break when an old leader doesn't know that it has been replaced. So a trial elects one leader after
+/// another, each by the smallest majority and mostly behind the previous leader's back. Suppose that A leads, out of A, B and C:</para>
+/// <code>
+/// B runs for election, and reaches C               ElectNextLeader
+/// c1 is proposed to B, which reaches C             the subclass's DrawLeadership, through Command
+/// A is asked for a read index, and reaches B, C    the same, through AskOldLeaders. An index from A would miss c1.
+/// C takes a snapshot without the last 0 commands   Disturb. Then the next leader is elected.
+/// </code>
+/// <para>Each line is a <i>step</i>, which is recorded so that the trial can be replayed. All clocks are stopped, and a step's messages
+/// arrive only at the servers that it <i>reaches</i>. All other messages stay held, and a later step may deliver them. The cluster checks
+/// safety after every event.</para>
+/// <para>A <i>move</i> is a method that chooses steps at random and runs them. A replay runs no moves, so a move must act only through
+/// steps, and a step must not use <c>Dice</c>. The steps are the two that the constructor defines, and the actions of <c>_steps</c> (Raft's
+/// own), <c>Faults</c> and <c>Messages</c>. The exception is <c>_steps.Replicate</c>, which may be called only inside a step.</para>
+/// <para>Even reordering calls to <c>Dice</c> gives old seeds other trials, and some of these calls sit in lazy queries. After a change,
+/// set <c>ChangedIn</c> to the next release on the subclasses' scenarios. Instructors then run <c>./lab mutants raft</c>, to see that the
+/// faulty solutions still fail.</para>
 /// </remarks>
 internal abstract class HandoverSearch : StoppedClockSearch
 {
@@ -24,9 +30,10 @@ internal abstract class HandoverSearch : StoppedClockSearch
     private (int LateReplies, int Twice, int Crash, int Snapshot, int OldMessage, int OneServerShort) _percent;
 
     // A crash that is to happen in the middle of a later step, after the node has had this many more effects, such as sends and saves. Node
-    // is null if no crash is pending.
+    // is null if no crash is pending. DrawAt fires it only once, because the count then goes below zero.
     private (SimulatedNode? Node, int EffectsLeft) _pendingCrash;
 
+    // True during WithLateReplies, so that DrawAt holds every reply.
     private bool _areRepliesLate;
     private int _commandCount;
 
@@ -105,7 +112,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
     /// <summary>Proposes a new command to a leader, whose requests reach the given servers.</summary>
-    /// <remarks>Messages stop arriving as soon as a command is committed, so the followers don't learn of that commit yet.</remarks>
+    /// <remarks>Once a command is committed, all further messages of the step are held, so the followers don't learn of that commit
+    /// yet.</remarks>
     protected void Command(RaftServer leader, IReadOnlyList<RaftServer> reached) =>
         _steps.Propose($"c{++_commandCount}", leader, reached);
 
@@ -148,15 +156,16 @@ internal abstract class HandoverSearch : StoppedClockSearch
         }
     }
 
-    /// <summary>Lets a server run for election with the given voters, unless it already leads, and returns whether it leads
+    /// <summary>Lets a server run for election among the given servers, unless it already leads, and returns whether it leads
     /// afterwards.</summary>
-    protected bool TryElect(RaftServer candidate, IReadOnlyList<RaftServer> voters)
+    protected bool TryElect(RaftServer candidate, IReadOnlyList<RaftServer> asked)
     {
         // An outdated leader can't run for election. Let its heartbeat reach servers in a later term, so that it steps down.
         if (candidate.Leads && _all.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } newer)
-            _steps.TimeOut(candidate, newer.Intersect(voters).Any() ? [.. newer.Intersect(voters)] : newer);
+            _steps.TimeOut(candidate, newer.Intersect(asked).Any() ? [.. newer.Intersect(asked)] : newer);
         if (!candidate.Leads)
-            _steps.Elect(candidate, voters);
+            // Once the candidate has won, its messages are held, so no other server hears of the win yet.
+            _steps.Elect(candidate, asked);
         return candidate.Leads;
     }
 
@@ -165,37 +174,41 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// loss.</remarks>
     protected void TryElectStaleServers(IReadOnlyList<RaftServer> missed)
     {
-        // Try only candidates that count these servers as a majority of their members. To catch a solution that miscounts, sometimes accept
-        // a candidate that is one vote short.
+        // A candidate qualifies if the stale servers are a majority of the members that it knows. Sometimes a candidate that is one vote
+        // short qualifies too, to catch a solution that miscounts. The query is lazy: its dice are rolled when Shuffled reads it.
         var candidates = missed.Where(server =>
             server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(HandoverOdds.MinorityRuns) ? 1 : 0) >= Majority(server));
+        // The limit is a heuristic: more attempts would make the plan longer.
         foreach (var candidate in Dice.Shuffled(candidates).Take(3))
         {
-            List<RaftServer> voters = [.. missed.Except([candidate])];
-            if (!TryElect(candidate, voters))
+            List<RaftServer> asked = [.. missed.Except([candidate])];
+            if (!TryElect(candidate, asked))
                 continue;
-            Command(candidate, voters);
+            Command(candidate, asked);
             return;
         }
     }
 
     /// <summary>Picks at random the other servers that a server needs for the smallest majority of its members.</summary>
-    /// <remarks>To catch a solution that miscounts, the result is sometimes one member short, and then includes all non-members instead.
-    /// Now and then, a complete majority includes non-members too.</remarks>
+    /// <remarks>For example, A has the members A to E, and F is not a member. The result is usually two members, such as B and C, and now
+    /// and then F as well. To catch a solution that counts non-members, it is sometimes only B and F, with which A must not
+    /// succeed.</remarks>
     /// <param name="avoided">The members to pick only if the majority can't do without them.</param>
     protected List<RaftServer> PickQuorumPeers(RaftServer server, params IReadOnlyList<RaftServer> avoided)
     {
         var members = server.Voters(_all);
         bool isOneShort = Dice.Chance(_percent.OneServerShort);
         int size = Majority(server) - (members.Contains(server) ? 1 : 0) - (isOneShort ? 1 : 0);
+        // This query is lazy, so its dice are rolled after those of the shuffle below. Adding ToList would give old seeds other trials.
         var nonMembers = _cluster.Except([server, .. members]).Where(_ => isOneShort || Dice.Chance(HandoverOdds.StrangerIsReached));
         return [.. Dice.Shuffled(members.Except([server])).OrderBy(avoided.Contains).Take(size), .. nonMembers];
     }
 
+    // During a membership change, servers can disagree about who the members are. Voters returns the members that this server knows.
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
     // Elects a new leader, mostly without the votes of the old leaders. These then still believe that they lead, and keep the entries that
-    // only they have. If none of the first few candidates wins, it falls back on the current leader, or else lets each server ask all
+    // only they have. If four candidates (a heuristic limit) fail, it falls back on the current leader, or else lets each server ask all
     // others for votes. Returns null if there is still no leader.
     private RaftServer? ElectNextLeader()
     {
@@ -205,8 +218,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
             Dice.Shuffled(_all).Where(server => server != previousLeader && server.Voters(_all).Contains(server)).Take(4))
         {
             // Sometimes a rival runs in the same term first and takes some votes. The candidate then asks other voters instead.
-            var voters = new Contests(_steps, Dice).MaybeContest(candidate, PickQuorumPeers(candidate, avoided), candidate.Voters(_all));
-            if (TryElect(candidate, voters))
+            var asked = new Contests(_steps, Dice).MaybeContest(candidate, PickQuorumPeers(candidate, avoided), candidate.Voters(_all));
+            if (TryElect(candidate, asked))
                 return candidate;
         }
 
@@ -233,6 +246,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
                 Faults.Crash(server.Node, TimeSpan.Zero);
         }
 
+        // This replaces or cancels any crash that hasn't fired yet. Half the round's rate of crashes is a heuristic.
         _pendingCrash = Dice.Chance(_percent.Crash / 2)
             ? (Dice.Pick(_all).Node, Dice.Between(1, HandoverOdds.EffectsBeforeCrashMax))
             : default;
@@ -241,7 +255,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     // ---- Steps ---------------------------------------------------------------------------------------------------------------
 
     // Starts the read in the background. Replicate then fires the server's timers if necessary, and lets its requests to the reached
-    // servers and their replies arrive, until the read has returned.
+    // servers and their replies arrive, until the read has returned or no such message is left. An unanswered read stays pending: it may
+    // return in a later step, and must return in FinishAsync.
     private void DoRead(RaftServer server, IReadOnlyList<RaftServer> reached)
     {
         if (!_cluster.HasReads)
@@ -277,23 +292,23 @@ file static class HandoverOdds
     public const int Rounds = 2;
     public const int LeadersMax = 5;
 
-    public const int OldLeaderIsAsked = 80;
-    public const int OnlyLoyalAnswer = 75;
-    public const int OldLeaderGetsReplies = 80;
-    public const int MinorityRuns = 25;
-    public const int StrangerIsReached = 10;
-    public const int WithoutOldLeaders = 85;
-    public const int AllAreDisturbed = 50;
-    public const int LeaderIsDisturbed = 40;
-    public const int EffectsBeforeCrashMax = 4;
+    public const int OldLeaderIsAsked = 80; // Each replaced leader is asked for a read index.
+    public const int OnlyLoyalAnswer = 75; // That read reaches only servers that haven't seen a later term.
+    public const int OldLeaderGetsReplies = 80; // The old leader then gets the held replies to its earlier requests.
+    public const int MinorityRuns = 25; // A stale server runs for election although it is one vote short.
+    public const int StrangerIsReached = 10; // Each non-member is reached in addition to a complete majority.
+    public const int WithoutOldLeaders = 85; // An election avoids the servers that believe they lead.
+    public const int AllAreDisturbed = 50; // Disturb hits all servers, and otherwise one.
+    public const int LeaderIsDisturbed = 40; // That one is the leader, and otherwise a random server.
+    public const int EffectsBeforeCrashMax = 4; // The most sends, saves and other effects before a pending crash.
 
     // Chances in percent, picked anew for each round. Many are 0, so that a round concentrates on a few kinds of fault.
-    public static readonly int[] LateReplies = [0, 0, 0, 10];
-    public static readonly int[] Twice = [0, 0, 0, 20];
+    public static readonly int[] LateReplies = [0, 0, 0, 10]; // At a reply: it and the step's later replies are held.
+    public static readonly int[] Twice = [0, 0, 0, 20]; // A request arrives twice.
     public static readonly int[] Crash = [0, 0, 15, 40];
     public static readonly int[] Snapshot = [0, 0, 30, 70];
     public static readonly int[] OldMessage = [0, 0, 40];
-    public static readonly int[] OneServerShort = [0, 0, 20];
+    public static readonly int[] OneServerShort = [0, 0, 20]; // PickQuorumPeers returns one member too few.
 
     // Counts. RecentMessages is how far back to look for an old message to deliver.
     public static readonly int[] OldLeadersHeartbeats = [0, 0, 1, 4];
