@@ -3,14 +3,23 @@ using Labs.KvRaftLab.Tests;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A scenario's handle on a client node, through which it calls the student's clerk (client library).</summary>
+/// <summary>Lets a test run gets, puts and transactions through the student's client library (the <i>clerk</i>) on one simulated
+/// node.</summary>
 /// <remarks>
 /// <para>A clerk is promised one call at a time, so an operation on a busy client waits for the earlier operations. <c>GetAsync</c> and
-/// <c>PutAsync</c> are recorded in the cluster's history, which checks them for linearizability. That history can't represent transactions,
-/// so keys that transactions change must be used through <see cref="LookAsync"/> and <see cref="PutUnrecordedAsync"/> instead.</para>
-/// <para>A put names the version that it replaces. If one of its requests gets no answer, and a resend finds another version, the clerk
-/// can't know whether the put was executed, and returns <c>Maybe</c>. A group's followers don't execute requests, so a clerk that has
-/// forgotten the leader can end up returning <c>Maybe</c> even without faults. The <c>MismatchesAsync</c> overloads test for that.</para>
+/// <c>PutAsync</c> are recorded in the cluster's history, which checks them for linearizability. That history can't represent transactions.
+/// So for a key that transactions change, use the unrecorded get and put: <see cref="LookAsync"/> and
+/// <see cref="PutUnrecordedAsync"/>.</para>
+/// <para>Much of this class detects a clerk that needlessly returns <c>Maybe</c> ("my put may have been executed"). For example:</para>
+/// <list type="number">
+/// <item>A key has version 1. The test puts it with version 0, so the result should be <c>VersionMismatch</c>.</item>
+/// <item>The clerk has forgotten the group's leader, and asks a follower, which says "I don't lead". That leaves the outcome open, because
+/// a former leader may have proposed the put before it was replaced.</item>
+/// <item>The clerk resends the put to the leader, which reports another version. The first request could have created that version, so the
+/// clerk returns <c>Maybe</c>.</item>
+/// </list>
+/// <para><c>MismatchesAsync</c> makes such a put. If it gets <c>Maybe</c> without an excuse, it reports one of two rules as broken:
+/// <see cref="Rules.RememberLeader"/> if the clerk asked a follower, and <see cref="Rules.Maybe"/> if it did not.</para>
 /// </remarks>
 public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
@@ -18,7 +27,8 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     private readonly ShardCluster _cluster = cluster;
     private ClerkCall? _lastCall;
 
-    /// <summary>The get or put that has not returned yet; null if there is none.</summary>
+    /// <summary>The pending get or put, for <see cref="OperationWatch"/> to time; null if there is none, or if it is a
+    /// transaction.</summary>
     internal ClerkCall? OpenCall => _lastCall is { Result.IsCompleted: false } ? _lastCall : null;
 
     /// <summary>Whether a search (a random scenario) has duplicated a request of this client's current operation.</summary>
@@ -26,7 +36,8 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// itself had created. The search sets and clears this flag.</remarks>
     internal bool WasDuplicated { get; set; }
 
-    // If this is false when a put returns VersionMismatch, the history records that put as Maybe.
+    // The base class distrusts VersionMismatch if the whole network duplicates requests. This adds duplicates aimed at this one client. The
+    // history records a distrusted VersionMismatch as Maybe.
     protected override bool IsMismatchSure => base.IsMismatchSure && !WasDuplicated;
 
     private long UnansweredCalls => Node.Calls - Node.CallsAnswered;
@@ -43,22 +54,25 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
 
     /// <summary>Puts a value with a wrong version, and fails the trial unless the result is <c>VersionMismatch</c>.</summary>
-    /// <remarks>Use it only without faults, and after the key's group has answered this clerk. A result of <c>Maybe</c> then has two
-    /// possible causes: the clerk forgot the leader and asked a follower first, or it returned <c>Maybe</c> although all its requests were
-    /// answered. The other overloads tell these causes apart, so that the report names the right rule. This one uses the list of servers in
-    /// <see cref="ShardCluster.Asked"/> if the scenario has turned it on, and otherwise counts requests.</remarks>
+    /// <remarks>
+    /// <para>Use it only without faults, and after the key's group has answered this clerk.</para>
+    /// <para>A call with three arguments always binds to this overload. To select one of the next two, name an extra argument. They differ
+    /// in how they detect that a follower was asked. The one with <c>newOwner</c> looks at the servers in <see cref="ShardCluster.Asked"/>,
+    /// which is exact, so prefer it. The one with <c>requests</c> only counts, but works for any client, and without that list.</para>
+    /// </remarks>
     internal Task MismatchesAsync(string key, string value, long version) => _cluster.Asked is null
         ? MismatchesAsync(key, value, version, requests: 1)
         : MismatchesAsync(key, value, version, newOwner: null);
 
     /// <summary>Expects <c>VersionMismatch</c>, and finds the cause of a <c>Maybe</c> by counting the clerk's requests.</summary>
-    /// <param name="requests">The number of requests that a clerk needs if it asks no follower.</param>
+    /// <param name="requests">The number of requests that a clerk needs if it asks no follower, including its reads of the configuration
+    /// store. Any further request is taken to have gone to a follower.</param>
     internal async Task MismatchesAsync(string key, string value, long version, int requests = 1)
     {
         long callsBefore = Node.Calls;
         var result = await PutAsync(key, value, version);
         long sent = Node.Calls - callsBefore;
-        if (DescribeSuspectMaybe(key, value, version, result) is not { } error)
+        if (CheckResultAndDescribeMaybe(key, value, version, result) is not { } error)
             return;
 
         throw sent > requests
@@ -78,13 +92,14 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         asked.Clear();
         long unansweredBefore = UnansweredCalls;
         var result = await PutAsync(key, value, version);
-        if (DescribeSuspectMaybe(key, value, version, result) is not { } error || (mayWait && UnansweredCalls > unansweredBefore))
+        if (CheckResultAndDescribeMaybe(key, value, version, result) is not { } error
+            || (mayWait && UnansweredCalls > unansweredBefore))
             return;
 
         var askedFollowers = _cluster.Groups.SelectMany(group => group.Servers)
             .Where(server => !server.Leads && asked.Contains(server.Node.Address))
             .ToList();
-        // If the clerk asked no follower, nothing explains the Maybe. If it asked a follower outside newOwner, it forgot the leader.
+        // Only a request to a follower can explain the Maybe. That follower must belong to newOwner, or else the clerk forgot a leader.
         Rules.Maybe.Check(askedFollowers.Count > 0, $"{error}, although its clerk asked no follower, and no message was lost");
         if (askedFollowers.Except(newOwner?.Servers ?? []).FirstOrDefault() is { } follower)
             throw Rules.RememberLeader.Broken($"{error}; its clerk asked the follower {follower}, although the leader had answered before");
@@ -118,9 +133,9 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     });
 
     /// <summary>Fails the trial unless a put with a wrong version has returned <c>VersionMismatch</c> or <c>Maybe</c>.</summary>
-    /// <returns>The start of a failure message if the result is a <c>Maybe</c> that the caller must explain; null if the result is
-    /// acceptable.</returns>
-    private string? DescribeSuspectMaybe(string key, string value, long version, PutResult result)
+    /// <returns>Null if the put has passed the test. For a <c>Maybe</c> in the simulator, the first half of a failure message: the caller
+    /// must then find an excuse, or append the cause and throw.</returns>
+    private string? CheckResultAndDescribeMaybe(string key, string value, long version, PutResult result)
     {
         if (result == PutResult.VersionMismatch)
             return null;

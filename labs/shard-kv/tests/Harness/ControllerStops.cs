@@ -1,16 +1,22 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Tests that a controller can safely be interrupted before or after any of its calls to the configuration store.</summary>
+/// <summary>Tests that moving data between groups of servers is safe wherever the program in charge (the controller) crashes or
+/// stalls.</summary>
 /// <remarks>
-/// <para>A typical controller first writes the next configuration, its <i>plan</i>, to the store. It then moves each shard (freeze at the
-/// old owner, install at the new owner, delete), and finally marks the change as complete. Another controller can <i>recover</i> an
-/// unfinished change from the plan.</para>
-/// <para>The positions around the store calls are the <i>points</i> of a <see cref="StoreBreakpoint"/>: point 1 is before the first call,
-/// point 2 after its reply, and so on. A <i>sweep</i> runs one round per point: the <i>victim</i> controller begins a change or a recovery,
-/// stops at the point, and suffers a fault there. A second controller, the <i>successor</i>, then recovers, and the cluster's last client,
-/// which should be idle, checks that the shards are served.</para>
-/// <para>All changes go through <see cref="ChangeHistory"/>, which checks each resulting configuration. It silently skips a change that
-/// contradicts one under way. So while the victim is paused in its work on shard 0, the successor moves only shard 1.</para>
+/// <para>A typical controller writes its plan to the configuration store, moves the shards, and marks the plan as complete. If it stops
+/// half-way, another controller must finish the plan ("recover"). So this class stops one controller, the <i>victim</i>, before its first
+/// call to the store, next time after that call, then before its second call, and so on. These positions are points 1, 2, 3 and so on, and
+/// a pass over them is a <i>sweep</i>. The round for one point goes like this:</para>
+/// <list type="number">
+/// <item>The victim begins some work, such as moving shard 0, and a breakpoint holds it at the point.</item>
+/// <item>The victim suffers a fault. Each public method uses a different fault.</item>
+/// <item>A second controller, the <i>successor</i>, recovers.</item>
+/// <item>The cluster's last client, which the scenario should leave idle, checks that shards 0 and 1 are served.</item>
+/// </list>
+/// <para>While the victim is paused, let the successor move only shard 1. <see cref="ChangeHistory"/>, which makes and checks all changes,
+/// would silently skip a move of shard 0 to another group than the victim's target, and the round would test less.</para>
+/// <para>Waits whose names begin with <c>Pass</c> just return when their time is up. All other waits of the cluster then fail the
+/// trial.</para>
 /// </remarks>
 internal sealed class ControllerStops
 {
@@ -39,27 +45,28 @@ internal sealed class ControllerStops
     /// <summary>Crashes the victim at each point. The cluster needs two groups, and no change may be under way.</summary>
     public static async Task CrashAtEachCallAsync(ShardCluster cluster)
     {
-        var sweeper = await CreateAsync(cluster);
-        await sweeper.SweepRecoveryAndChangeAsync(sweeper.CrashAsync);
+        var stops = await CreateAsync(cluster);
+        await stops.SweepRecoveryAndChangeAsync(stops.CrashAndRestartAsync);
     }
 
     /// <summary>Pauses the victim at each point. The cluster needs three groups, and no change may be under way.</summary>
-    /// <remarks>The victim may let the last group join and leave, while the successor moves a shard between the first two.</remarks>
+    /// <remarks>In some trials, the victim's work is to add or remove the third group. The successor's moves use the first two.</remarks>
     public static async Task PauseAtEachCallAsync(ShardCluster cluster)
     {
-        var sweeper = await CreateAsync(cluster);
-        await sweeper.SweepRecoveryAndChangeAsync(sweeper.PauseAsync);
+        var stops = await CreateAsync(cluster);
+        await stops.SweepRecoveryAndChangeAsync(stops.PauseAndResumeAsync);
     }
 
-    /// <summary>Lets the successor overtake the victim at each point of a move, and drops the victim's next request to the store.</summary>
+    /// <summary>At each point of a move, lets the successor begin a competing move, and then drops the victim's next request to the
+    /// store.</summary>
     /// <remarks>The first two groups must have joined, and no change may be under way.</remarks>
     public static async Task OvertakeAtEachCallAsync(ShardCluster cluster)
     {
-        var sweeper = await CreateAsync(cluster);
-        await sweeper.SweepAsync(
-            () => Task.CompletedTask,
-            () => sweeper._changes.MakeAsync(sweeper._victim, sweeper.NextMoveOf(shard: 0)),
-            sweeper.OvertakeAsync);
+        var stops = await CreateAsync(cluster);
+        await stops.SweepAsync(
+            prepare: () => Task.CompletedTask,
+            beginWork: () => stops._changes.MakeAsync(stops._victim, stops.NextMoveOf(shard: 0)),
+            injectFault: stops.OvertakeAsync);
     }
 
     private static async Task<ControllerStops> CreateAsync(ShardCluster cluster)
@@ -92,7 +99,9 @@ internal sealed class ControllerStops
             await prepare();
             _breakpoint.Set(_victim.Node, point);
             var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(beginWork()));
-            await _cluster.UntilAsync(Rules.Change, "a change of the configuration", $"{_victim}", () => IsStoppedOrDone(work));
+            await _cluster.UntilAsync(
+                Rules.Change, "a change of the configuration", $"{_victim}", () => IsStoppedOrDoneElseNoteLate(work));
+            // Without a hit, the work has completed. It needs no await, because RunAsync fails the trial if the work throws.
             if (!_breakpoint.IsHit)
                 break;
             _cluster.World.Tell($"{_victim} is stopped {(point % 2 == 1 ? "before" : "after")} its call {_breakpoint.Calls} to the store");
@@ -107,11 +116,11 @@ internal sealed class ControllerStops
         _breakpoint.Clear();
     }
 
-    private bool IsStoppedOrDone(Task work)
+    private bool IsStoppedOrDoneElseNoteLate(Task work)
     {
         if (_breakpoint.IsHit || work.IsCompleted)
             return true;
-        // In case the wait times out now, mark the work as late, so that the report shows its calls. The mark expires when time moves on.
+        // If the wait times out at this poll, the report should show the calls of this work. Otherwise, the note is forgotten.
         _cluster.World.NoteLate(work);
         return false;
     }
@@ -124,7 +133,7 @@ internal sealed class ControllerStops
         return _dice.Between(0, 2 * seconds);
     }
 
-    private Task CrashAsync(Task work)
+    private Task CrashAndRestartAsync(Task work)
     {
         _victim.Crash();
         _breakpoint.Clear();
@@ -132,10 +141,11 @@ internal sealed class ControllerStops
         return work;
     }
 
-    // The victim resumes with outdated knowledge. By then, the successor has recovered the victim's change, completed up to two moves, and
-    // sometimes left another move half done.
-    private async Task PauseAsync(Task work)
+    // Makes the victim's knowledge outdated. Before it resumes, the successor recovers the victim's change, completes up to two moves, and
+    // sometimes leaves another move half done. The odds are heuristics, which vary what the victim finds when it resumes.
+    private async Task PauseAndResumeAsync(Task work)
     {
+        // The breakpoint blocks only one call to the store. The pause takes over from it, and also stops the victim's background tasks.
         _victim.Node.Pause();
         _breakpoint.Clear();
         await RecoverBySuccessorAsync();
@@ -147,9 +157,11 @@ internal sealed class ControllerStops
         await _cluster.FinishAsync($"{_victim}", work);
     }
 
-    // The successor begins a competing move and crashes, and then the victim loses one request to the store. If that request was to write
-    // the victim's plan, the resend finds the successor's plan. The write then returns Maybe ("perhaps executed"), and the victim must not
-    // conclude that its own plan was stored.
+    // Stages this race, which arises if the victim was stopped just before it stores its plan:
+    // 1. The successor stores a plan of its own, begins that move, and crashes.
+    // 2. The victim's put of its plan is lost. The suite's client library for the store resends the put, and finds the version changed.
+    // 3. The library can't tell whether the lost request made that change, so it returns Maybe ("perhaps executed").
+    // 4. The victim must not conclude that its plan was stored.
     private async Task OvertakeAsync(Task work)
     {
         _victim.Node.Pause();
@@ -163,7 +175,8 @@ internal sealed class ControllerStops
         await _cluster.PassUntilAsync(Limits.Change, () => work.IsCompleted || _victim.Node.Calls > callsBefore);
         _cluster.Network.Heal();
 
-        // The victim must complete the abandoned move. Because it lost a message, TakesOver is extended to the limit of SlowChange.
+        // The rule TakesOver demands that a controller completes any unfinished change that it finds, here the successor's. After a lost
+        // message, the README allows the longer time of SlowChange. So report a timeout under TakesOver, but with SlowChange's limit.
         var takesOver = Rules.TakesOver.Plus(Rules.SlowChange.Limit - Rules.TakesOver.Limit);
         await _cluster.WithinAsync(takesOver, "a change of the configuration", $"{_victim}", work);
     }

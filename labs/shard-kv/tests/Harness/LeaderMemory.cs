@@ -2,16 +2,24 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Checks that the student's clerk (the client library) remembers the leader of each group, and asks it first.</summary>
+/// <summary>Checks that the student's client library (the <i>clerk</i>) remembers the leader of each group of servers, and asks it
+/// first.</summary>
 /// <remarks>
-/// <para>A put returns <c>Maybe</c> if the clerk had to resend it, and can't know whether an earlier request was executed. A clerk that
-/// asks only leaders, and loses no message, gets an answer to every request, so a wrong version must give <c>VersionMismatch</c>.</para>
-/// <para>Each check is a call of <c>MismatchesAsync(key, value, version)</c>, which puts with a wrong version. It fails the trial on a
-/// <c>Maybe</c>, which shows that the clerk asked a follower, or mistook a refusal for a lost request. The value only labels the situation
-/// in the report. Two arguments excuse a <c>Maybe</c>: <c>newOwner</c> if the clerk asked a follower of that group, and <c>mayWait</c>
-/// if a request timed out, because a server may hold a request for a frozen or locked key.</para>
-/// <para>The client under test is always the cluster's first, and <see cref="ShardCluster.Asked"/> must be recording its requests. All of
-/// <see cref="ShardCluster.Keys"/> must exist, so that version 0 is wrong.</para>
+/// <para>The test puts a key with a wrong version, because the result reveals a forgotten leader. Suppose that server 2 leads:</para>
+/// <list type="bullet">
+/// <item>A good clerk asks server 2, is told that the version is wrong, and returns <c>VersionMismatch</c>.</item>
+/// <item>A forgetful clerk first asks server 0, which says "I don't lead". That is no refusal, because a former leader may still have
+/// proposed the put. When server 2 then reports a wrong version, the first request could be the cause. So the clerk returns
+/// <c>Maybe</c>.</item>
+/// </list>
+/// <para>Each check first does something that might make a clerk forget, and then calls <c>MismatchesAsync</c>, which makes such a put, and
+/// fails the trial on <c>Maybe</c>. The put's value, such as "after a get", is never stored. It only names the situation in the
+/// report.</para>
+/// <para>The client under test is the cluster's first. The scenario must set <c>cluster.Asked = []</c> before it starts the clients, to
+/// record which servers that client asks. All of <see cref="ShardCluster.Keys"/> must exist, so that version 0 is wrong.</para>
+/// <para>A new step needs a time limit. <see cref="CheckAfterEachResultAsync"/> relies on the cluster's limit for each operation
+/// (<c>PatienceRule</c>). The other checks run with that limit off, so they wrap their steps in <c>FinishAsync</c> or <c>WithinAsync</c>,
+/// which fail the trial on a timeout. <c>RunAsync</c> sets no limit: it starts a sequence of steps in the background.</para>
 /// </remarks>
 internal static class LeaderMemory
 {
@@ -28,25 +36,26 @@ internal static class LeaderMemory
     {
         var (client, group, key) = (cluster.Clients[0], cluster.Groups[0], ShardCluster.Keys[0]);
         // PutsAsync, GetsAsync and FindsNoKeyAsync also assert their results. A put must return Ok unless another result is given.
-        await client.PutsAsync("missing", "too early", 1, PutResult.NoKey);
-        await client.MismatchesAsync(key, "after NoKey", 0);
-        await client.MismatchesAsync(key, "ahead", 2);
-        await client.PutsAsync(key, "second", 1);
-        await client.MismatchesAsync(key, "after Ok", 0);
+        await client.PutsAsync("missing", "too early", version: 1, PutResult.NoKey);
+        await client.MismatchesAsync(key, "after NoKey", version: 0);
+        await client.MismatchesAsync(key, "ahead", version: 2); // A version that is too high is wrong too.
+        await client.PutsAsync(key, "second", version: 1);
+        await client.MismatchesAsync(key, "after Ok", version: 0);
         await client.GetsAsync(key, "second", 2);
-        await client.MismatchesAsync(key, "after a get", 0);
+        await client.MismatchesAsync(key, "after a get", version: 0);
         await client.FindsNoKeyAsync("missing");
-        await client.MismatchesAsync(key, "after a get of a missing key", 0);
+        await client.MismatchesAsync(key, "after a get of a missing key", version: 0);
 
-        // Replace the leader, and bring the old leader back as a follower.
+        // Crash the leader, wait for a new one, and restart the old one. The last wait lasts until the old leader has become a follower.
         (await group.LeaderAsync()).Crash();
         await group.LeaderAsync();
         group.RestartAll();
         await group.LeaderAsync();
-        // The next put has to find the new leader. So it gets a longer time limit, and uses PutAsync, which accepts Maybe.
+        // The next put has to find the new leader, so it uses PutAsync, which accepts Maybe. The longer time limit stays in force until the
+        // scenario sets another.
         cluster.PatienceRule = Rules.Rerouted;
-        await client.PutAsync(key, "to the old leader", 0);
-        await client.MismatchesAsync(key, "after a change of leader", 0);
+        await client.PutAsync(key, "to the old leader", version: 0);
+        await client.MismatchesAsync(key, "after a change of leader", version: 0);
     }
 
     /// <summary>Checks that the clerk remembers a separate leader for each group, and that it doesn't return <c>Maybe</c> just because an
@@ -56,12 +65,13 @@ internal static class LeaderMemory
         var client = cluster.Clients[0];
         await cluster.FinishAsync("one client", cluster.RunAsync(() => MismatchEachKeyAsync(client)));
 
-        // A clerk may forget its leaders when it finds a new configuration, and most clerks then begin with server 0. So prefer a group
-        // that server 0 leads, where such a clerk has no excuse for Maybe.
+        // After a move, a clerk may forget its leaders, so newOwner excuses a Maybe if the clerk asked a follower of that group. The excuse
+        // can hide a clerk that counts the old owner's refusal as a lost request. Most clerks begin with server 0, so prefer a group that
+        // server 0 leads: they then ask no follower, and the excuse doesn't apply.
         var target = cluster.Groups.FirstOrDefault(group => group.Leader is { Id: 0 }) ?? cluster.Groups[0];
         var key = await KeyNotOwnedByAsync(controller, target);
         await cluster.MoveAsync(controller, Shards.Of(key), target);
-        await cluster.FinishAsync("one client", client.MismatchesAsync(key, "after a move", 0, newOwner: target));
+        await cluster.FinishAsync("one client", client.MismatchesAsync(key, "after a move", version: 0, newOwner: target));
         await PutDuringMoveAsync(cluster, controller, target);
     }
 
@@ -79,7 +89,8 @@ internal static class LeaderMemory
         foreach (string key in keys)
         {
             // With a null value, the transaction only locks the key and checks its version. It must not change the key, because the
-            // cluster's history of gets and puts can't represent transactions.
+            // cluster's history of gets and puts can't represent transactions. The actual write goes to a new key, which that history never
+            // sees.
             var transaction = writer.PutAllAsync([new Put(key, null, 1), new Put($"beside {key}", "new", 0)]);
             var both = Task.WhenAll(transaction, cluster.RunAsync(() => MismatchUntilAsync(key, transaction)));
             await cluster.WithinAsync(Rules.OldLocks, "a transaction and the puts of its key to finish", $"{writer} and {client}", both);
@@ -91,7 +102,8 @@ internal static class LeaderMemory
         {
             while (!end.IsCompleted)
             {
-                await client.MismatchesAsync(key, "during a transaction", 0, mayWait: true);
+                // A server may hold a request for a locked key until the clerk times out. mayWait excuses a Maybe in that case.
+                await client.MismatchesAsync(key, "during a transaction", version: 0, mayWait: true);
                 await cluster.PassAsync(SlowLinkDelay);
             }
         }
@@ -109,11 +121,14 @@ internal static class LeaderMemory
     {
         await FindLeadersAsync(client, ShardCluster.Keys);
         foreach (string key in ShardCluster.Keys)
-            await client.MismatchesAsync(key, "too late", 0);
+            await client.MismatchesAsync(key, "too late", version: 0);
     }
 
-    /// <summary>Puts a key whose shard is frozen, because the controller that moves it can't reach the new owner.</summary>
-    /// <remarks>The configuration changes only when the move is complete, so the old owner refuses the clerk again and again.</remarks>
+    /// <summary>Puts a key while the move of its shard is stuck, because the controller, which moves shards, can't reach the new
+    /// owner.</summary>
+    /// <remarks>The old owner has already stopped serving ("frozen") the shard, but the configuration names it until the move is complete.
+    /// So it refuses the clerk again and again, which is no reason for <c>Maybe</c>. It may instead hold a request until the clerk times
+    /// out, which <c>mayWait</c> excuses.</remarks>
     private static async Task PutDuringMoveAsync(ShardCluster cluster, Controller controller, Group target)
     {
         var client = cluster.Clients[0];
@@ -123,7 +138,7 @@ internal static class LeaderMemory
             cluster.Network.Cut(controller.Node, server.Node);
         var change = controller.MoveAsync(Shards.Of(key), target);
         await cluster.PassAsync(HalfOfSlowMove);
-        var put = client.MismatchesAsync(key, "during a move", 0, newOwner: target, mayWait: true);
+        var put = client.MismatchesAsync(key, "during a move", version: 0, newOwner: target, mayWait: true);
         await cluster.PassAsync(HalfOfSlowMove);
         cluster.Network.Heal();
         await cluster.ChangedAsync($"{controller}", change);

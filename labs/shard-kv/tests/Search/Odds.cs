@@ -1,15 +1,25 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The tuning of <see cref="ShardSearch"/>, which generates random tests: how often it does what, and which bugs that is meant to
-/// find.</summary>
+/// <summary>The probabilities, counts and times with which <see cref="ShardSearch"/> generates random tests of the sharded
+/// service.</summary>
 /// <remarks>
-/// <para>Groups of one or three servers hold the shards. Clients read and write keys, and controllers change the configuration, which moves
-/// shards between groups. Both are <i>callers</i>. A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a
-/// write or a change. The search often <i>interrupts</i> an operation with a fault at one of its messages, and runs other actions
-/// <i>meanwhile</i>.</para>
-/// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, the search picks
-/// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates, and how often the bugs
-/// named here are found.</para>
+/// <para>A generated test is a <i>plan</i>. It consists of rounds of random <i>actions</i>, such as a write or the move of a shard. Bugs
+/// hide between an operation's messages, so the generator often <i>interrupts</i> an operation with a fault, and runs other actions
+/// meanwhile. This example shows where the main values come in:</para>
+/// <list type="number">
+/// <item>The plan picks 2 keys (<see cref="Keys"/>). Its first round will interrupt 70 % of the operations
+/// (<see cref="InterruptPercents"/>).</item>
+/// <item>A controller begins to move a shard, and is to be interrupted at its 4th request (1 to <see cref="RequestsOfMove"/>).</item>
+/// <item>That request is lost, and the controller is paused (<see cref="LoseAndStopWeight"/>).</item>
+/// <item>Meanwhile, a client writes (<see cref="UsualFirstActionPercent"/>), and all keys are read (<see cref="ReadMeanwhile"/>).</item>
+/// <item>The controller resumes (<see cref="ResumeInterrupted"/>), and the round goes on to its next action.</item>
+/// </list>
+/// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, one entry is
+/// picked at random, so a repeated entry is more likely. A <i>caller</i> is a client or a controller.</para>
+/// <para>The values are heuristics: making one situation more common takes trials away from the others. To judge a change, maintainers run
+/// <c>./lab mutants shard-kv --scenario 'Search_*'</c> before and after it, and compare how often the deliberately buggy solutions are
+/// caught. Old seeds then generate different tests, so also set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the next
+/// release.</para>
 /// </remarks>
 /// <param name="hasRecovery">Whether controllers crash (parts B and C).</param>
 /// <param name="hasRivals">Whether several controllers work at once (part C).</param>
@@ -22,29 +32,31 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // change has returned.
     public const int ReplaceControllersPercent = 30;
 
-    // An ending is an extra check of progress after the plan. The first three endings exclude each other, so their sum must not exceed 100.
-    // In this one, the clients' pending operations must finish while all controllers are down.
+    // An ending is an extra check of progress after the plan. QuietEndingPercent, MinorityStaysAway and LinkStaysBad select endings that
+    // exclude each other, so their sum must not exceed 100. In the quiet ending, pending operations must finish while all controllers are
+    // down.
     public const int QuietEndingPercent = 20;
 
-    // A minority of each group of three stays unavailable. This finds code that waits for one particular server.
+    // The ending in which a minority of each group of three stays unavailable. This finds code that waits for one particular server.
     public const int MinorityStaysAway = 35;
 
-    // A client's links stay slow or lossy. This finds timeouts that are too short.
+    // The ending in which a client's links stay slow or lossy. This finds timeouts that are too short.
     public const int LinkStaysBad = 4;
 
     // At the very end, the limits for a run without faults must hold again. This finds pauses that are too long or missing.
     public const int HealthyAgain = 5;
 
-    // Replaces HealthyAgain for groups of three. Only they can lose their leader in that ending, and few trials have such groups.
+    // Replaces HealthyAgain if each group has three servers. Only such groups can lose their leader in that ending, and few trials have
+    // them.
     public const int HealthyAgainInLargeGroups = 20;
 
-    // A large trial is a stress test, which finds configurations and commit decisions that are forgotten.
+    // The share of stress tests, whatever the size of their groups. They find configurations and commit decisions that are forgotten.
     public const int LargeTrialPercent = 5;
 
-    // The most times that a large trial repeats a step. The cost of checking the order of all operations keeps it low.
+    // The most times that a stress test repeats a step. The cost of checking the order of all operations keeps it low.
     public const int RepetitionsMax = 200;
 
-    // A large trial can repeat an operation many times during an interruption: a transaction with this chance, or else a shard's move.
+    // A stress test can repeat an operation many times during an interruption: a transaction with this chance, or else a shard's move.
     public const int RepeatedTransaction = 75;
 
     // The number of rounds in a plan, and of actions in a round.
@@ -55,10 +67,9 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // Actions during an interruption may exceed their round's number of actions by this many.
     public const int ExtraActionsMax = 4;
 
-    // The chance that faults end after an action, and the most that end. Most actions should begin without faults, so that their operations
-    // get past their first messages.
-    public const int EndFaultsPercent = 85;
-    public const int FaultsEndedMax = 4;
+    // Most actions should begin without faults, so that their operations get past their first messages.
+    public const int EndFaultsPercent = 85; // The chance that faults are ended after an action.
+    public const int FaultsEndedMax = 4; // The most faults that are then ended.
 
     // Restart the groups at the end of the plan, to find state that snapshots omit. A group rejects stale commands by their configuration
     // numbers, so if it has lost those, it obeys the old requests that are delivered next.
@@ -66,26 +77,26 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // ---- Operations ----------------------------------------------------------------------------------------------------------
 
-    // The chance that a get may be interrupted at all, and the chance that an interruption hits a reply instead of a request.
-    public const int InterruptedGet = 10;
-    public const int InterruptAtReply = 30;
+    public const int InterruptedGet = 10; // The share of gets to which InterruptPercents applies. The others are not interrupted.
+    public const int InterruptAtReply = 30; // The chance that an interruption hits a reply instead of a request.
 
-    // Counts: an operation is interrupted within this many messages, which is about as many requests as the reference solution sends. They
-    // are for a shard's move, a controller's recovery of a crashed change, and the leave of a group that has no shards.
-    public const int RequestsOfMove = 7;
-    public const int RequestsOfRecovery = 6;
-    public const int RequestsOfLeave = 4;
+    // Counts: an interruption comes at a random message from the first to this one. Each is about as many requests as the reference
+    // solution sends. With a lower count, the last steps are never interrupted. With a higher one, more operations finish before their
+    // interruption.
+    public const int RequestsOfMove = 7; // The move of one shard.
+    public const int RequestsOfRecovery = 6; // Completing the change of a crashed controller.
+    public const int RequestsOfLeave = 4; // The leave of a group that has no shards.
 
-    // After an interruption has cut off a server from its group, the same operation can be interrupted again within this many messages.
+    // One kind of interruption cuts off the called server from its group. A second fault can then hit the caller while it acts on that
+    // server's answer. It comes after a count of messages that is drawn from 0 to this number, where 0 means never.
     public const int RequestsAfterCutMax = 2;
 
-    // The weights of two kinds of interruption: lose the message and stop its caller, or cut off the called server from its group. Each
-    // other kind has the weight 1.
-    public const int LoseAndStopWeight = 4;
-    public const int IsolateWeight = 3;
+    // The weights of two kinds of interruption. Each other kind has the weight 1.
+    public const int LoseAndStopWeight = 4; // Lose the message, and crash or pause its caller.
+    public const int IsolateWeight = 3; // Cut off the called server from its group.
 
-    // A transaction can check a key's version without writing the key. Given that it does so at all, this is the chance that it writes no
-    // key. That finds checks that take no lock.
+    // Of the transactions that only check the versions of some keys (CheckedKeysPercents), this share checks all of its keys, and writes
+    // nothing. That finds checks that take no lock.
     public const int ReadOnlyPercent = 15;
 
     // Ask for a change that changes nothing. This finds bugs in moving a shard to the group that already owns it.
@@ -115,35 +126,37 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
-    // The chance that a server's fault targets the leader, and the chance that it is a crash. Otherwise, a server in a group of three is
-    // cut off from its group, which finds a leader that answers without its group's agreement.
-    public const int HarmLeaderPercent = 70;
+    // A fault of a server is a crash or, in a group of three, a cut from its group. The cut finds a leader that answers without its group's
+    // agreement.
+    public const int HarmLeaderPercent = 70; // The chance of aiming at the leader instead of a random server.
     public const int CrashInsteadOfCut = 20;
 
     // The chance that the second interruption after a cut (see RequestsAfterCutMax) hits a reply instead of a request.
     public const int ReplyAfterCut = 50;
 
-    // The chance that a round has an action that harms servers, for groups of three and for groups of one.
-    public const int ServerFaultsInLargeGroups = 70;
+    // The chance that a round has an action that harms servers.
+    public const int ServerFaultsInLargeGroups = 70; // For groups of three servers.
     public const int ServerFaultsOfSingleServers = 30;
 
-    // Old requests of one operation are delivered again, to find commands and locks that are obeyed twice. These are the chances that:
-    // - the operation is the interrupted one;
-    // - an operation with no more requests than a put (RequestsOfPut) is a candidate at all;
-    // - its latest requests may be left out. The earlier ones are more interesting, because more has happened since.
+    // To find commands and locks that are obeyed twice, the generator delivers old requests again (ShardSearch.DeliverOldRequests):
+    // 1. If an operation is interrupted, it picks that operation with the chance OldRequestsOfInterrupted.
+    // 2. Otherwise, it picks among all operations so far. A short one, with no more requests than a put (RequestsOfPut), enters this draw
+    //    only with the chance OldRequestsOfShortOperation.
+    // 3. With the chance OnlyOlderRequests, it keeps only the operation's first few requests, because more has happened since those.
+    // 4. It delivers some of the requests, in random order (OldRequestBatchSizes).
     public const int OldRequestsOfInterrupted = 75;
     public const int OldRequestsOfShortOperation = 10;
     public const int OnlyOlderRequests = 60;
 
-    // An outage takes a whole group down for a long time, to find callers that give up. These are the chances that a round's outage comes
-    // as the next action, and that a change of the configuration begins during it.
-    public const int OutageNowPercent = 15;
-    public const int ChangeInOutage = 70;
+    // An outage takes a whole group down for a long time (OutageSeconds), to find callers that give up. Few rounds may have one
+    // (OutageRoundPercent).
+    public const int OutageNowPercent = 15; // In such a round, each action is the outage with this chance, until it has happened.
+    public const int ChangeInOutage = 70; // The chance that a change of the configuration begins during the outage.
 
     // The chance that a group leaves after it has given away all of its shards.
     public const int LeaveWithoutShards = 80;
 
-    // In an interleaving, several operations (rivals) take turns at sending a few requests. This is the largest number of turns.
+    // In an interleaving, several operations take turns at sending a few requests. This is the largest number of turns.
     public const int TurnsMax = 10;
 
     // ---- Lists to pick from, and times ---------------------------------------------------------------------------------------
@@ -151,22 +164,20 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The number of groups that a plan uses, out of the three that exist.
     public static readonly int[] Groups = [2, 2, 3];
 
-    // How many batches of old requests are delivered at the end of the plan, and the most requests in any batch.
-    public static readonly int[] FinalBatchCounts = [0, 2, 5];
-    public static readonly int[] OldRequestBatchSizes = [1, 2, 4, 20];
+    public static readonly int[] FinalBatchCounts = [0, 2, 5]; // How often old requests are delivered at the end of the plan.
+    public static readonly int[] OldRequestBatchSizes = [1, 2, 4, 20]; // The most old requests that are delivered at a time.
 
-    // A round's untargeted faults: their chance at each message, save and so on, in thousandths, and their largest number.
-    public static readonly int[] FaultsPerMille = [0, 0, 0, 10, 40];
-    public static readonly int[] Faults = [1, 2, 4];
+    // Besides its interruptions, a round can have untargeted faults, which strike at any message, save and so on.
+    public static readonly int[] FaultsPerMille = [0, 0, 0, 10, 40]; // The chance at each such event, in thousandths.
+    public static readonly int[] Faults = [1, 2, 4]; // The most untargeted faults in a round.
 
     public static readonly int[] OutageSeconds = [12, 25];
 
     // The number of further actions during an interruption.
     public static readonly int[] ActionCountsMeanwhile = [0, 0, 0, 1, 1, 2, 3];
 
-    // The number of operations in an interleaving, and of requests in a turn.
-    public static readonly int[] RivalCounts = [2, 2, 3];
-    public static readonly int[] RequestsInTurn = [1, 2, 3, 4, 6];
+    public static readonly int[] RivalCounts = [2, 2, 3]; // The number of operations in an interleaving, of clients or of controllers.
+    public static readonly int[] RequestsInTurn = [1, 2, 3, 4, 6]; // The number of requests in one turn of an interleaving.
 
     // Each round picks one percentage from each of these lists.
     public static readonly int[] InterruptPercents = [40, 70, 90]; // An operation is interrupted.

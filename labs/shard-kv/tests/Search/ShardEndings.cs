@@ -1,20 +1,27 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Extra checks of progress and cost (<i>endings</i>) that some trials of the randomized search run after their random
-/// steps.</summary>
+/// <summary>Checks, at the end of a randomized test, that the faults have not left the service correct but slow or wasteful.</summary>
 /// <remarks>
-/// <para>The main one is <see cref="CheckHealthyAsync"/>. Faults can leave a service correct, but slow or wasteful. So once all faults are
-/// repaired, it stages a few fixed situations, and applies the README's limits for a run without faults, which <see cref="Rules"/>
-/// holds.</para>
-/// <para>Groups of servers own the shards. To move a shard, a controller freezes it at the old owner, installs it at the new one, and
-/// deletes the old copy. Operations on that shard wait meanwhile. A transaction locks its keys, and if its client crashes, other clients
-/// must release these <i>old locks</i>.</para>
-/// <para>The cluster's <c>WithinAsync</c>, <c>ChangedAsync</c> (for changes) and <c>FinishAsync</c> (for operations, with a generous limit)
-/// wait for a task, and fail the trial on a timeout. <c>PassAsync</c> and <c>PassUntilAsync</c> only let time pass. <c>RunAsync</c> starts
-/// work in the background.</para>
+/// <para>For example, a client may double its pause after each failure, and never reset it. Its answers stay right, so only a time limit
+/// finds the bug. Once all faults are repaired, <see cref="CheckHealthyAsync"/> therefore stages these situations, and applies the README's
+/// limits for a run without faults, which <see cref="Rules"/> holds:</para>
+/// <list type="number">
+/// <item>A client puts a new key.</item>
+/// <item>The key's shard moves to another group, while the client keeps reading the key. The shard is unavailable ("frozen") for part of
+/// the move.</item>
+/// <item>The shard moves back, while its original owner is down at first.</item>
+/// <item>With transactions: a client crashes while it holds a lock, and another client needs the key.</item>
+/// <item>With groups of several servers: the key's group loses its leader. With single servers and no transactions: half of all shards
+/// move, and the requests and the disk space are measured.</item>
+/// </list>
+/// <para>Each stage starts from the state that the previous stage leaves. Before a new stage times an operation, it should call
+/// <see cref="WarmUpAsync"/>, or a correct client may spend the time on finding the leader. Only some trials run these checks, so
+/// maintainers should try a change on the correct solutions with many trials: <c>./lab mutants shard-kv --variants --scenario
+/// 'Search_*'</c>.</para>
 /// </remarks>
 /// <param name="history">Runs the clients' operations and checks their results. It gives each put the key's highest known version.</param>
 /// <param name="changes">Knows the current configuration.</param>
+/// <param name="hasTransactions">Whether the test is for part D, in which clients run transactions.</param>
 /// <param name="makeChange">Lets the first controller make a change of the configuration.</param>
 internal sealed class ShardEndings(
     ShardCluster cluster, KeyHistory history, ChangeHistory changes, bool hasTransactions, Func<Change, Task> makeChange)
@@ -31,24 +38,29 @@ internal sealed class ShardEndings(
     public Task GetAsync(TimeRule rule, string what, Client client) =>
         GetAsync(rule, what, client, history.Keys.FirstOrDefault() ?? ShardCluster.Keys[0]);
 
-    /// <summary>Checks the limits for a service without faults, while a shard moves away and back. Depending on the trial, it goes on to
-    /// old locks, the loss of a leader, or the cost of a move.</summary>
+    /// <summary>Runs the five stages that are listed above.</summary>
+    /// <remarks>The cluster needs at least two groups and two clients. All faults must have ended, and no operation or change of the
+    /// configuration may be under way.</remarks>
     public async Task CheckHealthyAsync()
     {
         _usedKeys = [.. history.Keys];
-        string[] keys = NewKeys("last");
+        string[] keys = NewKeys(prefix: "last");
         var (client, key) = (cluster.Clients[0], keys[0]);
+        // A shard can move only to a member of the configuration. otherGroup will be one of the first two groups, so let both join.
         foreach (var group in cluster.Groups.Take(2).Where(group => !changes.IsMember(group)))
             await ChangeAsync(new Change.Join(group));
-        var first = OwnerOf(key);
-        var second = cluster.Groups.First(group => group != first);
-        await cluster.PassUntilAsync(Rules.Election.Limit, () => first.Leader is not null && second.Leader is not null);
+        var originalOwner = OwnerOf(key);
+        var otherGroup = cluster.Groups.First(group => group != originalOwner);
+        await cluster.PassUntilAsync(Rules.Election.Limit, () => originalOwner.Leader is not null && otherGroup.Leader is not null);
         await WarmUpAsync(client, key);
-        await cluster.WithinAsync(Rules.Operation, "a put while nothing is wrong", $"{client}", history.PutAsync(client, new(key, "last")));
+        await cluster.WithinAsync(
+            Rules.Operation, "a put while nothing is wrong", $"{client}", history.PutAsync(client, new(key, Value: "last")));
 
-        // Move the key's shard to the second group, and keep reading the key. A get may have to wait for the move. So the watch enforces
-        // the usual limit only from the move's return, and the limit around each get allows for the whole move.
-        var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), second)));
+        // Stage 2. The move runs in the background, under its own time limit, and the loop ends when it has returned. A get may have to
+        // wait for the move, so two limits apply:
+        // - Counted from the get's call, it has the time for a whole move plus the time for an operation.
+        // - Counted from the move's return, it has only the time for an operation. The watch enforces this.
+        var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), otherGroup)));
         using (var watch = new OperationWatch(cluster, Rules.Operation))
         {
             watch.AllowFor(move);
@@ -59,26 +71,31 @@ internal sealed class ShardEndings(
             }
         }
 
-        // Move the shard back, while its first owner is down.
-        await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
+        // Stage 3. Afterwards, the shard is back at its original owner, and all servers are up.
+        await MoveToDownGroupAsync(key, originalOwner, Array.Find(keys, other => other != key && OwnerOf(other) == otherGroup));
         if (hasTransactions)
             await CheckOldLockAsync(client, cluster.Clients[1]);
-        // Only a group of several servers can replace a lost leader.
-        if (first.Servers.Count > 1)
+        // Only a group of several servers can replace a lost leader. The limits on a move's cost come from part A, and make no allowance
+        // for what transactions keep on the disk.
+        if (originalOwner.Servers.Count > 1)
             await LoseLeaderAsync(client, key);
         else if (!hasTransactions)
-            await CheckCostOfMoveAsync(client, first, second);
+            await CheckCostOfMoveAsync(client, originalOwner, otherGroup);
         history.Check();
     }
 
-    // Returns one key of each shard, and the same keys for the same name. The random steps have not used them, so they have no old locks.
+    // Returns one key of each shard, and the same keys for the same prefix. The random steps have not used them, so they have no old locks.
     // The 1000 candidates only have to be enough to hash to every shard.
-    private string[] NewKeys(string name) =>
-        [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").Where(key => !_usedKeys.Contains(key)).DistinctBy(Shards.Of)];
+    private string[] NewKeys(string prefix) =>
+        [.. Enumerable.Range(0, 1000).Select(i => $"{prefix} {i}").Where(key => !_usedKeys.Contains(key)).DistinctBy(Shards.Of)];
 
-    // Checks how many requests a move takes, and that the old owner frees the disk space of the shards that it gave away. First, "old"
-    // becomes the only group. Then "joining" takes six of the twelve shards, with four long values in each. The old owner ends up with two
-    // long values in each of its own six shards. The disk limit has room for these 12 values, but not also for the 24 that have moved.
+    // Checks how many requests a move takes, and that the old owner frees the disk space of the shards that it gave away:
+    // 1. "old" becomes the only group, and so owns all 12 shards.
+    // 2. Each of the 6 shards that are going to move gets 4 values of 1,000 bytes: 24,000 bytes in all.
+    // 3. "joining" joins, and takes these shards.
+    // 4. Each of the 6 remaining shards gets 2 such values: 12,000 bytes in all.
+    // The old owner's disk should have grown by about 12,000 bytes, or by 36,000 if it keeps what has moved. The limit of
+    // Rules.DiskAfterMove must lie well between the two.
     private async Task CheckCostOfMoveAsync(Client client, Group old, Group joining)
     {
         foreach (var other in cluster.Groups.Where(group => group != old))
@@ -92,7 +109,8 @@ internal sealed class ShardEndings(
         Rules.CallsOfMoveIn(cluster.World.Now - start)
             .Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards between single servers");
 
-        // Write the 12 values twice, so that the old owner takes a snapshot without the keys that have moved.
+        // Repeating "a" and "b" overwrites the same 12 keys. That fills the log far beyond cluster.LogLimit, so the old owner must take a
+        // new snapshot, which should lack the keys that have moved. The wait gives it time to do so.
         await PutLongAsync(old, "a", "b", "a", "b");
         await cluster.PassAsync(Rules.DiskSeconds.Seconds());
         Rules.DiskAfterMove.CheckDisk(
@@ -101,17 +119,17 @@ internal sealed class ShardEndings(
             "more bytes on the disk of a server that serves 12 more values of 1,000 bytes",
             $"look at the last save of {old.Servers[0]}");
 
-        // For each name, puts a value of 1,000 bytes in each shard that the group owns after the join.
-        async Task PutLongAsync(Group owner, params string[] names)
+        // For each prefix, puts a value of 1,000 bytes in each shard that the group owns after the join.
+        async Task PutLongAsync(Group owner, params string[] prefixes)
         {
-            foreach (string key in names.SelectMany(NewKeys).Where(key => owners[Shards.Of(key)] == owner.Id))
+            foreach (string key in prefixes.SelectMany(NewKeys).Where(key => owners[Shards.Of(key)] == owner.Id))
                 await cluster.FinishAsync($"{client}", history.PutAsync(client, new(key, new string('x', 1000))));
         }
     }
 
     // Checks that a client soon gets past the locks of a crashed client, without flooding the groups. The crash comes right after the first
-    // message of a transaction with one key in each group. One message can't reach two groups, so the transaction can't have been decided.
-    // If one group owns all shards, only an uncontended transaction is checked.
+    // message of a transaction with one key in each group. That message can lock only one group's key, and a commit needs all locks, so the
+    // transaction is left unfinished. If one group owns all shards, only an uncontended transaction is checked.
     private async Task CheckOldLockAsync(Client client, Client crashing)
     {
         // Each array has one key from each group that owns shards.
@@ -167,8 +185,8 @@ internal sealed class ShardEndings(
         if (staying is not null && hasTransactions)
             await TransactAsync("a transaction on a shard that is not moving", client, [staying]);
 
-        // Watch a get of the moving shard for the time that the rule's limit is stated for (Limits.NoAnswer). Count only the requests of
-        // the client and the current owner, because the limit doesn't allow for the traffic of a third group.
+        // Count the requests while a get waits for the moving shard. The rule's budget is for a wait of Limits.NoAnswer. Count only the
+        // requests of the client and the current owner, because the budget doesn't allow for the traffic of a third group.
         long before = Calls();
         var get = cluster.RunAsync(() => history.GetAsync(client, key));
         await cluster.PassAsync(Limits.NoAnswer);
@@ -199,6 +217,7 @@ internal sealed class ShardEndings(
             await GetAsync(Rules.AfterFaults, "a get that finds its group", client, key);
     }
 
+    // Like the public overload, but for a given key. "what" labels a timeout.
     private Task GetAsync(TimeRule rule, string what, Client client, string key) =>
         cluster.WithinAsync(rule, what, $"{client} gets {StepWord.Text.Write(key)}", history.GetAsync(client, key));
 
