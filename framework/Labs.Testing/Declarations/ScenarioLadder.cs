@@ -3,28 +3,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// Harm is the enum of the kinds of fault. To let declarations use a new member:
-// 1. DeclaredSystem ignores all faults outside Harm.All | Harm.Stop, so add the member to that expression.
-// 2. In Faults below, name the scenario that tests the fault.
-// 3. In FaultText, add the words that describe the fault in a lab's README.
-// 4. In Strategies/Rounds.cs, add a row for the fault to the table of moves.
-// 5. To try the fault together with others, add it to Pairs/Stress.cs, and inject it in Pairs/StressMoves.cs.
-// 6. Add a case to ServiceTests, and describe the fault in LAB-AUTHORS.md, under "Declare the service".
-/// <summary>Builds the list of scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
-/// <remarks>The scenarios get harder like the rungs of a ladder, so that a student meets one problem at a time: no faults, each kind of
-/// fault alone, all faults together, and a final search with more trials and more variety. All of them run the same generator of random
-/// steps, configured by a <see cref="ScenarioProfile"/>. Each lab's <c>lab.json</c> lists the scenarios by name, so renaming or adding a
-/// scenario breaks existing labs.</remarks>
+/// <summary>Builds a lab's list of random tests, from easy to hard, so that a student meets one problem at a time.</summary>
+/// <remarks>
+/// <para>A lab's author writes a class, the <i>declaration</i>, that says which faults the system must survive. For a service that must
+/// survive lost messages and crashes, the list is:</para>
+/// <code>
+/// One_client_gets_right_answers           from AddWithoutFaults
+/// Concurrent_clients_get_right_answers    from AddWithoutFaults
+/// The_service_works_with_lost_messages    from Build, like the rest
+/// The_service_works_with_crashes
+/// The_service_works_with_all_faults
+/// Search_in_all_situations                the "final search", with more trials and more variety
+/// </code>
+/// <para>All of them run the same generator of random steps, each with its own <see cref="ScenarioProfile"/>.</para>
+/// <para>Each lab's <c>lab.json</c> lists the scenarios by name, and the lab fails to load if the lists differ. So never rename a scenario.
+/// If you add one that existing labs would get, set <c>AddedIn</c> in its attribute, which lets an older <c>lab.json</c> omit it. Check a
+/// change with <c>ServiceTests</c> and <c>ProtocolTests</c>.</para>
+/// </remarks>
 /// <param name="system">What the lab's author has declared: the faults, the time limits and the numbers of servers.</param>
-/// <param name="run">Runs one trial, given a new instance of the author's class.</param>
+/// <param name="run">Runs one trial, given a new instance of the declaration.</param>
 internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenarios, ScenarioProfile, Task> run)
 {
     // The checks at the end of a trial wait many times, and each wait may take nearly the whole ProgressLimit. So a scenario's limit on
     // virtual time allows for this many waits.
     private const int WaitsAtEnd = 100;
 
-    // The end of the name of each scenario with a single kind of fault, in the order of the ladder.
-    private static readonly (Harm Fault, string Name)[] Faults =
+    // The end of the name of each scenario with a single kind of fault, in the order of the list. To support a new member of Harm:
+    // 1. DeclaredSystem ignores all faults outside Harm.All | Harm.Stop, so add the member to that expression.
+    // 2. Add a row here. Only labs that declare the fault get its scenario.
+    // 3. In FaultText, add the words that describe the fault in a lab's README.
+    // 4. In Strategies/Rounds.cs, add a row for the fault to the table of moves.
+    // 5. To try the fault together with others, add it to Pairs/Stress.cs, and inject it in Pairs/StressMoves.cs.
+    // 6. Add a case to ServiceTests, and describe the fault in LAB-AUTHORS.md, under "Declare the service".
+    private static readonly (Harm Fault, string Name)[] NameEndings =
     [
         (Harm.Lose, "lost_messages"), (Harm.Hold, "late_messages"), (Harm.Duplicate, "duplicated_requests"), (Harm.Crash, "crashes"),
         (Harm.Pause, "pauses"), (Harm.Cut, "partitions"), (Harm.Drift, "drifting_clocks"), (Harm.Jump, "jumping_clocks"),
@@ -35,7 +46,7 @@ internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenar
 
     /// <summary>Returns the name of the scenario that has only one kind of fault.</summary>
     public static string NameOf(DeclaredSystem system, Harm fault) =>
-        $"The_{system.Noun}_works_with_{Faults.First(one => one.Fault == fault).Name}";
+        $"The_{system.Noun}_works_with_{NameEndings.First(one => one.Fault == fault).Name}";
 
     /// <summary>Adds a scenario without faults. Call it before <see cref="Build"/>.</summary>
     /// <param name="clients">The largest number of clients that call operations at once.</param>
@@ -48,7 +59,7 @@ internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenar
     public GeneratedScenarios Build(IReadOnlyList<Rule> rules)
     {
         Dictionary<string, string> reasonsForAbsence = [];
-        foreach (var (fault, _) in Faults)
+        foreach (var (fault, _) in NameEndings)
         {
             if (system.Faults.HasFlag(fault))
                 Add(NameOf(system, fault), system.Parts.OneFault, new(fault), GeneratorTuning.TrialsOfOneFault);
@@ -70,15 +81,17 @@ internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenar
     {
         // Recovery is the fault-free time that servers without disks get before a crash; null for other servers.
         var longestWait = system.ProgressLimit + (system.Recovery ?? default);
-        // A generated scenario has no method, so it gets the author's source file without a line, and Declared as its body.
+        // The runner learns a handwritten test's settings from the [Scenario] attribute on its method. A generated test has no method, so
+        // build the attribute here. Its location is the declaration's source file, without a line.
         var attribute = new ScenarioAttribute(system.Path, line: 0)
         {
             Part = part,
             Trials = trials,
-            // Only the final search varies the number of servers.
+            // By convention, the author lists the usual number of servers first. Only the final search also tries the other numbers.
             ServersFrom = [.. system.GroupSizes.Take(profile.IsFinalSearch ? int.MaxValue : 1)],
             LimitSeconds = TimeLimits.ScenarioSeconds + (int)(WaitsAtEnd * longestWait.TotalSeconds),
-            // system.Cluster is an instance of the author's class. Each trial needs a new one, with its own simulated world.
+            // This is the test's body. system.Cluster is the instance of the declaration that was read to list the scenarios. Only its type
+            // is used, because each trial needs a new instance with its own simulated world.
             Declared = async trial => await run(DeclaredSuite.Create(system.Cluster.GetType(), trial), profile),
         };
         _scenarios.Add((name, attribute));

@@ -4,21 +4,23 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-// Instructors derive from this class in their own labs, which must still work after an upgrade. So a new member must be virtual, with a
-// default that preserves their behaviour.
-
-/// <summary>Tells <c>labs run</c> how to run a lab's submission as real processes: how to start its servers and clients, and which faults
-/// it survives.</summary>
+/// <summary>Tells <c>labs run</c> how to start a student's servers and clients as real processes, outside the simulator.</summary>
 /// <remarks>
-/// <para>The student's code is the same as in the simulation. It only gets another <see cref="INode"/>, with a real clock, network and
-/// disk. The user can then type commands at a prompt, run a load test with injected faults, or run some of the lab's scenarios on the
-/// processes (see <see cref="RealRun"/>).</para>
-/// <para>A lab's test assembly, its <i>suite</i>, has at most one concrete subclass, with a public parameterless constructor. A lab that
-/// has a <i>declaration</i>, a <see cref="Service{TClerk, TState}"/> or <see cref="Protocol{TServer}"/> from which its tests are generated,
-/// needs no subclass: <see cref="Find(Assembly)"/> derives a deployment from that. A lab with neither can't be run as a service.</para>
-/// <para>Each process creates its own instance, so fields are not shared between servers. The <c>Start...</c> methods run in the process of
-/// the node that they start, and get the loaded submission as a <see cref="Subject"/>. Where such a method has two overloads,
-/// <c>labs run</c> calls the one with <see cref="ServiceOptions"/>, which by default calls the other.</para>
+/// <para>The student's code is unchanged. It only gets another <see cref="INode"/>, with a real clock, network and disk. For a key/value
+/// store with three servers, this happens:</para>
+/// <list type="number">
+/// <item><c>labs run</c> finds the subclass in the lab's test assembly, and reads its properties to check the command line.</item>
+/// <item>It starts three processes. Each calls <c>StartServer</c>, which creates the student's server.</item>
+/// <item>A further process calls <see cref="StartClient"/> for each client, and keeps the returned function.</item>
+/// <item>The user types <c>put x 1</c> at a prompt, and that function carries it out. The user may also inject faults.</item>
+/// </list>
+/// <para>A subclass needs a public parameterless constructor and only the three abstract members. <c>LAB-SUITES.md</c> has an example. Each
+/// process creates its own instance, so servers share no fields. Where a <c>Start...</c> method has two overloads, <c>labs run</c> calls
+/// the one with <see cref="ServiceOptions"/>, which by default calls the other.</para>
+/// <para>A lab has at most one subclass. It needs none if its tests are generated from a <i>declaration</i>, which is a
+/// <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/>.</para>
+/// <para>Instructors' own subclasses must still work after an upgrade of Labs. So don't rename a member, and make a new one virtual, with a
+/// default that preserves their behaviour.</para>
 /// </remarks>
 public abstract class Deployment
 {
@@ -26,7 +28,7 @@ public abstract class Deployment
     /// <param name="id">The server's number, from 0.</param>
     public static string ServerAddress(int id) => $"server/{id}";
 
-    /// <summary>The address of the <see cref="Coordinator"/>.</summary>
+    /// <summary>The address of the <see cref="Coordinator"/>; meaningless if that is null.</summary>
     public string CoordinatorAddress => $"{Coordinator}/0";
 
     /// <summary>The specification against which the clients' results are checked. It also defines which operations clients can
@@ -39,7 +41,8 @@ public abstract class Deployment
     /// <summary>Whether a server that was killed may be started again.</summary>
     public virtual bool CanRestart => true;
 
-    /// <summary>The largest number of servers that can run.</summary>
+    /// <summary>The largest number of servers that the user may ask for.</summary>
+    /// <remarks>The default is a chosen limit, not a technical one. Each server takes a process on the user's machine.</remarks>
     public virtual int ServersMax => 9;
 
     /// <summary>The number of servers that run unless the command line says otherwise.</summary>
@@ -49,7 +52,8 @@ public abstract class Deployment
     /// <remarks>The name is the first part of the process's address. The process may be paused and cut off, but is never killed.</remarks>
     public virtual string? Coordinator => null;
 
-    /// <summary>The names of all such additional processes, for a lab that has more than one <see cref="Coordinator"/>.</summary>
+    /// <summary>The names of all additional processes that <c>labs run</c> starts.</summary>
+    /// <remarks>Override it only if the lab has several. For a single one, override <see cref="Coordinator"/>.</remarks>
     public virtual IReadOnlyList<string> Coordinators => Coordinator is null ? [] : [Coordinator];
 
     /// <summary>The faults that the service promises to survive, and that the user may therefore inject.</summary>
@@ -57,11 +61,14 @@ public abstract class Deployment
     public virtual IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>();
 
-    /// <summary>The reason that the user is given on asking for a fault that is not in <see cref="Faults"/>, as a clause without a full
-    /// stop.</summary>
+    /// <summary>Why the service can't survive the faults that are missing from <see cref="Faults"/>.</summary>
+    /// <remarks>It ends the message that refuses such a fault. Write a clause without a full stop, such as "its only server keeps all data
+    /// in memory".</remarks>
     public virtual string Weakness => "";
 
-    /// <summary>How long all servers must run undisturbed between two faults; null if the service survives overlapping faults.</summary>
+    /// <summary>The time that the service needs to recover from one fault before it can survive the next; null if it survives overlapping
+    /// faults.</summary>
+    /// <remarks>A load test leaves all servers undisturbed for at least this long between two faults.</remarks>
     public virtual TimeSpan? Recovery => null;
 
     /// <summary>Creates the submission's server on its node.</summary>
@@ -102,8 +109,9 @@ public abstract class Deployment
     /// <returns>For the name of each such command or mode, a message that says which part is needed.</returns>
     public virtual IReadOnlyDictionary<string, string> FindMissing(Subject subject) => new Dictionary<string, string>();
 
-    /// <summary>Prepares a client to carry out the <see cref="Commands"/>, and the membership commands of
-    /// <see cref="CommandCall"/>.</summary>
+    /// <summary>Prepares a client to carry out the <see cref="Commands"/>.</summary>
+    /// <remarks>If the lab lists <see cref="FaultKind.Members"/>, the client must also carry out <c>add</c> and <c>remove</c>, which change
+    /// the group's members, and <c>transfer</c>, which makes another server the leader.</remarks>
     /// <param name="servers">The addresses of all servers.</param>
     /// <param name="perform">The function that <see cref="StartClient"/> has returned for this node.</param>
     /// <returns>A function that carries out a command. It is called only while the client is idle.</returns>
@@ -111,7 +119,7 @@ public abstract class Deployment
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
         _ => throw new NotSupportedException("the lab has no commands for the prompt");
 
-    /// <summary>The names of the suite's scenarios that also run on real processes.</summary>
+    /// <summary>The names of the lab's scenarios that also run on real processes (see <see cref="RealRun"/>).</summary>
     public virtual IReadOnlyList<string> Scenarios => [];
 
     /// <summary>Creates a proxy for one of the <see cref="Scenarios"/> to use in place of an object of the submission, which lives in
@@ -141,14 +149,16 @@ public abstract class Deployment
             return operation;
         };
 
-    /// <summary>Creates the deployment of a suite: its own subclass, or else a deployment derived from its declaration.</summary>
+    /// <summary>Creates the deployment of a lab's test assembly: its own subclass, or else one derived from its declaration.</summary>
     /// <returns>The deployment; null if the suite has neither.</returns>
-    public static Deployment? Find(Assembly suite) => Find<Deployment>(suite) ?? DeclaredSuite.FindDeclarationClass(suite) switch
-    {
-        null => null,
-        var type when type.IsAssignableTo(typeof(IDeclaredProtocol)) => new ProtocolDeployment(type),
-        var type => new ServiceDeployment(type),
-    };
+    public static Deployment? Find(Assembly suite) =>
+        Find<Deployment>(suite)
+        ?? DeclaredSuite.FindDeclarationClass(suite) switch
+        {
+            null => null,
+            var type when type.IsAssignableTo(typeof(IDeclaredProtocol)) => new ProtocolDeployment(type),
+            var type => new ServiceDeployment(type),
+        };
 
     // Instantiates the suite's concrete subclass of T. Returns null if there is none, and throws if there are several.
     internal static T? Find<T>(Assembly suite)

@@ -3,20 +3,26 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Lets <c>labs run</c> run a protocol, such as a broadcast, as real processes, using only the lab's declaration of the
-/// protocol.</summary>
+/// <summary>Lets a user try a protocol, such as a broadcast, on real processes: type requests at the prompt of <c>labs run</c>, and watch
+/// what the servers deliver.</summary>
 /// <remarks>
-/// <para>A protocol has no client operations whose results could be checked. Instead, the user types requests at the prompt, and watches
-/// the servers print their <i>upcalls</i>, the notifications to their application, such as deliveries.</para>
-/// <para>For example, the user types <c>broadcast 1 7</c>. <see cref="StartCommands"/> runs in the client's process, and sends the unparsed
-/// input "7" to server 1 in a <see cref="TypedRequest"/>. In that server's process, <see cref="PerformAsync"/> parses the input and calls
-/// the student's code. Each parameter of a request is described by a <i>word</i> (<see cref="IStepParameter"/>), which has its type and
-/// parser.</para>
+/// <para>The lab needs no code for this. Everything comes from its <i>declaration</i>, the class that lists the protocol's requests and
+/// faults. Suppose that the user types <c>broadcast 1 7</c>:</para>
+/// <list type="number">
+/// <item>The prompt checks the number of arguments against <see cref="Commands"/>, so the code here indexes them without a check.</item>
+/// <item>In the client's process, the function from <see cref="StartCommands"/> sends the unparsed input "7" to server 1.</item>
+/// <item>In that server's process, <see cref="PerformAsync"/> parses the input and calls the student's code.</item>
+/// <item>Each server prints what it tells its application, such as the delivery of 7. Nothing is checked.</item>
+/// </list>
+/// <para>A <i>word</i> (<see cref="IStepParameter"/>) describes and parses one parameter of a request. Two special words, <c>NewNumber</c>
+/// and <c>OtherServer</c>, can be told from ordinary numbers only by reference. Each instance of the declaration has its own, so compare a
+/// request's words only with those of the same instance. <c>ProtocolTests</c> runs typed commands in a simulation.</para>
 /// </remarks>
 /// <param name="type">The lab's subclass of <see cref="Protocol{TServer}"/>.</param>
 internal sealed class ProtocolDeployment(Type type) : Deployment
 {
-    // Kill matches two simulated faults: a Crash, which is followed by a restart, and a Stop, which is permanent.
+    // FaultKind names the faults of real processes, and Harm those of the simulator. Kill matches two of the latter: a Crash, which is
+    // followed by a restart, and a Stop, which is permanent.
     private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
@@ -48,11 +54,11 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         .GroupBy(fault => fault.Kind, fault => ScenarioLadder.NameOf(_protocol, fault.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
-    // The reason that the user is given on asking for any other fault.
+    // Ends the message that refuses any other fault.
     public override string Weakness => "its README doesn't allow this fault";
 
-    // Each request becomes a command. Its first argument, N, is the server that gets the request. If the last parameter has strings,
-    // it takes the rest of the line.
+    // Each request becomes a command. Its first argument, N, is the server that gets the request. If the last parameter's values are or
+    // contain strings (HasTexts), it takes the rest of the line, so that it can contain spaces.
     public override IReadOnlyList<ServiceCommand> Commands => _protocol.Requests.ConvertAll(request => new ServiceCommand(
         string.Join(' ', [request.Name, "N", .. request.Words.Select(ServiceDeployment.ParameterOf)]),
         $"gives server N the request {request.Name}",
@@ -71,6 +77,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers) =>
         _ => throw new NotSupportedException("a protocol has no operations of clients");
 
+    // "perform" carries out client operations. A protocol has none, so it is unused.
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) => async call =>
     {
@@ -88,8 +95,8 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         return reply ?? new CommandReply(CommandOutcome.NotDone, $"server {id} has not answered; 'status' shows the servers");
     };
 
-    // Lists the numbers that were typed for NewNumber parameters. Malformed ones are skipped, because the server reports them. Each
-    // declaration object has its own NewNumber word, so compare by reference with the declaration that the request came from.
+    // Lists the numbers that were typed for NewNumber parameters. Those that don't parse (IsRight is false) are skipped, because the server
+    // reports them.
     private List<int> NewNumbersIn(TypedRequest typed)
     {
         var words = _protocol.Requests.First(declared => declared.Name == typed.Name).Words;

@@ -8,14 +8,19 @@ namespace Labs.Testing;
 
 /// <summary>Runs a scenario that was written for the simulator against real server processes.</summary>
 /// <remarks>
-/// <para>The scenario runs unchanged in a simulated world, but the nodes of that world contain only proxies (<i>stand-ins</i>) for the
-/// student's objects. The proxies forward each operation to a real client. A polling loop keeps virtual time in step with real time, and
-/// mirrors the simulated faults: when the scenario crashes a node, the loop kills the real process.</para>
+/// <para>The scenario runs unchanged in a simulated world, whose nodes hold only proxies (<i>stand-ins</i>) for the student's objects. A
+/// polling loop in that world keeps virtual time in step with real time. The world has a single thread, which must not stall while a
+/// process is killed or started. So a <i>control thread</i> does that work. Suppose that a scenario crashes server 0, and then
+/// reads:</para>
+/// <list type="number">
+/// <item>At its next poll, the loop sees that the simulated node is down, and queues a kill. The control thread kills the process.</item>
+/// <item>The client's proxy calls <see cref="AskAsync"/>, which queues the read. The control thread hands it to a real client.</item>
+/// <item>The answer comes back through a second queue. The loop takes it from there, and the scenario continues.</item>
+/// </list>
 /// <para>A busy machine may delay anything, so only wrong answers and failed processes fail the run. The scenario's waits never time out,
 /// and any other failure makes the result inconclusive.</para>
-/// <para>The simulated world is single-threaded, and must not stall while a process is killed or started. So a control thread does that
-/// work. The two sides communicate through queues, and only the world's thread may touch the world. An instance can run only one
-/// scenario.</para>
+/// <para>Only the world's thread may touch the world, or complete a task that the scenario awaits. An instance can run only one scenario.
+/// Check a change with <c>RealRunTests</c>.</para>
 /// </remarks>
 /// <param name="deployment">Creates the proxies.</param>
 /// <param name="servers">Controls the real processes.</param>
@@ -24,7 +29,7 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     private static readonly TimeSpan PollInterval = 1.Milliseconds();
 
     // All real servers are already running when the scenario begins.
-    private static readonly State InitialState = new(1, false);
+    private static readonly State InitialState = new(Incarnation: 1, IsPaused: false);
 
     // Work for the control thread, which does it in order.
     private readonly BlockingCollection<Action> _processActions = [];
@@ -47,6 +52,7 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     public TrialResult Run(Scenario scenario, ulong seed, CancellationToken cancel)
     {
         _cancel = cancel;
+        // "operator" is only the name under which a debugger shows the control thread.
         var controlThread = new Thread(RunControlThread) { IsBackground = true, Name = "operator" };
         controlThread.Start();
         // This Subject replaces the submission: the runner calls IStandIns.Begin before the scenario starts, and IStandIns.Create for each
@@ -54,7 +60,8 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
         var result = TrialRunner.Run(scenario, new Subject(this), seed, new TrialOptions { Probing = Probing.Never });
         _processActions.CompleteAdding();
         controlThread.Join();
-        // A Safety failure is a wrong answer, and a failed process is reported as an Exception. Other failures may be due to timing.
+        // A Safety failure is a wrong answer, such as a stale read. A slow machine makes answers late, but never makes a correct service
+        // give a wrong one. A failed process is reported as an Exception. All other failures may be due to timing.
         return result.Run.Failure is not { } failure || failure.Kind is FailureKind.Safety or FailureKind.Exception
             ? result
             : result with { Verdict = Verdict.Inconclusive, Run = result.Run with { Failure = null, Inconclusive = failure.Reason } };
@@ -69,6 +76,8 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     public Task<Operation> AskAsync(Operation operation)
     {
         var answer = new TaskCompletionSource<Operation>();
+        // Going through the control thread starts the operation after the faults that are already queued. The task is discarded, so that
+        // the thread doesn't wait for the answer, which may depend on a later restart.
         _processActions.Add(() => _ = ForwardAsync());
         return answer.Task;
 
@@ -124,7 +133,8 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
         EnqueueFor(servers.Kill, change => change.Before.IsUp && change.Before.Incarnation != change.Now.Incarnation);
         EnqueueFor(servers.Start, change => change.Now.IsUp && change.Before.Incarnation != change.Now.Incarnation);
         EnqueueFor(servers.Pause, change => change.Now.IsPaused);
-        // Only the incarnation that was paused is resumed. If the node has crashed meanwhile, its process has been killed.
+        // Resume a server that was paused, and whose only change is that it no longer is. If it has also crashed meanwhile, the paused
+        // process is killed above, and there is nothing to resume.
         EnqueueFor(servers.Unpause, change => change.Before.IsPaused && change.Now == change.Before with { IsPaused = false });
         foreach (var (id, _, now) in changes)
             _mirroredStates[id] = now;
@@ -145,7 +155,8 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
         }
     }
 
-    private static State StateOf(SimulatedNode node) => node.IsUp ? new State(node.Incarnation, node.IsPaused) : new State(0, false);
+    private static State StateOf(SimulatedNode node) =>
+        node.IsUp ? new State(node.Incarnation, node.IsPaused) : new State(Incarnation: 0, IsPaused: false);
 
     private void RunControlThread()
     {

@@ -3,20 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The base class and toolbox for the code that generates random steps from a lab's declaration (see
-/// <see cref="DeclaredSystem"/>).</summary>
+/// <summary>The base class of the code that makes up random tests, with helpers to crash servers, cut links and send requests.</summary>
 /// <remarks>
-/// <para>A <i>move</i> is a method that <i>draws</i> steps: it chooses them at random and runs them at once. The steps are recorded as the
-/// trial's <i>plan</i>. A replay runs only the plan, so a move must change the world only through steps, such as those of
-/// <see cref="Faults"/>, <see cref="Messages"/> and <see cref="Time"/>. A step does nothing if the scenario forbids its fault, and a fault
-/// with a duration ends by itself while later steps run. <c>Harm.Cut</c> is a partition.</para>
-/// <para>To act in the middle of a step, a move installs a hook, which is called at each <i>point</i>: just before a message arrives, or
-/// just after a node has sent or saved something. <c>Messages.Hold</c> delays the message that is about to arrive at the current point. A
-/// fault of a request or of its reply is allowed if it is allowed for the <c>Caller</c>, the node that sent the request.</para>
-/// <para>This class has no state of its own, so subclasses can create each other freely. They all share one random sequence: adding,
-/// removing or reordering a use of <see cref="Dice"/> changes the plan of a seed, and then <see cref="Release.SameDeclaredPlansSince"/>
-/// must be raised. <c>Dice.Chance</c> takes a percentage, and in <c>Pick</c> and <c>OneOf</c>, an item listed twice is twice as
-/// likely.</para>
+/// <para>A subclass writes each pattern of faults, called a <i>move</i>, as an ordinary method. This move would test a failover:</para>
+/// <code>
+/// WriteAndWait(FailoverTime);     // a client stores something
+/// ForceTakeover(PickTarget());    // "crash server/1 for 2 s", and a wait
+/// ReadBack(FailoverTime);         // the write must still be there
+/// </code>
+/// <para>To <i>draw</i> a step is to choose it at random, record it as a line of text, and run it at once. A fault with a duration ends by
+/// itself while later steps run. A step whose fault is forbidden is recorded, but does nothing.</para>
+/// <para>A move can also strike in the middle of a step. It installs a hook, which is called at each <i>point</i>: just before a message
+/// arrives, or just after a node has sent or saved something.</para>
+/// <para>A replay runs only the recorded steps, not the moves. So change the simulated world only through steps, such as those of
+/// <see cref="Faults"/>, <see cref="Messages"/> and <see cref="Time"/>. <c>DenseFaultTests</c> compares some runs with their
+/// replays.</para>
+/// <para>The chances and durations are heuristics. Users store seeds, and expect the same steps from them. So if you change a number, or
+/// add, remove or reorder a use of <c>Dice</c>, raise <see cref="Release.SameDeclaredPlansSince"/>. <c>.ci/long --only declared</c> checks
+/// that the tests still find known bugs.</para>
 /// </remarks>
 internal abstract class Moves(MoveContext context)
 {
@@ -27,9 +31,10 @@ internal abstract class Moves(MoveContext context)
 
     protected Dice Dice => context.Dice;
 
+    /// <summary>What the lab's author has stated about the system: its nodes, the faults that each must survive, and timeouts.</summary>
     protected DeclaredSystem Declared => context.Declared;
 
-    /// <summary>The settings of this scenario, which may allow fewer faults than the declaration.</summary>
+    /// <summary>The settings of the running scenario, such as "only crashes", which may allow fewer faults than the lab does.</summary>
     protected ScenarioProfile Profile => context.Rung;
 
     /// <summary>Generates the workload. A client is <i>ready</i> if it is up, not paused, and has no call under way.</summary>
@@ -112,12 +117,13 @@ internal abstract class Moves(MoveContext context)
         Calls.DrawCall(client, isWrite: false, within);
     }
 
-    /// <summary>Begins a call, usually a write, and invokes the hook at each point until the step that begins the call is over.</summary>
-    /// <remarks>That step usually lets the call's first messages arrive, but doesn't wait for the answer.</remarks>
+    /// <summary>Begins a call, and invokes the hook at each point of the work that the call sets off at first.</summary>
+    /// <remarks>The hook is removed when <c>DrawCall</c> returns. By then the call's first messages have usually arrived, but the answer
+    /// may still be pending. Most of the calls are writes, so that a fault interrupts a change of state.</remarks>
     protected void BeginCallWithHook(Action<SearchPoint> hook)
     {
         using var hooked = Hooks.OnPoint(hook);
-        Calls.DrawCall(Calls.PickReadyClient(), isWrite: Dice.Chance(75));
+        Calls.DrawCall(Calls.PickReadyClient(), isWrite: Dice.Chance(percent: 75));
     }
 
     /// <summary>
@@ -125,6 +131,7 @@ internal abstract class Moves(MoveContext context)
     /// </summary>
     protected FaultCountdown NewFaultCountdown(Action<SearchPoint> fault)
     {
+        // Pick the range first (up to 3, 8 or 20 points). That favours early points, which even a short operation reaches.
         int pointsMax = Dice.Pick(GeneratorTuning.StrikePointsMax);
         return new FaultCountdown(Dice.Between(1, pointsMax), _ => true, fault);
     }
@@ -136,8 +143,7 @@ internal abstract class Moves(MoveContext context)
             Calls.Await(client, Dice.OneOf(Timeout, FailoverTime));
     }
 
-    // DrawRecovery ends the current faults of each node with the given chance, in percent.
-    protected void RecoverAll() => ClientMoves.DrawRecovery(100);
+    protected void RecoverAll() => ClientMoves.DrawRecovery(percent: 100);
 
     /// <summary>Ends the faults of nodes, links and messages, and switches off random faults at points.</summary>
     protected void EndAllFaults()
@@ -190,7 +196,8 @@ internal abstract class Moves(MoveContext context)
     protected void CutAnyLink(SimulatedNode server)
     {
         var other = Dice.Pick([server, .. PeersOf(server)]);
-        if (Dice.Chance(70))
+        // Usually cut the outgoing direction, so that the server still hears the peer but can't reach it.
+        if (Dice.Chance(percent: 70))
             CutLink(server, other);
         else
             CutLink(other, server);
@@ -209,6 +216,7 @@ internal abstract class Moves(MoveContext context)
     /// <summary>Delays the message of the current point by a random time, unless a step has already lost or held it.</summary>
     protected void Delay(SearchMessage message)
     {
+        // Permission depends on the node that sent the request, even for a reply. The delay may be slight, or outlast a failover.
         if (!message.IsLostOrHeld && Faults.Allows(Harm.Hold, message.Caller))
             Messages.Hold(DrawTimeBetween(Timeout / 4, 8 * Timeout));
     }

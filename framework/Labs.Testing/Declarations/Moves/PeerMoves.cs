@@ -2,14 +2,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Generates random patterns of faults for protocols that have only servers and no clients, such as broadcast or membership, and
-/// for servers that stop for good (crash-stop).</summary>
+/// <summary>Tests what a group of servers does when some of them disappear, for a long time or for good.</summary>
 /// <remarks>
-/// <para>In a protocol, the test gives its requests directly to the servers, so <c>Calls.Clients</c> are the servers. <c>PickTarget</c>
-/// usually returns the server that seems to be the leader. <c>MakeUnavailable</c> partitions, crashes or pauses a server, and with
-/// <c>Forever</c>, that lasts until <c>Faults.Recover</c>.</para>
-/// <para>A <i>point</i> is a moment in the middle of a server's work: just before a message arrives, or just after an effect such as a
-/// send. Any change in the use of <c>Dice</c> changes the steps of a seed; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>This is for labs without clients, such as broadcast, in which the test gives its requests directly to the servers. Each public
+/// method chooses one pattern of faults at random, and runs it. For example, <see cref="StopServer"/> may do this:</para>
+/// <list type="number">
+/// <item>Server 0 is asked to broadcast a value, and sends it to all others.</item>
+/// <item>Just as the first copy arrives, at server 1, server 0 stops for good. Its other copies are lost.</item>
+/// <item>Server 1 delivers the value. If it doesn't also pass it on, the checks at the end of the trial find a disagreement.</item>
+/// </list>
+/// <para>The chances and counts are heuristics. Users store seeds, and expect the same steps from them. So if you change a number, or add,
+/// remove or reorder a use of <c>Dice</c>, raise <see cref="Release.SameDeclaredPlansSince"/>. <c>ProtocolTests</c> runs generated tests on
+/// sample protocols.</para>
 /// </remarks>
 internal sealed class PeerMoves(MoveContext context) : Moves(context)
 {
@@ -38,6 +42,7 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
     /// stop for good and take with them what only they know.</summary>
     public void PartitionServers()
     {
+        // Calls.Clients lists the nodes that take requests from the test. In a lab without clients, those are the servers.
         var servers = Dice.Shuffled(Calls.Clients);
         int half = Servers.Count / 2;
         var smallSide = servers[..Dice.OneOf(1, half, half)];
@@ -46,7 +51,7 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         Calls.DrawCall(Dice.Pick(smallSide));
         Repeat(Dice.Between(0, 3), BeginAnyCall);
         WaitLong();
-        if (ServersMaySuffer(Harm.Stop) && Dice.Chance(50))
+        if (ServersMaySuffer(Harm.Stop) && Dice.Chance(percent: 50))
             Array.ForEach(nodes, RandomFaults.Stop);
         // Separate records the whole partition as a fault of the first node of its first group, so this heals all of it.
         Faults.Recover(nodes[0]);
@@ -62,17 +67,20 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
         Faults.Recover(server);
     }
 
-    /// <summary>Makes a server unavailable during the large step of a stress test: many repeated requests or a very long wait.</summary>
+    /// <summary>Keeps a server away during very many requests or a very long time, to find state that is discarded too early.</summary>
+    /// <remarks>It is meant for the few trials that were chosen as stress tests.</remarks>
     public void MissLargeStep()
     {
         var server = PickTarget();
         MakeUnavailable(server, Forever);
         BeginAnyCall();
-        // Repeat the last steps many times, or wait, depending on how this trial was chosen to grow.
+        // This is what the server misses: many repetitions of the last steps, or a very long wait. The trial chose which at its start.
         Scale.DrawNow();
         Faults.Recover(server);
     }
 
+    // Begins a request, and stops a server at a point of the resulting work. A point is the moment just before a message arrives, or just
+    // after a server has done something visible, such as a send.
     private void StopDuringWork()
     {
         FaultCountdown countdown = NewStopCountdown(StopAt);
@@ -82,24 +90,25 @@ internal sealed class PeerMoves(MoveContext context) : Moves(context)
 
         void StopAt(SearchPoint point)
         {
-            // Stop the sender of the message that is about to arrive, or else the server that has just had an effect.
+            // Stop the sender of the arriving message, or else the server that has just acted. Once StopsMax servers have stopped, this
+            // does nothing, so a chain of stops can't exceed the limit.
             RandomFaults.Stop(point.Message?.From ?? point.Node);
             // Often prepare another stop, so that a second server fails while it reacts to the first one's work.
-            if (Dice.Chance(70))
+            if (Dice.Chance(percent: 70))
                 countdown = NewStopCountdown(StopAt);
         }
     }
 
-    // Chooses the point of a stop. A FaultCountdown(n, matches, stop) calls stop at the n-th matching point. The three cases are:
-    // - Just after a server has called back its application, as when it delivers a value.
-    // - When only some requests of a broadcast have arrived.
-    // - At any of the next few points.
+    // Chooses the point of a stop. A FaultCountdown(n, matches, stop) calls stop at the n-th matching point.
     private FaultCountdown NewStopCountdown(Action<SearchPoint> stop)
     {
-        if (Dice.Chance(30))
+        // Just after a server has called back its application, as when it delivers a value. point.What names the kind of point.
+        if (Dice.Chance(percent: 30))
             return new FaultCountdown(1, point => point.What == SearchInterceptor.EffectNames[(int)EffectKind.Callback], stop);
-        if (Dice.Chance(50))
+        // When only some requests of a broadcast have arrived.
+        if (Dice.Chance(percent: 50))
             return new FaultCountdown(Dice.Between(1, Servers.Count), point => point.Message is { IsReply: false }, stop);
+        // At any of the next few points.
         return NewFaultCountdown(stop);
     }
 

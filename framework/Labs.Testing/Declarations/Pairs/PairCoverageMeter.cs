@@ -2,18 +2,27 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Measures which ordered pairs of <see cref="Stress"/>es (kinds of fault or load) a trial has covered, so that <c>labs soak</c>
-/// can show a lab's author the combinations that were never tested.</summary>
-/// <remarks>The pair (A, B) is covered if B begins during A or shortly after it, on any node. This class works from the log of the faults
-/// and client calls that really happened, which is ordered by start time. So it finds not only the pairs that the <see cref="Pairs"/>
-/// strategy injects on purpose, but also those that arose by chance. It only observes, so a change here can't affect a trial.</remarks>
+/// <summary>Notes which faults have coincided in a trial, so that <c>labs soak</c> can show a lab's author the combinations that were never
+/// tested.</summary>
+/// <remarks>
+/// <para>It reads the log of the faults and calls that really happened, on purpose or by chance. The log is ordered by start time.</para>
+/// <list type="number">
+/// <item>It turns the log into <i>episodes</i>. Each is a span of time with one kind of fault or load (a <see cref="Stress"/>).</item>
+/// <item>It counts the pair (A, B) as covered if an episode of B begins during an episode of A or shortly after it, on any node.</item>
+/// </list>
+/// <para>For example, server 0 is cut off from 0 s to 12 s, and server 1's clock is set back at 6 s. That covers the pair ("long cut",
+/// "clock jumps back"), but not the reverse pair. <c>MembershipTests.A_run_notes_the_pairs_that_have_met</c> checks this case.</para>
+/// <para>This class only observes, so a change here can't alter a trial's steps.</para>
+/// </remarks>
 internal sealed class PairCoverageMeter(MoveContext context)
 {
-    // "Shortly after" means within this many timeouts. Declared.Timeout is the time after which a typical solution gives up on a node.
+    // "Shortly after" means within this many timeouts. It equals Moves.FailoverTime, the heuristic time that a solution needs to recover
+    // from a fault. A larger value would count more pairs whose two faults never affected each other.
     private const int GapTimeouts = 4;
 
     private readonly World _world = context.Search.World;
 
+    // A fault or an idle time is "long" from 20 timeouts on. A timeout is the time after which a typical solution gives up on a node.
     private TimeSpan LongTime => Stress.LongTimeouts * context.Declared.Timeout;
 
     /// <summary>Stores the covered pairs in the trial's result, as <c>SearchNotes.Pairs</c>.</summary>
@@ -25,35 +34,36 @@ internal sealed class PairCoverageMeter(MoveContext context)
         // Maps each stress to the stresses that followed it. Every allowed stress gets a key, which tells the report what was possible.
         var followers = Stress.AllowedIn(context).ToDictionary(stress => stress.Name, _ => new HashSet<string>());
         var episodes = Episodes(faultLog).Where(one => followers.ContainsKey(one.Stress.Name)).OrderBy(one => one.Start).ToList();
-        foreach (var (index, first) in episodes.Index())
+        foreach (var (index, earlier) in episodes.Index())
         {
-            var latestStart = first.End + (GapTimeouts * context.Declared.Timeout);
-            var followingEpisodes = episodes.Skip(index + 1).TakeWhile(second => second.Start <= latestStart);
-            followers[first.Stress.Name].UnionWith(followingEpisodes.Select(second => second.Stress.Name));
+            var latestStart = earlier.End + (GapTimeouts * context.Declared.Timeout);
+            var followingEpisodes = episodes.Skip(index + 1).TakeWhile(later => later.Start <= latestStart);
+            followers[earlier.Stress.Name].UnionWith(followingEpisodes.Select(later => later.Stress.Name));
         }
 
-        var pairs = followers.ToDictionary(first => first.Key, IReadOnlyList<string> (first) => [.. first.Value]);
+        var pairs = followers.ToDictionary(entry => entry.Key, IReadOnlyList<string> (entry) => [.. entry.Value]);
         _world.UpdateSearch(notes => notes with { Pairs = pairs });
     }
 
     // Finds the long runs of consecutive calls at the same node.
-    private static IEnumerable<Episode> Bursts(List<FaultLogEntry> entries)
+    private static IEnumerable<Episode> Bursts(List<FaultLogEntry> calls)
     {
         int start = 0;
-        for (int next = 1; next <= entries.Count; next++)
+        for (int next = 1; next <= calls.Count; next++)
         {
-            if (next < entries.Count && entries[next].Node == entries[start].Node)
+            if (next < calls.Count && calls[next].Node == calls[start].Node)
                 continue;
             if (next - start >= Stress.ManyCountMin)
-                yield return new Episode(Stress.ManyRequests, entries[start].Start, entries[next - 1].Start);
+                yield return new Episode(Stress.ManyRequests, calls[start].Start, calls[next - 1].Start);
             start = next;
         }
     }
 
     private List<Episode> Episodes(List<FaultLogEntry> faultLog)
     {
-        // Harm is an entry's kind of fault. An entry with Harm.None is a call, and its Amount is the length of its longest string.
+        // Faults and calls share one log. A call is an entry that does no harm.
         var calls = faultLog.FindAll(entry => entry.Harm == Harm.None);
+        // A call's Amount is the length of its longest string.
         var longTexts = calls.Where(call => call.Amount >= Stress.LongTextLength);
         return
         [
@@ -64,8 +74,7 @@ internal sealed class PairCoverageMeter(MoveContext context)
         ];
     }
 
-    // Classifies a fault. For a loss, Amount is the number of further losses in a row. For a clock jump, it is the signed seconds.
-    // A kind of fault without a case of its own needs a short and a long variant in Stress.All, or First throws.
+    // Classifies a fault. A kind of fault without a case of its own needs a short and a long variant in Stress.All, or First throws.
     private Episode EpisodeOf(FaultLogEntry fault)
     {
         // End is null if the fault still lasts.
@@ -73,7 +82,9 @@ internal sealed class PairCoverageMeter(MoveContext context)
         bool isLong = end - fault.Start >= LongTime;
         var stress = fault.Harm switch
         {
+            // A loss's Amount is the number of further losses in a row.
             Harm.Lose => fault.Amount >= Stress.ManyCountMin ? Stress.ManyLosses : Stress.Loss,
+            // A jump's Amount is its seconds, negative if the clock was set back.
             Harm.Jump => fault.Amount < 0 ? Stress.JumpBack : Stress.JumpAhead,
             Harm.Drift or Harm.Stop => Stress.All.First(one => one.Fault == fault.Harm),
             _ => Stress.All.First(one => one.Fault == fault.Harm && one.IsLong == isLong),
@@ -89,6 +100,5 @@ internal sealed class PairCoverageMeter(MoveContext context)
         return gaps.Where(gap => gap.End - gap.Start >= LongTime);
     }
 
-    // One occurrence of a stress.
     private sealed record Episode(Stress Stress, TimeSpan Start, TimeSpan End);
 }

@@ -3,16 +3,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A strategy for random tests that makes roles, such as the leader, change many times in one trial: links and servers fail again
-/// and again, for long enough that the others time out.</summary>
+/// <summary>Finds bugs in changes of leader by making links and servers fail again and again, while clients keep working.</summary>
 /// <remarks>
-/// <para>Faults come from two sources. <see cref="DrawStep"/> injects them between the clients' calls. <see cref="Disturb"/> injects them
-/// just before a message arrives, so that a server often fails exactly when it has something new to tell.</para>
-/// <para>The inherited helpers, and the actions of <c>Faults</c>, <c>Messages</c> and <c>Time</c>, take effect at once, and are recorded as
-/// replayable steps. They skip a fault that the scenario forbids, and <c>ShouldInject</c> is false for such a fault. <c>PickTarget</c>
-/// prefers the presumed leader. <c>Timeout</c> is the time after which a typical solution gives up on another node.</para>
-/// <para>Each trial picks its own rates, some of them 0, and its own subset of faults (swarm testing). Adding or reordering a random
-/// choice, even in the constructor, changes the steps that a seed produces.</para>
+/// <para><see cref="Draw"/> runs a fixed number of rounds. One round might go like this:</para>
+/// <list type="number">
+/// <item><see cref="RunRound"/> cuts the leader off. It lets a client begin a write, and waits.</item>
+/// <item>During that wait, a follower times out and asks for votes. <see cref="Disturb"/> sees each message just before it arrives.</item>
+/// <item>Requests for votes have been rare so far, so <c>Disturb</c> is likely to strike. It restarts the candidate in mid-election.</item>
+/// </list>
+/// <para>Nothing here has to repair a fault. Each cut or outage between servers ends by itself after one to three timeouts, which is long
+/// enough for the others to notice it. Each trial picks its own rates, some of them 0, and its own subset of faults (swarm testing).</para>
+/// <para>All rates are heuristics: more faults cause more changes of leader, but let fewer writes complete. Users store seeds, and expect
+/// the same steps from them. So if you change a number, or add, remove or reorder a use of <c>Dice</c>, raise
+/// <see cref="Release.SameDeclaredPlansSince"/>. That includes the constructor. <c>.ci/long --only declared</c> checks that the tests still
+/// find known bugs.</para>
 /// </remarks>
 internal sealed class Churn : Moves, IStrategy
 {
@@ -31,7 +35,7 @@ internal sealed class Churn : Moves, IStrategy
     private readonly IReadOnlyList<Action<SearchMessage>> _faultsAtMessages;
     private readonly Dictionary<string, int> _countsByType = [];
 
-    // Budgets for the faults that messages trigger, and for the jitter.
+    // Budgets for the faults that messages trigger, and for the jitter. The jitter borrows its limit from the Storm strategy.
     private int _faultsLeft = GeneratorTuning.ChurnFaultsMax;
     private int _jittersLeft = GeneratorTuning.StormMessagesMax;
 
@@ -39,12 +43,13 @@ internal sealed class Churn : Moves, IStrategy
         : base(context)
     {
         _percentAtCommonMessage = Dice.OneOf(2, 5, 15, 30);
+        // In two trials of three, half of the rare messages trigger a fault. In the third, they get no special treatment.
         _percentAtRareMessage = Dice.OneOf(_percentAtCommonMessage, 50, 50);
         _restartPercent = Dice.OneOf(0, 10, 30);
         _cutPercent = Dice.OneOf(10, 25);
         _unavailablePercent = Dice.OneOf(0, 10, 25);
         _jitterPercent = Dice.OneOf(0, 0, 10, 25);
-        // SomeOf picks a subset that is never empty. Listing a fault twice makes it more likely. Delay holds a message for some time.
+        // Pick a subset that is never empty. Listing a fault twice makes it more likely.
         _faultsAtMessages = Dice.SomeOf<Action<SearchMessage>>(
             CutReverseLink, CutReverseLink, Delay, Delay, IsolateSender, MakeServerUnavailable, RestartSender);
     }
@@ -54,10 +59,10 @@ internal sealed class Churn : Moves, IStrategy
         // Keep the calls on one key, so that reads reveal a lost write.
         using var sameKey = Calls.UseLastWrittenKey();
         using var disturbed = Hooks.OnMessage(Disturb);
-        Repeat(GeneratorTuning.ChurnSteps, DrawStep);
+        Repeat(GeneratorTuning.ChurnSteps, RunRound);
     }
 
-    private void DrawStep()
+    private void RunRound()
     {
         var server = Dice.Pick(Servers);
         if (ShouldInject(_restartPercent, Harm.Crash, server))
@@ -66,17 +71,18 @@ internal sealed class Churn : Moves, IStrategy
             CutAnyLink(PickTarget());
         if (Dice.Chance(_unavailablePercent))
             MakeUnavailable(PickTarget(), DrawOutageTime());
-        // CustomMoves are extra steps that the lab's author has defined.
-        if (Context.CustomMoves.Count > 0 && Dice.Chance(10))
+        // Now and then, run a step that the lab's author has defined.
+        if (Context.CustomMoves.Count > 0 && Dice.Chance(percent: 10))
             Dice.Pick(Context.CustomMoves).Invoke();
         BeginAnyCall();
         Time.Wait(Dice.Between(1.Milliseconds(), Timeout));
     }
 
     // Called just before each message arrives. isNew is false if the message repeats an earlier one, as a heartbeat does.
-    // Messages.Hold delays that message. Caller is the node that sent the request, even if the message is the reply.
     private void Disturb(SearchMessage message, bool isNew)
     {
+        // Jitter. Permission to delay a request or its reply depends on the Caller, the node that sent the request. If the message is held
+        // here, a Delay further down leaves it alone.
         if (_jittersLeft > 0 && ShouldInject(_jitterPercent, Harm.Hold, message.Caller))
         {
             _jittersLeft--;
@@ -96,18 +102,22 @@ internal sealed class Churn : Moves, IStrategy
 
         _faultsLeft--;
         Dice.Pick(_faultsAtMessages).Invoke(message);
-        if (Dice.Chance(40))
+        // Sometimes add a second fault nearby, and an operation that races with the election or transfer.
+        if (Dice.Chance(percent: 40))
             CutAnyLink(ServerOf(message));
-        if (isRare && Dice.Chance(30))
+        if (isRare && Dice.Chance(percent: 30))
             BeginAnyCall();
     }
 
+    // The message still arrives, but nothing gets back to its sender. So a request is executed, and its sender sees no reply.
     private void CutReverseLink(SearchMessage message) => CutLink(message.To, message.From);
 
     private void MakeServerUnavailable(SearchMessage message) => MakeUnavailable(ServerOf(message), DrawOutageTime());
 
     private void RestartSender(SearchMessage message)
     {
+        // A forbidden restart would do nothing, but would still be recorded as a step. The inherited CutLink and MakeUnavailable make this
+        // check themselves.
         if (Faults.Allows(Harm.Crash, message.From))
             Restart(message.From);
     }

@@ -2,16 +2,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The strategy for bugs that appear only when two things go wrong together, such as a crash during a long partition.</summary>
+/// <summary>Finds bugs that appear only when two things go wrong together, such as a crash during a long partition.</summary>
 /// <remarks>
-/// <para>It draws (chooses at random, and runs) two <see cref="Stress"/>es, which are kinds of fault or load, in an otherwise calm run. The
-/// second begins during the first or just after it, on the same node or on another. Calls run throughout, to expose any damage.</para>
-/// <para><c>StressMoves.Begin</c> starts a stress, and returns an action that must be invoked to end it. A long stress lasts until then, so
-/// this class must let the time pass. <c>Timeout</c> is the time after which a typical solution gives up on another node, and
-/// <c>FailoverTime</c> the longer time that it needs to work around a fault.</para>
-/// <para>A trial knows only its seed, so trials can't divide the ordered pairs among themselves. Each samples a few, and
-/// <see cref="PairCoverageMeter"/> measures which ones were covered. Adding or reordering a use of <c>Dice</c> changes the steps that a
-/// seed produces. <c>Dice.Chance</c> takes a percentage.</para>
+/// <para>Each of the two is a <see cref="Stress"/>: a kind of fault, or a load such as many requests. The run is otherwise calm. A method
+/// named <c>Draw...</c> chooses steps at random and runs them at once. For the pair ("long cut", "short crash"), that may give:</para>
+/// <list type="number">
+/// <item>A client writes, so that the servers have data to lose.</item>
+/// <item>Server 0 is cut off. Clients begin calls, and a long time passes.</item>
+/// <item>Server 1 crashes briefly, and clients begin more calls.</item>
+/// <item>The cut ends, and a client reads the last written key.</item>
+/// </list>
+/// <para>Usually the two overlap like this (<see cref="DrawOverlap"/>). Otherwise the second begins just after the first has ended
+/// (<see cref="DrawSequence"/>). A trial samples a few pairs at random, and <c>labs soak</c> shows which were covered.</para>
+/// <para>Always invoke the action that <c>StressMoves.Begin</c> returns, because a long fault lasts until then.</para>
+/// <para>All chances are heuristics, whether inline or in <see cref="GeneratorTuning"/>. Users store seeds, and expect the same steps from
+/// them. So if you change a number, or add, remove or reorder a use of <c>Dice</c>, raise <see cref="Release.SameDeclaredPlansSince"/>.
+/// <c>.ci/long --only declared</c> checks that the tests still find known bugs.</para>
 /// </remarks>
 internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 {
@@ -57,7 +63,8 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         if (ChooseVictim(_stresses.VictimsOf(first)) is not { } node)
             return;
 
-        using var sameKey = Dice.Chance(70) ? Calls.UseLastWrittenKey() : null;
+        // Usually keep the calls on the key that was just written, so that a lost or repeated write shows in a later read.
+        using var sameKey = Dice.Chance(percent: 70) ? Calls.UseLastWrittenKey() : null;
         if (Dice.Chance(GeneratorTuning.SecondDuringFirst))
             DrawOverlap(first, second, node);
         else
@@ -66,27 +73,29 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         // Read the last written key at once, because the damage may be visible only for a short time. A lab without clients has no reads.
         if (HasClients)
             ReadBack(FailoverTime);
-        if (Dice.Chance(50))
+        if (Dice.Chance(percent: 50))
             _stresses.BeginCallAt(node);
         AwaitAnswer();
     }
 
     // Begins the second stress while the first is in force, and ends the two in random order.
-    private void DrawOverlap(Stress first, Stress second, SimulatedNode node)
+    private void DrawOverlap(Stress first, Stress second, SimulatedNode firstVictim)
     {
-        var endFirst = _stresses.Begin(first, node);
-        var other = ChooseSecondVictim(second, node);
-        BeginCallsNear(other);
+        var endFirst = _stresses.Begin(first, firstVictim);
+        var secondVictim = ChooseSecondVictim(second, firstVictim);
+        // After each stress begins, the calls prefer the other stress's node. So a call made here may still be under way at the second
+        // victim when its own stress hits.
+        BeginCallsNear(secondVictim);
 
         // If the first stress is long, its long wait comes either before the second stress begins, or afterwards.
-        bool isSecondLate = first.IsLong && Dice.Chance(40);
+        bool isSecondLate = first.IsLong && Dice.Chance(percent: 40);
         if (isSecondLate)
             WaitLong();
         else
             WaitAtMost(Timeout);
 
-        var endSecond = _stresses.Begin(second, other);
-        BeginCallsNear(node);
+        var endSecond = _stresses.Begin(second, secondVictim);
+        BeginCallsNear(firstVictim);
         bool needsLongTime = second.IsLong || (first.IsLong && !isSecondLate);
         WaitDuringStress(needsLongTime);
 
@@ -96,11 +105,11 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         ends[1].Invoke();
     }
 
-    private void DrawSequence(Stress first, Stress second, SimulatedNode node)
+    private void DrawSequence(Stress first, Stress second, SimulatedNode firstVictim)
     {
-        DrawAlone(first, node);
+        DrawAlone(first, firstVictim);
         WaitAtMost(Timeout);
-        DrawAlone(second, ChooseSecondVictim(second, node));
+        DrawAlone(second, ChooseSecondVictim(second, firstVictim));
     }
 
     private void DrawAlone(Stress stress, SimulatedNode node)
@@ -111,22 +120,21 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         end();
     }
 
-    // Chooses the node for the second stress, given the node of the first. If no node can suffer the stress now, this returns the first
-    // node anyway, and the step that injects the fault does nothing.
-    private SimulatedNode ChooseSecondVictim(Stress second, SimulatedNode first)
+    // If no node can suffer the second stress now, this returns the first victim anyway, and the step that injects the fault does nothing.
+    private SimulatedNode ChooseSecondVictim(Stress second, SimulatedNode firstVictim)
     {
         var victims = _stresses.VictimsOf(second);
-        if (victims.Contains(first) && Dice.Chance(GeneratorTuning.SecondOnSameNode))
-            return first;
-        victims.Remove(first);
-        return ChooseVictim(victims) ?? first;
+        if (victims.Contains(firstVictim) && Dice.Chance(GeneratorTuning.SecondOnSameNode))
+            return firstVictim;
+        victims.Remove(firstVictim);
+        return ChooseVictim(victims) ?? firstVictim;
     }
 
     // Prefers the result of PickTarget, which is usually the presumed leader. Returns null if there is no candidate.
     private SimulatedNode? ChooseVictim(List<SimulatedNode> victims)
     {
         var server = PickTarget();
-        if (victims.Contains(server) && Dice.Chance(70))
+        if (victims.Contains(server) && Dice.Chance(percent: 70))
             return server;
         return victims.Count > 0 ? Dice.Pick(victims) : null;
     }
@@ -136,11 +144,11 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     // defined.
     private void BeginCallsNear(SimulatedNode node)
     {
-        if (Dice.Chance(90))
+        if (Dice.Chance(percent: 90))
             _stresses.BeginCallAt(node);
-        if (Dice.Chance(25))
+        if (Dice.Chance(percent: 25))
             BeginAnyCall();
-        if (Context.CustomMoves.Count > 0 && Dice.Chance(25))
+        if (Context.CustomMoves.Count > 0 && Dice.Chance(percent: 25))
             Dice.Pick(Context.CustomMoves).Invoke();
     }
 
@@ -154,13 +162,16 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 
     private void WaitAtMost(TimeSpan time)
     {
-        if (Dice.Chance(70))
+        if (Dice.Chance(percent: 70))
             Time.Wait(DrawTimeBetween(time / 16, time));
     }
 
-    // Waits for as long as a budget of simulator events allows, so that quiet servers get up to an hour, and servers that keep retrying get
-    // hundreds of attempts. The cost is unknown in advance, so the wait grows in rounds. The first round is the minimum time of a long
-    // stress. Each later round extrapolates from the events used so far, and runs only if the budget can at least double the total time.
+    // Waits for as long as a budget of simulator events allows: up to an hour for quiet servers, and less for servers that keep retrying.
+    // The cost is unknown in advance, so the wait grows in rounds, as long as the budget can at least double the total time.
+    // For example, with a timeout of 100 ms and a budget of 1,000 events:
+    // 1. The first round waits the minimum for a long stress: 20 timeouts, or 2 s. Suppose that this costs 100 events.
+    // 2. The budget allows 10 times as much, so the second round extends the total to 20 s.
+    // 3. That has used about 1,000 events. The total can't be doubled, so the wait ends.
     private void WaitLong()
     {
         int eventBudget = Dice.Pick(GeneratorTuning.EventsOfLongTime);

@@ -2,16 +2,21 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The usual strategy for generating a trial's random steps: a few rounds, each of which mixes client calls with some
-/// <i>moves</i>, which are patterns of steps such as deposing the leader or forcing a retry.</summary>
+/// <summary>The usual way to make up a random test: it mixes client calls with patterns of faults, such as isolating a leader.</summary>
 /// <remarks>
-/// <para>Each round picks its own <i>style</i> (the mix of calls and the rates of random faults) and its own subset of the moves, so that a
-/// few kinds of step interact often (swarm testing). A move that is listed twice is twice as likely. Adding or reordering moves, or uses of
-/// <c>Dice</c>, changes the steps that a seed produces, and then <see cref="Release.SameDeclaredPlansSince"/> must be raised.</para>
-/// <para>To <i>draw</i> is to choose a replayable step at random and run it at once. A step can be interrupted at <i>points</i>: just
-/// before a message arrives, or just after a node sends or saves. <c>RandomFaults</c> and <c>ClientMoves</c> inject faults there.</para>
-/// <para><c>Declared</c> says which faults the lab allows for each kind of node, and <c>Profile</c> which faults this scenario tests. A
-/// fault needs both. <c>PickTarget</c> picks a server, usually the presumed leader.</para>
+/// <para>Such a pattern is called a <i>move</i>. A trial has one to three rounds, and a round with faults goes like this:</para>
+/// <list type="number">
+/// <item>Choose the mix of calls, and the rates of background faults, which strike at random in the middle of other steps.</item>
+/// <item>List the moves that the scenario allows, and keep a random subset, say "isolate the leader" and "force a retry". The fewer kinds
+/// of move a round has, the more often they interact (swarm testing).</item>
+/// <item>A few times, run up to two client actions and then one move from the subset.</item>
+/// <item>End most of the faults. The rest carry over into the next round.</item>
+/// </list>
+/// <para>A method named <c>Draw...</c> chooses at random, and any step that it chooses runs at once. To add a move, add a row to the table
+/// in <see cref="AllowedFaultMoves"/>.</para>
+/// <para>All chances are heuristics. Users store seeds, and expect the same steps from them. So if you change a number, or add, remove or
+/// reorder a use of <c>Dice</c>, raise <see cref="Release.SameDeclaredPlansSince"/>. The same goes for any change to the table, even to its
+/// order. <c>.ci/long --only declared</c> checks that the tests still find known bugs.</para>
 /// </remarks>
 internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 {
@@ -42,7 +47,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
 
     private void DrawWithoutFaults()
     {
-        // Provoke races by beginning further calls in the middle of a step. A point is idle if its message is a repeat, like a heartbeat.
+        // Provoke races: begin further calls just as a message arrives, or as a node sends or saves. Skip repeats, like heartbeats.
         int racePercent = Profile.Clients > 1 ? Dice.Pick(GeneratorTuning.RaceWithoutFaults) : 0;
         using var races = Hooks.OnPoint(point =>
         {
@@ -55,19 +60,19 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         int count = Dice.Between(GeneratorTuning.MovesMax, 4 * GeneratorTuning.MovesMax);
         for (int i = 0; i < count; i++)
         {
-            var moves = Dice.Chance(80) ? usual : OtherWork;
+            var moves = Dice.Chance(percent: 80) ? usual : OtherWork;
             Dice.Pick(moves).Invoke();
         }
     }
 
     private void DrawWithFaults()
     {
-        // Besides the moves, faults happen at points. DrawFaultStyle sets the kinds and rate of the general faults, which favour the Pivot
-        // node. DrawPointStyle sets the rates of those aimed at calls, such as a lost answer or a racing call.
+        // Set the rates of the background faults: first the general ones, such as crashes, and then those aimed at calls, such as a lost
+        // answer. General faults are three times as likely at the Pivot, which is usually the presumed leader.
         ClientMoves.DrawFaultStyle();
         ClientMoves.DrawPointStyle();
         RandomFaults.Pivot = PickTarget();
-        // The style may have few faults or none, but a scenario that tests a single kind of message fault needs some.
+        // The chosen rate may be low or 0, but a scenario that tests a single kind of message fault needs some.
         if (Profile.Faults is Harm.Lose or Harm.Hold or Harm.Duplicate)
             RandomFaults.PerMille = Dice.Pick(GeneratorTuning.FaultsPerMilleOfOneKind);
 
@@ -79,24 +84,28 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
             Dice.Pick(moves).Invoke();
         }
 
-        // With this chance, end each node's faults. The remaining faults carry over into the next round.
-        ClientMoves.DrawRecovery(GeneratorTuning.RecoveryAfterRound);
+        ClientMoves.DrawRecovery(percent: GeneratorTuning.RecoveryAfterRound);
     }
 
-    // Lists the moves that the scenario's faults make possible. Faults.Allowed is the union of the faults that any node may suffer. Outages
-    // are crashes, pauses and partitions (Cut). Hold delays a message, and Stop is a crash without a restart. Extra nodes are neither
-    // servers nor clients, such as a master.
+    // Lists the moves that are possible in this scenario. A move that is listed twice is twice as likely.
+    // A node can suffer a fault only if the lab allows it for that node (Declared) and this scenario tests it (Profile.Faults).
+    // ServersMaySuffer and Faults.Allowed combine the two: the first for the servers, and the second for all nodes together.
     private IEnumerable<Action> AllowedFaultMoves()
     {
+        // Crashes, pauses and partitions.
         const Harm Outages = DeclaredSystem.OutageFaults;
         var clientFaults = (Declared.ClientFaults ?? Harm.None) & Profile.Faults;
+        // An extra node is neither a server nor a client. An example is a master.
         bool canExtraNodeFail = Declared.ExtraNodes.Any(extra => (extra.Faults & Profile.Faults & Outages) != Harm.None);
         bool canAllPause = Declared.NodeKinds.All(kind => kind.Faults.HasFlag(Harm.Pause));
         (bool IsAllowed, Action[] Moves)[] table =
         [
+            // Depose cuts a server off from its peers, but not from its clients. This row continues in the next, only for lack of space.
             (ServersMaySuffer(Outages), [_roles.Depose, _roles.Depose, _roles.DeposeDuringWork, _roles.DeposeDuringWork]),
             (ServersMaySuffer(Outages), [_roles.RotateOutages, _roles.RotateOutages, _roles.FailOver, HarmAnyNode, RecoverAll]),
+            // The leader fails, and all others try to take over at the same instant.
             (ServersMaySuffer(Harm.Pause) && Servers.Count > 2, [_roles.RaceForTakeover]),
+            // WriteToSome lets a write reach only some servers, and then reads from different quorums.
             (ServersMaySuffer(Harm.Cut), [_roles.CutServerLinks, _roles.CutServerLinks, _roles.WriteToSome]),
             (ServersMaySuffer(Harm.Crash), [_roles.CrashDuringWork, _roles.CrashDuringWork]),
             (CanRestartAll, [RestartAll]),
@@ -104,9 +113,11 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
             ((clientFaults & Outages) != Harm.None, [ClientMoves.DrawClientFault]),
             (canExtraNodeFail, [HarmAnyNode]),
             (Faults.Allowed.HasFlag(Harm.Hold), [SlowLink]),
+            // A request is delayed until the same client's retry or next write has arrived.
             (clientFaults.HasFlag(Harm.Hold), [_retries.OvertakeRequest, _retries.OvertakeRequest]),
             (Faults.Allowed.HasFlag(Harm.Duplicate), [() => ClientMoves.DrawOldMessages(PickTarget())]),
             ((Faults.Allowed & (Harm.Drift | Harm.Jump)) != Harm.None, [HarmClock]),
+            // Only the lab's last and hardest scenario has this move.
             (Profile.IsFinalSearch && canAllPause, [PauseAllNodes]),
             (ServersMaySuffer(Harm.Stop), [_peers.StopServer, _peers.StopServer]),
             (!HasClients && ServersMaySuffer(Harm.Cut) && Servers.Count > 1,
@@ -124,21 +135,21 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         var (from, to) = Dice.OneOf((server, other), (other, server));
         ClientMoves.DrawSlowLink(from, to);
         // Ambush holds the messages from "other", and delivers them just when the server is handling a request from a third node.
-        if (!other.IsClient && Dice.Chance(30))
+        if (!other.IsClient && Dice.Chance(percent: 30))
             RandomFaults.Ambush(other, server);
         Repeat(Dice.Between(1, 3), BeginAnyCall);
-        if (Dice.Chance(50))
+        if (Dice.Chance(percent: 50))
             ForceTakeover(Dice.Pick(Servers));
     }
 
     // HarmNode injects a random fault into a node, its links or its clock. Null lets it choose among all nodes.
-    private void HarmAnyNode() => RandomFaults.HarmNode(Dice.Chance(50) ? PickTarget() : null);
+    private void HarmAnyNode() => RandomFaults.HarmNode(Dice.Chance(percent: 50) ? PickTarget() : null);
 
     private void HarmClock()
     {
-        var node = Dice.Chance(50) ? PickTarget() : Dice.Pick(Nodes);
+        var node = Dice.Chance(percent: 50) ? PickTarget() : Dice.Pick(Nodes);
         bool canDrift = Faults.Allows(Harm.Drift, node);
-        if (Faults.Allows(Harm.Jump, node) && (!canDrift || Dice.Chance(50)))
+        if (Faults.Allows(Harm.Jump, node) && (!canDrift || Dice.Chance(percent: 50)))
             Faults.Jump(node, Dice.Pick(FaultTuning.JumpSeconds));
         else if (canDrift)
             Faults.Drift(node, Dice.OneOf(-1, 1) * FaultTuning.DriftPercentMax);
