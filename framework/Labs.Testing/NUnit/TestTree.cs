@@ -7,11 +7,13 @@ namespace Labs.Testing;
 /// <summary>Edits NUnit's tree of discovered tests, so that <c>dotnet test</c> and editors show the scenarios that the course uses, in the
 /// lab's order.</summary>
 /// <remarks>
-/// <para>NUnit finds every scenario that is a method. But the course's <c>lab.json</c> may leave some methods out. And two kinds of
-/// scenario have no method: those that Labs generates, and <i>plans</i>, which are files with the steps of one trial.</para>
+/// <para>Left alone, NUnit would show exactly the scenarios that are methods. Suppose that it finds the methods x, y and z, but the
+/// course's <c>lab.json</c> lists z, a generated scenario g, and x. This class adds a test for g, removes y, and orders the rest as z, g,
+/// x. Last, it adds a test for each <i>plan</i>, a file with the saved steps of one trial.</para>
 /// <para>The tree's levels are the assembly, namespaces, <i>fixtures</i> (test classes) and tests. NUnit calls every inner node a
 /// <see cref="TestSuite"/>, which has nothing to do with a lab's <see cref="Suite"/>.</para>
-/// <para>This code runs during discovery. It doesn't report errors, but leaves that to the first test, which loads the suite again.</para>
+/// <para>This code runs during discovery. It doesn't report errors, but leaves that to the first test, which loads the suite again. Check a
+/// change with <c>TestTreeTests</c>.</para>
 /// </remarks>
 internal static class TestTree
 {
@@ -21,6 +23,7 @@ internal static class TestTree
         try
         {
             var tested = new TestedSuite(assembly);
+            // "Mine" is the student's word: the assembly has the student's own tests, and not those of the lab.
             if (tested.IsMine)
                 AddStudentPlans(root, tested.ReadPlans());
             else
@@ -36,9 +39,9 @@ internal static class TestTree
 
     private static void ArrangeLabTests(TestAssembly root, TestedSuite tested)
     {
+        // Weaving instruments code for running it. Discovery only inspects the code.
         var suite = tested.Load(weave: false);
-        // Add the generated scenarios (IsDeclared) first, so that they are ordered along with the methods. They form a "ladder" from no
-        // faults to all faults.
+        // Add the generated scenarios first, so that they are ordered along with the methods.
         AddIfAny(root, $"{suite.Lab.Assembly}.Ladder", suite.Scenarios.Where(scenario => scenario.IsDeclared));
         var tests = ScenariosIn(root).ToDictionary(test => test.Name);
         foreach (string notInSuite in tests.Keys.Except(suite.Scenarios.Select(scenario => scenario.Name)))
@@ -90,33 +93,35 @@ internal static class TestTree
         ? method.Method.IsDefined<ScenarioAttribute>(inherit: false) ? [method] : []
         : test.Tests.SelectMany(ScenariosIn);
 
-    // Makes NUnit run the tests in the given order. NUnit runs all tests of a fixture together, so a class gets another fixture each
-    // time the order returns to it. For example, A.x, B.y, A.z needs three fixtures: A, B, and a second one for A.
+    // Makes NUnit run the tests in the given order. NUnit runs all tests of a fixture together, so a class gets another fixture each time
+    // the order returns to it. For example, A.x, B.y, A.z needs three fixtures: x and y stay in their homes (the fixtures in which NUnit
+    // found them), and z moves to a second fixture for A.
     private static void PutInOrder(IEnumerable<TestMethod> tests)
     {
-        HashSet<ITest> usedOriginals = [];
-        TestSuite? previousOriginal = null, fixture = null;
+        HashSet<ITest> usedHomes = [];
+        TestSuite? previousHome = null, target = null;
         // NUnit wraps each discovered test in a suite for its method. If there is such a wrapper, move it instead of the test.
         foreach (var (position, test) in tests.Select(test => test.Parent as ParameterizedMethodSuite ?? (Test)test).Index())
         {
-            var original = (TestSuite)test.Parent!;
-            if (fixture is null || original != previousOriginal)
+            var home = (TestSuite)test.Parent!;
+            if (target is null || home != previousHome)
             {
-                bool isFirstUse = usedOriginals.Add(original);
-                fixture = isFirstUse ? original : AddSiblingFixture(original);
-                previousOriginal = original;
-                fixture.Properties.Set(PropertyNames.Order, position);
+                bool isFirstUse = usedHomes.Add(home);
+                target = isFirstUse ? home : AddSiblingFixture(home);
+                previousHome = home;
+                target.Properties.Set(PropertyNames.Order, position);
             }
 
-            original.Tests.Remove(test);
-            fixture.Add(test);
+            // If the target is the home itself, this moves the test to the end. So each fixture ends up listing its tests in order.
+            home.Tests.Remove(test);
+            target.Add(test);
         }
     }
 
-    private static TestFixture AddSiblingFixture(TestSuite original)
+    private static TestFixture AddSiblingFixture(TestSuite home)
     {
-        var fixture = new TestFixture(original.TypeInfo!);
-        ((TestSuite)original.Parent!).Add(fixture);
+        var fixture = new TestFixture(home.TypeInfo!);
+        ((TestSuite)home.Parent!).Add(fixture);
         return fixture;
     }
 
@@ -133,6 +138,7 @@ internal static class TestTree
     // to give the reason.
     private static void CollapseToOneTest(string part, TestMethod[] tests)
     {
+        // A test with a method of its own finds its scenario by the method's name, so it still works under another name.
         tests[0].Name = $"Part_{part}_is_not_written_yet";
         tests[0].FullName = $"{tests[0].ClassName}.{tests[0].Name}";
         foreach (var other in tests.Skip(1))

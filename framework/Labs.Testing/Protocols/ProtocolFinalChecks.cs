@@ -2,14 +2,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs the final phase of a protocol's trial, which checks the liveness properties (the <i>goals</i>) and the limits on what idle
-/// servers may use (the per-second <i>budgets</i>).</summary>
+/// <summary>Ends a test of a group of servers: checks that they recover in time once the faults are over, and use few resources when
+/// idle.</summary>
 /// <remarks>
-/// <para>A goal, such as "all servers name the same leader", may be false until its time limit, and must hold from then on. A
-/// <see cref="GoalWatch"/> lets virtual time pass, and fails the trial if a goal is false after its limit. This class decides how long to
-/// watch.</para>
-/// <para>The time limits count from construction, so create an instance right after the last fault or request. Then call either
-/// <see cref="SettleAsync"/> or <see cref="OutlastLimitsAsync"/>, and optionally <see cref="StayHealthyAsync"/> after that.</para>
+/// <para>A <i>goal</i>, such as "all servers name the same leader", may be false until its time limit, and must hold from then on. A
+/// <see cref="GoalWatch"/> lets virtual time pass and enforces that. This class decides how long to watch. The limits count from
+/// construction, so create an instance right after the last fault or request.</para>
+/// <para>Suppose that the only goal has a limit of 8 s and holds from 1 s on, and that the protocol's timeout is 500 ms:</para>
+/// <list type="number">
+/// <item>Call exactly one of two methods. <see cref="SettleAsync"/> returns at about 6 s, when the goal has held for ten timeouts
+/// (<see cref="GoalWatch.StableTime"/>). <see cref="OutlastLimitsAsync"/> returns at 13 s, ten timeouts after the limit.</item>
+/// <item>Optionally, call <see cref="StayHealthyAsync"/>. After SettleAsync, it watches until 8 s. It then measures the idle servers for 10
+/// s, and compares the result with the per-second <i>budgets</i>, which limit costs such as messages.</item>
+/// </list>
+/// <para>Check a change with <c>ProtocolTests</c>, <c>PropertyKindTests</c> (budgets) and <c>MembershipTests</c> (partitions).</para>
 /// </remarks>
 /// <param name="cut">A network partition that stays in place; null if the network is whole. With a partition, the goals that the lab has
 /// declared with <c>WhileCut</c> replace the usual ones.</param>
@@ -20,8 +26,8 @@ internal sealed class ProtocolFinalChecks(ProtocolDeclaration protocol, Reachabi
     // How long the budgets are measured, in multiples of the protocol's timeout.
     private const int MeasuredTimeouts = 20;
 
-    // How much longer a trial without faults measures a budget of zero, in the same unit. A heartbeat with a longer period than both
-    // together can go unnoticed.
+    // How much longer a trial without faults measures a budget of zero, in the same unit. The measurement then lasts for 260 timeouts, so a
+    // heartbeat that is even slower can go unnoticed.
     private const int SilentTimeouts = 240;
 
     private readonly World _world = protocol.Cluster.World;
@@ -47,7 +53,7 @@ internal sealed class ProtocolFinalChecks(ProtocolDeclaration protocol, Reachabi
     /// budgets.</summary>
     public async Task StayHealthyAsync()
     {
-        // A grace period marks a stress test. There, budgets don't apply, and the extended time limits are too long to wait out.
+        // Skip a stress test. Budgets don't apply to it, and its extended time limits are too long to wait out.
         if (protocol.HasGracePeriod)
             return;
 
@@ -64,7 +70,8 @@ internal sealed class ProtocolFinalChecks(ProtocolDeclaration protocol, Reachabi
         if (_properties.Faults?.Allowed == Harm.None && budgets.Exists(budget => budget.Rule.Limit == 0))
         {
             var silence = SilentTimeouts * protocol.Timeout;
-            // Raise the scenario's overall limit on virtual time by as much.
+            // The wait must not count against the scenario's overall time limit. Goals aren't watched during it; only safety checks still
+            // run.
             _world.Kernel.ExtraTime += silence.Ticks;
             await protocol.Cluster.PassAsync(silence);
         }
@@ -73,16 +80,18 @@ internal sealed class ProtocolFinalChecks(ProtocolDeclaration protocol, Reachabi
             BudgetChecks.CheckIdleRate(protocol, budget, budget.Total() - before, _world.Now - begin);
     }
 
+    // Watches until earliestEnd, and beyond that if the goals have not yet held for StableTime.
     private async Task DemandGoalsAsync(TimeSpan earliestEnd)
     {
         using var announcement = Announcement;
-        // The scenario's overall time limit must not cut short this wait or a later StayHealthyAsync. Add twice their estimated duration.
+        // Extend the scenario's overall time limit, so that it can't cut short this wait or a later StayHealthyAsync. The estimate is
+        // rough, and is doubled to be safe.
         var estimate = _properties.RecoveryTime + protocol.ProgressLimit + (MeasuredTimeouts * protocol.Timeout);
         _world.Kernel.ExtraTime += 2 * estimate.Ticks;
 
         string awaited = cut is null ? "what must hold eventually" : "what must hold while the cut lasts";
-        // BeginWait only registers what the scenario is waiting for, and wants the limit without a stress test's grace period. It needs no
-        // exception for a timeout, because the watch fails the trial itself.
+        // Tell the cluster what the scenario is waiting for. It expects the limit without a stress test's extra time (Grace), which
+        // RecoveryTime includes. The watch enforces the limits itself, so timedOut is null.
         var usualLimit = _properties.RecoveryTime - protocol.Cluster.Grace;
         using var wait = protocol.Cluster.BeginWait(awaited, usualLimit, timedOut: null);
         _watch.Begin();

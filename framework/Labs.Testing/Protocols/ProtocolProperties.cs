@@ -2,16 +2,21 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Collects the properties that a lab's author declares for a protocol, turns each into a rule of the lab's README, and runs their
+/// <summary>Stores the requirements (<i>properties</i>) that a lab's author declares for a group of servers, and runs their
 /// checks.</summary>
 /// <remarks>
-/// <para>A protocol's tests keep a log for each kind of event at the servers, such as broadcasts or deliveries. A safety property is
-/// attached to one log, and checked at each new event. Liveness properties (<i>goals</i>) and limits on costs (<i>budgets</i>) are only
-/// stored here; <see cref="ProtocolFinalChecks"/> and <see cref="BudgetChecks"/> check them at the end of the trial.</para>
-/// <para>A check is the author's code, and calls <see cref="Require"/> for each condition. A false condition throws a
-/// <see cref="BreachException"/>, which <see cref="FindBreach"/> catches and returns. The caller decides whether that fails the trial,
-/// since a goal may be false until its time limit.</para>
-/// <para><c>DeclaredSystem.Require</c> is unrelated: it rejects a mistake in the author's declaration.</para>
+/// <para>Take the property "no value is delivered twice":</para>
+/// <list type="number">
+/// <item>When the author declares it, <see cref="AddSafety"/> makes a rule for the lab's README, and attaches the author's check to the log
+/// of deliveries.</item>
+/// <item>At each delivery, <see cref="FindBreach"/> runs the check, which calls <see cref="Require"/> for each condition.</item>
+/// <item>A false condition throws a <see cref="BreachException"/>. FindBreach catches and returns it, and the trial fails.</item>
+/// </list>
+/// <para>A liveness property (a <i>goal</i>) also runs through FindBreach, but may be false until its time limit. Goals and limits on costs
+/// (<i>budgets</i>) are only stored here, and <see cref="ProtocolFinalChecks"/> and <see cref="BudgetChecks"/> check them at the
+/// end.</para>
+/// <para><c>DeclaredSystem.Require</c> is unrelated: it rejects a mistake in the author's declaration. Check a change with
+/// <c>ProtocolTests</c> and <c>PropertyKindTests</c>.</para>
 /// </remarks>
 /// <param name="part">The part of the lab, such as "B", to which the running scenario belongs. Properties of later parts are not checked.
 /// With null, all properties are checked.</param>
@@ -47,7 +52,9 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     /// <summary>The rule whose check is running; null between checks.</summary>
     public Rule? CurrentRule { get; private set; }
 
-    /// <summary>The first part to which the properties that are declared from now on apply; null for all parts.</summary>
+    /// <summary>The first part of the lab that checks the properties declared from now on; null for all parts.</summary>
+    /// <remarks>The author's <c>FromPart("B")</c> sets it between two declarations. Each Add method uses the value at the time of its
+    /// call.</remarks>
     public string? FirstPart { get; set; }
 
     /// <summary>Tracks the faults that a scenario with random steps injects; null with fixed steps, whose faults aren't tracked.</summary>
@@ -69,8 +76,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     /// <summary>Adds a property that is checked at each new event of a log.</summary>
     /// <param name="sentence">The requirement, as the README states it.</param>
-    /// <param name="despite">Null to check under any faults. Otherwise, faults suspend the check, except for the kinds given here. So
-    /// <c>Harm.None</c> means that every fault suspends it.</param>
+    /// <param name="despite">The kinds of fault that don't suspend the check. With <c>Harm.None</c>, every fault suspends it. Null is the
+    /// opposite: the check always runs.</param>
     public void AddSafety<T>(string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check, Harm? despite)
     {
         DeclaredSystem.Require(events is not null, $"the log of '{id}' is null; declare its request, upcall or view first");
@@ -84,10 +91,11 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             var breach = FindBreach(rule, happened, () => check(happened));
             if (breach is null)
                 return;
-            // Make the offending event the failure's cause in the trace. Each node's Cite then marks events as evidence for the report: the
-            // offending one, and the one that the check has given as its reason.
+            // Make the trace name the offending event as the cause of the failure.
             var world = protocol.Cluster.World;
             world.Kernel.Trace.Causes.BeginSegment(happened.TraceEventNumber);
+            // Mark that event, and the one that the check has given as its reason, as evidence for the report. A node's Cite only marks an
+            // event, whereas this class's Cite formats text.
             foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
                 world.Nodes[cited.Server].Cite(cited.TraceEventNumber);
             throw rule.Fail(world, $"{happened.DescribeBeside(breach.Because)}, but {breach.Message}{Cite(breach.Because, happened)}");
@@ -102,6 +110,8 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             Goals.Add(new Goal(rule, check));
     }
 
+    /// <summary>Like <see cref="AddGoal"/>, but the property must hold during a lasting partition, and the limit counts from its
+    /// start.</summary>
     public void AddCutGoal(string id, string sentence, TimeSpan limit, Action<int, Reachability> check)
     {
         var rule = AddTimeRule(id, sentence, limit, CutHints);
@@ -110,6 +120,9 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             CutGoals.Add(new CutGoal(rule, check));
     }
 
+    /// <summary>Adds a limit on a cost, either per second of idle time or per request.</summary>
+    /// <param name="unit">What is counted, such as <c>calls</c>.</param>
+    /// <param name="total">Returns the cost since the start of the trial.</param>
     public void AddBudget(string id, string sentence, long limit, string unit, Func<long> total, bool isPerSecond)
     {
         var rule = Add(Rule.AtMost(id, Table, sentence, limit, path: protocol.Path), BudgetHints);
@@ -162,6 +175,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     private TimeRule AddTimeRule(string id, string sentence, TimeSpan limit, string hints)
     {
+        // The upper bound is a heuristic. Some trials wait out the longest limit, so a huge limit would make them slow.
         DeclaredSystem.Require(limit > TimeSpan.Zero && limit <= 1000.Seconds(), $"the limit of '{id}' must be above 0, and at most 1,000 s");
         return Add(Rule.Within(id, Table, sentence, limit, path: protocol.Path), hints);
     }
@@ -175,6 +189,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
             $"a property can't be named '{id}'; write lower-case words with hyphens, such as no-duplication");
         // The id "faults" is taken by the generated rule that states the fault model.
         DeclaredSystem.Require(id != "faults" && !Rules.Exists(other => other.Id == id), $"two rules are named '{id}'; rename one");
+        // IsProperty lets the author's tools report the rule if it never gets into AppliedRuleIds.
         var property = rule with { GeneralHints = hints, IsProperty = true };
         Rules.Add(property);
         return property;

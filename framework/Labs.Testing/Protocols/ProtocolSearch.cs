@@ -1,19 +1,19 @@
 namespace Labs.Testing;
 
-/// <summary>Runs one trial of a scenario that Labs has generated from a <see cref="Protocol{TServer}"/>: random requests and faults, then a
-/// repair, and then the checks of what must hold eventually.</summary>
+/// <summary>Runs one randomized test of a group of servers: gives them random requests and faults, ends the faults, and checks that the
+/// servers recover.</summary>
 /// <remarks>
-/// <para>A protocol is a lab with servers but no clients, such as broadcast. Its generated scenarios all use this class, and differ in
+/// <para>All scenarios that Labs generates from a <see cref="Protocol{TServer}"/>, such as a broadcast lab, use this class. They differ in
 /// their <see cref="ScenarioProfile"/>, which lists the allowed faults. The base class runs a trial in three phases:</para>
 /// <list type="number">
-/// <item><see cref="Draw"/> <i>draws</i> steps: it chooses them at random, and runs each at once. They are recorded as the
-/// <i>plan</i>.</item>
+/// <item><see cref="Draw"/> <i>draws</i> steps: it chooses them at random, and runs each at once. For example, it asks server 0 to
+/// broadcast, crashes server 1, and waits. The steps are recorded as the <i>plan</i>.</item>
 /// <item><see cref="FinishAsync"/> ends the faults, and checks the lab's liveness properties.</item>
 /// <item>Some trials go on to check that idle servers stay correct, and within their budgets (limits on costs such as messages).</item>
 /// </list>
 /// <para>A replayed or shrunk trial runs a stored plan and skips <see cref="Draw"/>, so the later phases may rely only on what steps did.
-/// Adding or reordering a use of <c>Dice</c> changes the plans that the seeds give; <see cref="DeclaredSystem"/> says what to do
-/// then.</para>
+/// Adding or reordering a use of <c>Dice</c> gives the seeds other plans, so raise <c>Release.SameDeclaredPlansSince</c> if you do. Check a
+/// change with <c>ProtocolTests</c> and <c>StoredGossipTests</c>.</para>
 /// </remarks>
 internal sealed class ProtocolSearch : PlanSearch
 {
@@ -44,7 +44,7 @@ internal sealed class ProtocolSearch : PlanSearch
         : base(protocol.Cluster)
     {
         _protocol = protocol;
-        // Allow only the faults that both the lab and the scenario allow.
+        // Allow only the faults that both the lab and the scenario allow. This must come first, because later lines read Faults.Allowed.
         protocol.ConfigureSearch(Parts, profile);
         protocol.Properties.Faults = Faults;
         Faults.StopsMax = protocol.StopsMaxFor(protocol.Size);
@@ -55,15 +55,16 @@ internal sealed class ProtocolSearch : PlanSearch
         var context = new MoveContext(Parts, Dice, protocol, profile, _requests, Scale);
         _planGenerator = new PlanGenerator(context);
         _peerFaults = new PeerMoves(context);
+        // Define the steps of a lasting cut if any part of the lab has a property for it, even if this scenario's part has none.
         if (Faults.Allowed.HasFlag(Harm.Cut) && protocol.Properties.HasCutRules)
             _lastingCut = new PartitionEnding(context, protocol, _requests);
-        // An exhaustive search draws nothing. It replays this small run again and again, with faults at different moments.
+        // Besides random trials, there is an exhaustive search. It skips Draw, and repeats this fixed run with faults at different moments.
         DefineStart("a short run, with each kind of request", _requests.RunExample);
         // Phase 3, with the percentage of trials that have it. The lambda runs after FinishAsync, which sets _finalChecks.
         Endings.HealthyAgain(
             Faults.Allowed == Harm.None ? 100 : GeneratorTuning.HealthyAgainPercent, () => _finalChecks!.StayHealthyAsync());
         Scale.RepetitionsMax = RepetitionsMax;
-        // This defines the steps of a stress test, if the scenario needs them.
+        // Define the steps of a stress test, if the scenario needs them. Keep this last, because those steps depend on the setup above.
         _planGenerator.AllowLargeSteps();
     }
 
@@ -81,7 +82,7 @@ internal sealed class ProtocolSearch : PlanSearch
         // The generator's "clients" are the servers that get the requests.
         if (Dice.Chance(LastRequestPercent))
             _requests.DrawCall(_requests.PickReadyClient());
-        // These steps only choose the cut; FinishAsync applies it. CutGoals are the properties that this scenario checks during a cut.
+        // Choose a lasting cut only if this scenario's part has a property to check during it (CutGoals). FinishAsync applies the cut.
         int cutPercent = Faults.Allowed == Harm.Cut ? LastingCutPercentWithOnlyCuts : LastingCutPercent;
         if (_lastingCut is not null && _protocol.Properties.CutGoals.Count > 0 && Dice.Chance(cutPercent))
             _lastingCut.Draw();
@@ -95,7 +96,8 @@ internal sealed class ProtocolSearch : PlanSearch
         // For coverage statistics, record which combinations of faults and loads the plan had.
         _planGenerator.RecordPairCoverage();
         Repair();
-        // Report which properties have demanded anything in this trial. The notes share the set, so the checks below can still add to it.
+        // Put the ids of the properties that have tested anything into the trial's result. The result gets the set itself and not a copy,
+        // so it also includes the ids that the checks below add.
         World.UpdateSearch(notes => notes with { AppliedRules = _protocol.Properties.AppliedRuleIds });
         if (_lastingCut is { IsPlanned: true })
         {

@@ -1,8 +1,14 @@
 namespace Labs.Testing;
 
-/// <content>Declares the events that a protocol's properties can check. A <i>request</i> is a call from the tests to a server. An
-/// <i>upcall</i> is a call from a server to its application. A <i>view</i> is a value that the tests read from each server. Each
-/// declaration returns an <see cref="EventLog{T}"/>, which fills as the trial runs.</content>
+/// <content>Lets a lab's author say what the tests do to the servers, and what they observe. Each declaration returns an
+/// <see cref="EventLog{T}"/>, which fills as the trial runs, and which the lab's checks read. Make all declarations in the constructor:
+/// <code>
+/// Broadcasts = Request("broadcast", NewNumber, (server, n) => server.Broadcast(n));   // the tests call a server
+/// Deliveries = Upcall&lt;int&gt;("deliver");                                          // a server calls the tests
+/// Leaders = View("leader", server => server.Leader);                                  // the tests read a server's value
+/// </code>
+/// These methods only adapt the author's typed lambdas for <c>_declared</c>, the <see cref="ProtocolDeclaration"/> that stores them without
+/// knowing <typeparamref name="TServer"/>. Check a change with <c>ProtocolTests</c> and <c>PropertyKindTests</c>.</content>
 public abstract partial class Protocol<TServer>
 {
     /// <summary>An input for a request: a positive number that is different each time. The numbers come in no particular order.</summary>
@@ -55,18 +61,18 @@ public abstract partial class Protocol<TServer>
     /// <param name="read">Reads the value from the student's server. It must have no side effects.</param>
     /// <returns>A log with an event for the first value after each start of a server, and for each change.</returns>
     protected EventLog<T> View<T>(string name, Func<TServer, T> read) =>
-        // CallSubmission casts the server and calls the lambda. Its first two arguments name the lambda if a rerun investigates an
-        // exception.
+        // CallSubmission casts the server to TServer, and calls the lambda. The two strings only label the lambda in an error message, as
+        // in "the view 'leader'".
         _declared.Recorder.AddView(name, server => CallSubmission("view", name, server, read));
 
     private static (T1 First, T2 Second) Pair<T1, T2>(object?[] inputs) => ((T1)inputs[0]!, (T2)inputs[1]!);
 
-    // AddPlain is for a call that returns nothing, and AddAwaited for one that returns a task. In both, "words" generate the request's
-    // inputs, and "join" combines the inputs into the single value that is logged.
+    // All six Request overloads end in AddRequest. Each passes one generator for each input, and packInputs, which turns the generated
+    // inputs into the single value that is logged and given to the call. AddPlain first makes a void call return a task.
     private EventLog<T> AddPlain<T>(
-        string name, IStepParameter[] words, Func<object?[], T> join, Action<TServer, T> call, Func<int, bool>? when)
+        string name, IStepParameter[] generators, Func<object?[], T> packInputs, Action<TServer, T> call, Func<int, bool>? when)
     {
-        return AddRequest(name, words, join, CallAsync, when);
+        return AddRequest(name, generators, packInputs, CallAsync, when);
 
         Task CallAsync(TServer server, T value)
         {
@@ -76,18 +82,19 @@ public abstract partial class Protocol<TServer>
     }
 
     private EventLog<T> AddAwaited<T>(
-        string name, IStepParameter[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
+        string name, IStepParameter[] generators, Func<object?[], T> packInputs, Func<TServer, T, Task> call, Func<int, bool>? when)
     {
         // This adds a liveness property to the lab: each request's task must complete in time once the faults have ended.
         _declared.AwaitsRequests = true;
-        return AddRequest(name, words, join, call, when);
+        return AddRequest(name, generators, packInputs, call, when);
     }
 
     private EventLog<T> AddRequest<T>(
-        string name, IStepParameter[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
+        string name, IStepParameter[] generators, Func<object?[], T> packInputs, Func<TServer, T, Task> call, Func<int, bool>? when)
     {
-        return _declared.AddRequest(name, words, join, CallAsync, when);
+        return _declared.AddRequest(name, generators, packInputs, CallAsync, when);
 
+        // The declaration holds the server as an object, so cast it back, as View does.
         Task CallAsync(object server, T value) => CallSubmission("request", name, server, (TServer own) => call(own, value));
     }
 }

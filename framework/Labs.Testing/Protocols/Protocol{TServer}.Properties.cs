@@ -3,10 +3,15 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Testing;
 
-/// <content>Declares the protocol's properties: safety (<c>Always</c>, <c>WhileHealthy</c>), liveness (<c>Eventually</c>, <c>WhileCut</c>)
-/// and limits on costs (the budgets). A lab's author calls these methods in the constructor. Each property's id and sentence become a rule
-/// in the lab's README. Safety and liveness properties come with a check, which reads the logs of the servers' events, and calls
-/// <c>Require</c> for each condition. A <i>correct</i> server is one that never stops for good.</content>
+/// <content>Lets a lab's author state what the servers must do. Each requirement (a <i>property</i>) is declared in the constructor. Its id
+/// and sentence become a rule in the lab's README. Its check reads the logs of the servers' events, and calls <c>Require</c>:
+/// <code>
+/// Eventually("agreed", "All servers name the same leader within {}.", 5.Seconds(), server =>
+///     Require(Correct.All(other => Leaders.Latest(other)?.Value == Leaders.Latest(server)?.Value), "it names another leader"));
+/// </code>
+/// <c>Always</c> and <c>WhileHealthy</c> check each event as it happens. <c>Eventually</c> and <c>WhileCut</c> check repeatedly at the end
+/// of the trial, and tolerate a false condition until their time limit. <see cref="ProtocolProperties"/> stores the checks, and runs them.
+/// Check a change with <c>PropertyKindTests</c> and <c>MembershipTests</c>.</content>
 public abstract partial class Protocol<TServer>
 {
     /// <summary>The numbers of the servers that are up now, even if they are paused or cut off.</summary>
@@ -15,17 +20,17 @@ public abstract partial class Protocol<TServer>
     protected IReadOnlyList<int> Up =>
         [.. _declared.Servers.Nodes.Where(node => node.IsRunning && !node.IsPausedAtStart).Select(node => node.Id)];
 
-    // CurrentRule is the rule whose check is running. Only a liveness property has a TimeRule.
-    /// <summary>The numbers of the servers that never stop for good.</summary>
-    /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it. They run after the last fault, so the
-    /// servers that are still up count as the correct ones.</remarks>
+    /// <summary>The numbers of the <i>correct</i> servers, which are those that never stop for good.</summary>
+    /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it, although the exception names only the
+    /// former. They run after the last fault, so the servers that are still up count as the correct ones. The getter recognizes these
+    /// checks by their rule, because no other check has a <see cref="TimeRule"/>.</remarks>
     protected IReadOnlyList<int> Correct => _declared.Properties.CurrentRule is TimeRule
         ? Up
         : throw new InvalidOperationException("it is not yet known which servers are correct; use Correct only in Eventually, and Up elsewhere");
 
-    /// <summary>Checks the <see cref="WhileCut"/> properties in a scenario with fixed steps, until their time limits have passed.</summary>
-    /// <remarks>Call it right after cutting the links, because it takes a snapshot of the links, and the limits count from the
-    /// call.</remarks>
+    /// <summary>Lets time pass and checks the <see cref="WhileCut"/> properties, until after their time limits.</summary>
+    /// <remarks>It is for a scenario in which the author cuts links by hand. Call it right after the cut, because it takes a snapshot of
+    /// the links, and the limits count from the call.</remarks>
     public Task KeepCutAsync() => new ProtocolFinalChecks(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
 
     /// <summary>Restricts the properties that are declared after this call to the scenarios of the given part of the lab, such as <c>B</c>,
@@ -43,11 +48,13 @@ public abstract partial class Protocol<TServer>
     /// <param name="events">The log whose events are checked.</param>
     /// <param name="check">Calls <c>Require</c>. It gets the new event, which is already in the log.</param>
     protected void Always<T>(string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check) =>
+        // Null means that no fault suspends the check. With Harm.None, the default of WhileHealthy, every fault would.
         _declared.Properties.AddSafety(id, sentence, events, check, despite: null);
 
     /// <summary>Declares a safety property that is checked at each new event of a log, but only while nothing is wrong.</summary>
     /// <remarks>A fault suspends the checking. It resumes when there has been no fault for the longest time limit of any
-    /// <see cref="Eventually"/> or <see cref="WhileCut"/> property. Scenarios with fixed steps never check this property.</remarks>
+    /// <see cref="Eventually"/> or <see cref="WhileCut"/> property. Only scenarios with random steps track their faults, so only they check
+    /// this property.</remarks>
     /// <param name="id">The name of the rule.</param>
     /// <param name="sentence">The requirement, as the README states it.</param>
     /// <param name="events">The log whose events are checked.</param>

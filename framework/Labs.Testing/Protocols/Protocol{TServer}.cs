@@ -3,25 +3,21 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-// A change must keep three design rules:
-// 1. A property's check calls Require for each condition, instead of returning a bool. This tells Labs whether the property has ever
-//    tested anything, and which event gave rise to a failed condition.
-// 2. A liveness property (Eventually) may become false again before its time limit, because unsettled servers can agree by chance.
-// 3. An upcall (a server's call to its application) reaches the log only through EventLog.Record, which ignores a crashed server. The code
-//    of a crashed server keeps running until its next await, so a plain callback would let a dead server deliver a value.
-
-/// <summary>The base class for the tests of a lab that has servers but no clients, such as broadcast or failure detection. The lab's author
-/// declares the servers, their faults, their events and the properties of those events, and Labs generates the scenarios.</summary>
+/// <summary>The base class for the tests of a lab that has servers but no clients, such as broadcast or failure detection.</summary>
 /// <remarks>
-/// <para>A suite derives one class from this one, and makes its declarations in a public constructor that takes a <see cref="Trial"/>. From
-/// that class, Labs generates the <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with random steps
-/// and all faults), the rules in the lab's README, and the processes of <c>labs run</c>. Each trial records what the servers are asked to
-/// do and what they report, and checks the properties on those events.</para>
+/// <para>Instead of writing scenarios, the lab's author derives one class from this one. Its public constructor takes a
+/// <see cref="Trial"/>, and declares the servers, what to ask them, what to observe, and what must hold. From that, Labs generates
+/// scenarios with random steps, the rules in the lab's README, and the processes of <c>labs run</c>. The scenarios form a <i>ladder</i>:
+/// the first has no faults, and the last, the <i>search</i>, has all.</para>
 /// <para>Each trial has its own instance, which is also that trial's cluster. So a <i>staged</i> scenario, whose steps the author writes
 /// out, takes the instance as its parameter.</para>
+/// <para>This file has the servers and the settings. <c>Protocol{TServer}.Events.cs</c> has <c>Request</c>, <c>Upcall</c> and <c>View</c>,
+/// and <c>Protocol{TServer}.Properties.cs</c> has <c>Always</c> and the other requirements. Check a change with <c>ProtocolTests</c>, and
+/// with <c>StoredGossipTests</c>, which runs a lab from an earlier release.</para>
 /// </remarks>
 /// <example>
-/// A constructor for a lab in which servers spread the highest number.
+/// A constructor for a lab in which servers spread the highest number. The tests offer numbers to the servers, and read each server's
+/// <c>Highest</c> whenever its code has run. Each time that this value changes, they check that somebody has offered it.
 /// <code>
 /// AddServers(Harm.Messages | Harm.Stop, node => Subject.Create&lt;ISpreadServer&gt;(node));
 /// Offers = Request("offer", NewNumber, (server, number) => server.Offer(number));
@@ -34,6 +30,13 @@ namespace Labs.Testing;
 public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclaredProtocol
     where TServer : class
 {
+    // A change to any part of this class must keep three design rules:
+    // 1. The author's checks call Require for each condition, instead of returning a bool. This tells Labs whether a check has ever tested
+    //    anything, and which event gave rise to a failed condition.
+    // 2. What must hold eventually may become false again before its time limit, because unsettled servers can agree by chance.
+    // 3. A server's callbacks are logged only through EventLog.Record, which ignores a crashed server. The code of a crashed server keeps
+    //    running until its next await, so a plain callback would let a dead server deliver a value.
+
     // This class is only the typed API for lab authors. The declaration holds the state, and does the work.
     private readonly ProtocolDeclaration _declared;
 

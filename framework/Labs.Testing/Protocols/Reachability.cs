@@ -7,7 +7,8 @@ namespace Labs.Testing;
 /// <para>A cut can remove any links, so the servers need not fall into separate sides. If only the link between 0 and 1 is cut, these two
 /// are not <i>linked</i>, but they still <i>reach</i> each other through server 2. Servers are identified by their numbers.</para>
 /// <para>This is a snapshot from the start of the cut. A stopped, crashed or paused server reaches no server, not even itself. A lab's
-/// author gets the snapshot in the check of a property that was declared with <c>WhileCut</c>.</para>
+/// author gets the snapshot in the check of a property that was declared with <c>WhileCut</c>. <c>MembershipTests</c> has such
+/// checks.</para>
 /// </remarks>
 public sealed class Reachability
 {
@@ -37,9 +38,9 @@ public sealed class Reachability
     }
 
     /// <summary>The virtual time at which the cut began. Compare it with the <see cref="ProtocolEvent.Time"/> of an event.</summary>
-    /// <remarks>Reading this property has a side effect. A check that tells events before the cut from events during it may assume that all
-    /// earlier work had ended when the cut began. That is false if the cut has interrupted a request. So in such a trial, a check that has
-    /// read this property can't fail.</remarks>
+    /// <remarks>Reading this property has a side effect. Consider the check "every value that was broadcast before <c>Since</c> has reached
+    /// all servers". Some trials cut the links in the middle of a broadcast, where even a correct solution would fail it. So in a trial
+    /// whose cut may interrupt a request, a false condition is ignored if that run of the check has read this property.</remarks>
     public TimeSpan Since
     {
         get
@@ -49,7 +50,9 @@ public sealed class Reachability
         }
     }
 
-    /// <summary>Whether a request came so shortly before the cut that its work may still have been under way.</summary>
+    /// <summary>Whether the cut may have interrupted the work on a request.</summary>
+    /// <remarks><see cref="PartitionEnding"/> sets it if it has made a request just before the cut, usually by less than a
+    /// millisecond.</remarks>
     internal bool InterruptsWork { get; init; }
 
     /// <summary>Whether the link between two servers works in both directions.</summary>
@@ -67,6 +70,7 @@ public sealed class Reachability
         _wasSinceRead = false;
         try
         {
+            // A server reaches itself exactly if it was up and not paused when the cut began.
             if (CanReach(server, server))
                 check(server, this);
         }
