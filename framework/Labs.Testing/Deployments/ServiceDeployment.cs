@@ -7,16 +7,20 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Lets <c>labs run</c> run a service as real processes, using only the lab's declaration of the service.</summary>
+/// <summary>Runs a student's service as real processes for <c>labs run</c>, using the description that the lab's author wrote for the
+/// simulator.</summary>
 /// <remarks>
-/// <para>The declaration is a subclass of <see cref="Service{TClerk, TState}"/>. It lists the operations, gives a model of their correct
-/// results, and says how to create the servers and the <i>clerk</i>, the student's client object. Each parameter of an operation is
-/// described by a <i>word</i> (<see cref="IStepParameter"/>), which has its type and parser.</para>
-/// <para>Operations are sent between processes and saved in history files, so <see cref="Encode"/> reduces each to its name and its
-/// arguments as JSON. Before such an operation can be checked, <see cref="InModel"/> must link it to the model again. Histories that
-/// earlier releases saved must stay readable.</para>
-/// <para>Each process has its own instance. In the clients' process, <see cref="StartClient"/> returns the function that calls the clerk.
-/// The prompt (<see cref="StartCommands"/>) and the load test (<see cref="LoadAsync"/>) reach that function through <c>perform</c>.</para>
+/// <para>That description, the <i>declaration</i>, is a subclass of <see cref="Service{TClerk, TState}"/>. It creates the servers and the
+/// <i>clerk</i>, the student's client object. It also defines each operation as a <see cref="ServiceOperation"/>, whose <c>Words</c> are
+/// its parameters. In contrast, an <see cref="Operation"/> is the record of one call, which can be sent to another process or saved.</para>
+/// <para>Each process has its own instance of this class. Suppose that the user types <c>put a 1</c>:</para>
+/// <para>1. <see cref="StartCommands"/> parses the arguments. <see cref="Encode"/> makes a record with the name <c>put</c> and the input
+/// <c>"a", 1</c>. A load test (<see cref="LoadAsync"/>) makes up such records at random instead.</para>
+/// <para>2. <c>perform</c> passes the record to the function from <see cref="StartClient"/>, which decodes it and calls the clerk.</para>
+/// <para>3. <see cref="InModel"/> attaches the declaration's rule for the correct results, so that the history of calls can be
+/// checked.</para>
+/// <para>The encoding is also that of saved histories, and those of earlier releases must stay readable. Run <c>ServiceTests</c> after a
+/// change.</para>
 /// </remarks>
 public sealed class ServiceDeployment : Deployment
 {
@@ -65,22 +69,22 @@ public sealed class ServiceDeployment : Deployment
     /// <inheritdoc/>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; }
 
-    /// <summary>The reason that the user is given on asking for a fault that is not in <see cref="Faults"/>.</summary>
+    /// <summary>Explains the refusal when the user asks for a fault that is not in <see cref="Faults"/>.</summary>
     public override string Weakness => "its README doesn't allow this fault";
 
     /// <summary>How long the servers must run undisturbed between two faults; null if faults may overlap.</summary>
     public override TimeSpan? Recovery => _service.Recovery;
 
     /// <summary>One command for each operation.</summary>
-    /// <remarks>If the last parameter has strings and is not a key, it takes the rest of the line. A <i>key</i> is a parameter that names
-    /// the part of the state that the operation touches.</remarks>
+    /// <remarks>If the last argument is free text, it takes the rest of the line: <c>put a hello world</c> stores "hello world". A key,
+    /// such as <c>a</c>, never does.</remarks>
     public override IReadOnlyList<ServiceCommand> Commands => [.. _service.Operations.Select(operation => new ServiceCommand(
-        string.Join(' ', TypedWordsOf(operation).Select(ParameterOf).Prepend(operation.Name)),
+        string.Join(' ', TypedParametersOf(operation).Select(ParameterOf).Prepend(operation.Name)),
         $"calls the clerk's operation {operation.Name}",
-        EndsWithText: TypedWordsOf(operation) is [.., { HasTexts: true, IsKey: false }]))];
+        EndsWithText: TypedParametersOf(operation) is [.., { HasTexts: true, IsKey: false }]))];
 
-    /// <summary>Whether a load test can avoid all existing data by using fresh keys, so that it can run on the disks of an earlier
-    /// run.</summary>
+    /// <summary>Whether a load test can run on the disks of an earlier run without touching that run's data.</summary>
+    /// <remarks>It can if every operation has a key and all keys are strings, because a new prefix then makes every key new.</remarks>
     public bool HasOnlyNewKeys => _service.HasOnlyTextKeys;
 
     /// <inheritdoc/>
@@ -121,11 +125,11 @@ public sealed class ServiceDeployment : Deployment
         var operation = _service.Operations.First(declared => declared.Name == call.Name);
         object?[] input = new object?[operation.Words.Count];
         // The user doesn't type the parameters that stand for the calling client. WithCaller fills them in below.
-        foreach (var ((i, word), typed) in operation.Words.Index().Where(one => !one.Item.IsCaller).Zip(call.Arguments))
+        foreach (var ((i, parameter), typed) in operation.Words.Index().Where(one => !one.Item.IsCaller).Zip(call.Arguments))
         {
             // The parser expects strings in quotation marks, but the user may omit them. So the second attempt adds them.
-            if (!word.TryRead(typed, out input[i]) && !word.TryRead(StepWord.Text.Write(typed), out input[i]))
-                return new CommandReply(CommandOutcome.Invalid, $"'{typed}' doesn't fit into {call.Name}; write {word.Expected}");
+            if (!parameter.TryRead(typed, out input[i]) && !parameter.TryRead(StepWord.Text.Write(typed), out input[i]))
+                return new CommandReply(CommandOutcome.Invalid, $"'{typed}' doesn't fit into {call.Name}; write {parameter.Expected}");
         }
 
         long start = node.Clock.GetTimestamp();
@@ -168,9 +172,8 @@ public sealed class ServiceDeployment : Deployment
     }
 
     /// <summary>Like <see cref="InModel"/>, but also accepts a result in the format of the history files of release 1.4.0.</summary>
-    /// <remarks>The checker compares the recorded result with each allowed result as text. <c>RuntimeContentText.Matches</c> tells whether
-    /// 1.4.0 would have written an allowed value as the recorded text. If so, the recorded text replaces that value's current
-    /// text.</remarks>
+    /// <remarks>Results are compared as text, and release 1.4.0 wrote some values differently, so a correct result in an old file could be
+    /// rejected. To prevent that, an allowed value takes on the recorded text if 1.4.0 would have written the value that way.</remarks>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModelWithEarlierTexts(Operation operation)
     {
@@ -189,7 +192,8 @@ public sealed class ServiceDeployment : Deployment
     internal static string ParameterOf(IStepParameter word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
     // The parameters that the user types: all except those for the calling client's number.
-    private static IStepParameter[] TypedWordsOf(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
+    private static IStepParameter[] TypedParametersOf(ServiceOperation operation) =>
+        [.. operation.Words.Where(parameter => !parameter.IsCaller)];
 
     private static ServiceDeclaration CreateDeclaration(Type type, Subject subject, int servers) =>
         ((IDeclaredService)DeclaredSuite.Create(type, subject, servers)).Declaration;
@@ -199,7 +203,8 @@ public sealed class ServiceDeployment : Deployment
     private static Operation Encode(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)
     {
         Name = operation.Name,
-        Input = string.Join(", ", input.Zip(operation.Words, (value, word) => JsonSerializer.Serialize(value, word.Type, Json))),
+        Input = string.Join(", ", input.Zip(operation.Words,
+            (value, parameter) => JsonSerializer.Serialize(value, parameter.Type, Json))),
     };
 
     private (ServiceOperation Operation, object?[] Input) Decode(Operation encoded)
@@ -211,13 +216,14 @@ public sealed class ServiceDeployment : Deployment
         {
             var values = JsonSerializer.Deserialize<JsonElement[]>($"[{encoded.Input}]")!;
             if (values.Length == operation.Words.Count)
-                return (operation, [.. values.Zip(operation.Words, (value, word) => value.Deserialize(word.Type, Json))]);
+                return (operation, [.. values.Zip(operation.Words, (value, parameter) => value.Deserialize(parameter.Type, Json))]);
         }
         catch (JsonException)
         {
             // Fall through to the error below, which shows the expected parameters.
         }
 
-        throw new FormatException($"the input doesn't match {operation.Name}({string.Join(", ", operation.Words.Select(word => word.Name))})");
+        throw new FormatException(
+            $"the input doesn't match {operation.Name}({string.Join(", ", operation.Words.Select(parameter => parameter.Name))})");
     }
 }

@@ -4,16 +4,18 @@ namespace Labs.Testing;
 
 /// <summary>Explains a failed run to the student, by picking the few facts that matter out of its long trace of events.</summary>
 /// <remarks>
-/// <para>Reports, result files and pictures all show the same diagnosis. It is built in stages. <see cref="FailureScene"/> works out what
-/// the failure is about. Each <i>finder</i> then searches the trace for one kind of fact, called <i>evidence</i>. <see cref="Ranking"/>
-/// orders the facts and decides which are causes. Finally, <see cref="RowMerge"/> combines facts about the same occurrence into one row of
-/// the report. <c>framework/HOW-TO.md</c> says how to add a finder or reword a row.</para>
-/// <para>Correct runs are full of anomalies, such as a server that lags behind, and the most striking anomaly often belongs to healthy
-/// code. The search for a cause therefore starts at the failure and works backwards. For a timeout, <see cref="WaitChain"/> follows what
-/// the late operation is waiting for. For a failed check, <see cref="SliceFinder"/> traces the values that the failing code read back to
-/// the code that set them.</para>
+/// <para>For example, a get returns an old value. <see cref="Create"/> then runs four stages:</para>
+/// <para>1. <see cref="FailureScene"/> works out what the failure is about: this get, and the server that answered it.</para>
+/// <para>2. Each <i>finder</i> searches the trace for one kind of fact. One finds that the server restarted, another that it lost the
+/// key.</para>
+/// <para>3. <see cref="Ranking"/> puts the loss first, and flags it as a cause.</para>
+/// <para>4. <see cref="RowMerge"/> combines facts about the same occurrence, so that the restart and the loss can share a row.</para>
+/// <para>The report prints the rows in order of time, and marks at most one, the <see cref="Lead"/>, with <c>&gt;</c> as the likely
+/// cause.</para>
+/// <para>Correct runs are full of anomalies, such as a server that lags behind. So a finder should start at the failure and work backwards,
+/// instead of reporting whatever looks most striking.</para>
 /// <para>Evidence must state only what the run has recorded. Word it as something that happened, without blame, because most of it is about
-/// correct code. A diagnosis must never affect a verdict.</para>
+/// correct code. A diagnosis must never affect a verdict. <c>framework/HOW-TO.md</c> says how to add, reword and test a row.</para>
 /// </remarks>
 /// <param name="Evidence">The facts, the most relevant one first.</param>
 internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evidence)
@@ -23,7 +25,8 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
         RemarkFinder.Find,
-        // The links of a stall's chain of waits. WithChanges adds the changed fields to the links that ask for them.
+        // For a timeout, the facts "A waits for B" and "B waits for C" are already in scene.Chain. They were built from events alone, so
+        // WithChanges adds how the student's fields changed at those events.
         scene => (scene.Chain?.Clues ?? []).Select(new TurnRows(scene).WithChanges),
         TimerFinder.Find,
         ExceptionFinder.Find,
@@ -49,21 +52,22 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// <summary>The type name of the last exception that a finder or the search for waits threw; null if none threw.</summary>
     public string? Error { get; private init; }
 
-    /// <summary>The evidence that an ordinary report shows if it has room. Only a verbose report shows the asides.</summary>
+    /// <summary>The candidates for the rows of an ordinary report: all facts except those that only a verbose report shows.</summary>
     public IEnumerable<Evidence> ShownRows => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
     /// <summary>The rows of a verbose report: all evidence, with each row that sums up several calls expanded.</summary>
     /// <remarks>Equal calls still share a row, and a very long list of calls begins with a summary. The <see cref="Lead"/> is never
-    /// expanded, because it carries the mark.</remarks>
+    /// expanded, because the report needs that very row to put its <c>&gt;</c> on.</remarks>
     public IEnumerable<Evidence> VerboseRows =>
         Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.VerboseRows ?? [evidence]);
 
-    /// <summary>The most relevant of the known causes; null if there is none.</summary>
+    /// <summary>The most relevant fact that may have caused the failure, even if it is too uncertain to be marked; null if there is
+    /// none.</summary>
     public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
 
-    /// <summary>The row that a report marks as the likely cause; null if there is no cause, or if its kind is too unreliable.</summary>
-    /// <remarks><see cref="Trust.Turn"/> means that the buggy code usually ran on the row's node at the row's time, or that the row shows
-    /// the fault which that code mishandles.</remarks>
+    /// <summary>The <see cref="Cause"/>, if it is reliable enough for the report to mark it with <c>&gt;</c>; otherwise null.</summary>
+    /// <remarks>It is reliable enough if causes of its kind usually point at least to the node and the moment at which the buggy code ran,
+    /// or to the fault that exposed the bug. <see cref="Trust.Turn"/> is that level of precision.</remarks>
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
     // The result of ChooseRows in a copy that RedactForeignCode has made; null in any other diagnosis.
@@ -99,13 +103,14 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
             catch (SystemException error)
             {
                 // A bug in one finder must not cost the student the evidence of the others. The report says that evidence is missing.
+                // SystemException covers what such bugs typically throw, such as a null reference, a missing key or an empty sequence.
                 errorType = error.GetType().Name;
             }
         }
     }
 
     /// <summary>Sorts evidence for a timeline.</summary>
-    /// <remarks>At the same event, the row about the whole <i>turn</i> (a node's reaction to one input) comes first.</remarks>
+    /// <remarks>Among rows about the same event, the one that describes the node's whole reaction to it comes first.</remarks>
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
         [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.DescribesTurn)];
 

@@ -4,13 +4,18 @@ namespace Labs.Testing;
 
 /// <summary>One fact about a failed run, which the report shows as a row of its timeline unless it is merged or left out.</summary>
 /// <remarks>
-/// <para>A fact must be true, but need not be a cause of the failure. For example, a row may say that server 0
-/// <c>gets Push(Number=7) from server 1</c>, and list the change <c>_highest: 3 -> 7</c> and a source line below that.</para>
-/// <para>Many facts describe a <i>turn</i> (<see cref="InputTurn"/>): all that a node's code does at one instant because of one input, such
-/// as a message. A turn changes the student's fields in <i>steps</i>, each an uninterrupted stretch of code.</para>
-/// <para>Finders create facts from the trace. <see cref="Ranking"/> then sorts them, <see cref="RowMerge"/> merges the facts about one
-/// occurrence into a single instance, and <see cref="RowLimit"/> chooses what fits. For a result file, <see cref="EvidenceRedactor"/>
-/// finally hides what would reveal our solutions.</para>
+/// <para>A fact must be true, but need not be a cause of the failure. For example, these properties make up one row:</para>
+/// <code>
+/// At, Node, Text   1.250 s  server 0  gets Push(Number=7) from server 1
+/// Changes                             _highest: 3 -> 7
+/// Source                              the line of the student's code that made this change
+/// </code>
+/// <para>This row describes a <i>turn</i>: all that a node's code does at one instant because of one input. Most facts need only a text and
+/// an event. The other properties are instructions for the later stages, which run in this order:</para>
+/// <para>1. <see cref="Ranking"/> sorts the facts by <see cref="Kind"/> and <see cref="Relevance"/>, and picks the causes.</para>
+/// <para>2. <see cref="RowMerge"/> makes one row of the facts about the same occurrence, such as two facts about that Push.</para>
+/// <para>3. <see cref="RowLimit"/> shortens a long report, by using <see cref="SummaryRow"/> and dropping background.</para>
+/// <para>4. For a result file, <see cref="EvidenceRedactor"/> uses <see cref="Origin"/> to hide what would reveal our solutions.</para>
 /// <para>If you add a property, combine it in <c>RowMerge.Merge</c>, or else a merged row has the value of only one of its facts. If the
 /// property holds a source line, also clear it in <see cref="EvidenceRedactor.Redact"/>.</para>
 /// </remarks>
@@ -49,8 +54,10 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
     public SourceLine? Caller { get; init; } = Event.Caller;
 
-    /// <summary>If one of the student's classes sent the request for another, as a client stub does for a lock, the calling line in the
-    /// outermost class; otherwise null.</summary>
+    /// <summary>For a request that passed through several of the student's classes, the line in the outermost one; otherwise
+    /// null.</summary>
+    /// <remarks>If a lock calls a client stub, <see cref="Source"/> is in the stub, and this line is in the lock. The bug could be in
+    /// either, so such a row is never marked as the likely cause.</remarks>
     public SourceLine? OuterCaller { get; init; } = Event.Outer;
 
     // What decides whether the row is shown, and whether it is marked as the likely cause. See Ranking and EvidenceRedactor.
@@ -63,17 +70,18 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     public EvidenceOrigin Origin { get; init; }
 
-    /// <summary>Whether the fact only says what a request handler replied, and names nothing that the handler waited for.</summary>
-    /// <remarks>This is used only for a timeout, which a report explains as a chain of waits: A waits for B, which waits for C. If the
-    /// chain ends in such a fact, none of the waits counts as a cause.</remarks>
+    /// <summary>Whether the fact only quotes a server's reply, at the end of the explanation of a timeout.</summary>
+    /// <remarks>For example, a client retries forever, and the server promptly refuses each time. The bug could be in the request, the
+    /// reply or the server's state. So this flag keeps the report from blaming any of the waits that led to the reply.</remarks>
     public bool IsReplyOnly { get; init; }
 
     /// <summary>Whether the fact is known to be among the failure's causes. Only <see cref="Ranking"/> sets this.</summary>
     public bool IsCause { get; init; }
 
-    // What the fact is about, which decides how facts are merged. A fact may set any combination of StepIndex, Input and DescribesTurn:
-    // - With a StepIndex, it is merged with the other facts about that step.
-    // - Otherwise, with an Input or DescribesTurn, it is merged with other such facts that have the same Node, At and Input.
+    // Which facts are merged into one row. Suppose that one message makes a server execute three commands. That is one turn, with a step
+    // (an uninterrupted stretch of code) for each command.
+    // - A fact about one command sets StepIndex. It is merged only with facts about the same step, whatever else it sets.
+    // - A fact about the message sets Input, DescribesTurn or both. It is merged with such facts that have the same Node, At and Input.
 
     /// <summary>If the text describes a single step, such as the execution of a command, its index in <see cref="FieldHistory.Steps"/>;
     /// otherwise null.</summary>
@@ -137,9 +145,9 @@ internal enum Relevance
     /// <summary>The evidence is connected with the failure.</summary>
     Supporting,
 
-    /// <summary>The evidence helps sometimes. A long report leaves it out.</summary>
+    /// <summary>Context, such as a drifting clock, which an ordinary report shows if it has room.</summary>
     Background,
 
-    /// <summary>The evidence is usually harmless, and could mislead. Only a verbose report shows it.</summary>
+    /// <summary>A fact that could mislead, which only a verbose report shows, even if an ordinary one has room.</summary>
     Aside,
 }

@@ -4,13 +4,17 @@ namespace Labs.Testing;
 
 /// <summary>Searches the trace of a failed run for the events and the client operation that the failed check is about.</summary>
 /// <remarks>
-/// <para>A check often fails long after the mistake was made, so this class tells three events apart. For example, a server corrupts its
-/// state (the <i>offending event</i>). A <i>probe</i>, the student's optional hook for exposing state, shows the wrong state (the <i>first
-/// symptom</i>). Seconds later, a check of the scenario fails (the <i>failure event</i>).</para>
-/// <para>A check can point to the events it objects to by <i>citing</i> them. Where it doesn't, they are inferred from the trace. Events
-/// are numbered in order (<c>Id</c>), and many can share a virtual time (<c>At</c>). An event's <i>cause</i> is the event that led to it:
-/// for a message's arrival the sending, and otherwise the event at which the code was called or began to wait. <c>IsAtNode</c> is true for
-/// events on servers and clients, and false for those of the scenario and the network.</para>
+/// <para>A check often fails long after the mistake was made, so this class tells three events apart. For example:</para>
+/// <code>
+/// 1.0 s   a server handles a message, and corrupts its state        FindOffendingEvent()
+/// 1.0 s   a probe (the student's hook for showing state) shows it   FirstSymptom
+/// 5.0 s   a check of the scenario fails                             FailureEvent
+/// </code>
+/// <para>The search runs from the bottom up. It prefers what the check has recorded: the events that the check objects to
+/// (<i>citations</i>), or a marker on a wrong result. Otherwise it guesses, by following each event back to the event that led to it, its
+/// <i>cause</i>. Many events can share a virtual time (<c>At</c>), so compare <c>Id</c> for their order.</para>
+/// <para>The whole report is built around these results, so a wrong guess is worse than null. After a change, run the tests in the folders
+/// <c>Reports</c>, <c>Stalls</c> and <c>States</c> of <c>Labs.Testing.Tests</c>.</para>
 /// </remarks>
 internal sealed class FailureLocator
 {
@@ -52,8 +56,9 @@ internal sealed class FailureLocator
         if (!HasEarlierSymptom && Citations.Count > 0)
             return Citations[0].Event;
 
-        // Follow the symptom's causes back, but only within the same instant, and not past a Deviates event (an injected fault, a delay, or
-        // a step of a randomized test). An earlier cause is just what happened to precede a wait of the scenario.
+        // Follow the symptom's causes back, but only within the same instant. If the scenario sleeps for 2 s and then checks, the causes
+        // lead to whatever preceded the sleep, which is unrelated. Also stop at anything that the test injected, such as a fault
+        // (Deviates).
         var directCauses = _index.CausesOf(FirstSymptom).Prepend(FirstSymptom)
             .TakeWhile(cause => cause.At == FirstSymptom.At && cause.Event != EventKind.Deviates);
         // Failing that, take the last thing that a node did in the same iteration of the simulator's event loop.
@@ -88,13 +93,13 @@ internal sealed class FailureLocator
 
     private TracedOperation? FindWrongOperation()
     {
-        // The suite marks a wrong result in the trace: with Conflict for a client's operation, and with Returned for a call that the test
-        // made directly on a node.
+        // The suite marks a wrong result in the trace. The marker is Conflict for a client's operation, and Returned for a call that the
+        // test made directly on a node.
         if ((_index.Last(EventKind.Conflict) ?? _index.Last(EventKind.Returned)) is { } marker)
             return OperationOf(marker);
 
-        // Without a marker, assume that a safety check which cites nothing is about the result that came just before it. A Return event is
-        // the end of a client's operation.
+        // Without a marker, assume that a safety check which cites nothing is about the result that came just before it. That is either the
+        // end of a client's operation (Return, which is not a marker), or the return of any other method of the student (Exit).
         if (_run.Failure?.Kind != FailureKind.Safety || Citations.Count > 0)
             return null;
         var cause = _index.CauseOf(FailureEvent);
@@ -105,7 +110,7 @@ internal sealed class FailureLocator
         return followsCallIntoSuite ? null : InferOperationFromExit();
     }
 
-    // Each event of an operation has in Call the number of the event that began the operation.
+    // An event's Call property, which has nothing to do with EventKind.Call, is the Id of the event that began its operation.
     private TracedOperation? OperationOf(TraceEvent happened) =>
         _index.Operations.FirstOrDefault(operation => operation.Begin.Id == happened.Call);
 
@@ -124,10 +129,11 @@ internal sealed class FailureLocator
 
     private TraceEvent FindFirstSymptom()
     {
-        // Failure.Cause, unlike an event's cause, is a wrong state that a probe showed earlier. The Explanation event marks that moment.
+        // If a probe showed a wrong state before the check failed, Failure.Cause describes that state, and an Explanation event marks when.
         if (_run.Failure?.Cause is not null && _index.Last(EventKind.Explanation) is { } wrongState)
             return wrongState;
-        // The suite may check a client's result long after it was returned.
+        // The suite may check a client's result long after it was returned. IsWrong requires that the suite marked the result, so an
+        // operation that FindWrongOperation merely guessed doesn't count.
         if (FailureEvent.Event == EventKind.Failure && WrongOperation is { IsWrong: true, End: { Event: EventKind.Return } wrongResult })
             return wrongResult;
         return FailureEvent;

@@ -5,11 +5,14 @@ namespace Labs.Testing;
 
 /// <summary>Formats the nodes, times, counts and messages in a failure report, so that all of its rows use the same notation.</summary>
 /// <remarks>
+/// <para>For example, the trace has the address <c>raft/0</c> and the message <c>Vote { Term = 3 }</c>, and the student reads
+/// <c>server 0</c> and <c>Vote(Term=3)</c>. If a run has several groups of servers, "server 0" would be ambiguous, so their addresses
+/// stay.</para>
 /// <para>The trace of a long run has <i>gaps</i> where events were dropped. A count is then only a lower bound, and "never" can't be
 /// proved. Rows must stay true, so build such claims with <see cref="FormatCount"/>, <see cref="InAllSuffix"/> and
 /// <see cref="GapCaveat"/>.</para>
-/// <para>A node's address is its group and its number, such as <c>raft/0</c>. <see cref="NodeNames.ReplaceAddresses"/> turns the addresses
-/// in a text into names, such as <c>client 0</c>, but keeps those of servers if the run has several groups of servers.</para>
+/// <para>Some tests compare whole reports with stored copies, so new wording means updating those. See "Reword a row" in
+/// <c>framework/HOW-TO.md</c>.</para>
 /// </remarks>
 internal sealed class PhraseFormatter(RunIndex index)
 {
@@ -18,7 +21,7 @@ internal sealed class PhraseFormatter(RunIndex index)
 
     public bool TraceHasGaps { get; } = index.Events.Any(happened => happened.Variant == EventVariant.Gap);
 
-    /// <summary>Whether the report shows exact totals of messages, beside which a count from a trace with gaps would confuse.</summary>
+    /// <summary>Whether the report also shows exact numbers of messages, as it does when a run has sent too many.</summary>
     public bool HasTotals { get; init; }
 
     /// <summary>The qualifier to append to a claim that something never happens; empty if the trace has no gaps.</summary>
@@ -85,8 +88,8 @@ internal sealed class PhraseFormatter(RunIndex index)
     /// <inheritdoc cref="Reword(Violation)"/>
     public static Violation Reword(Violation found, string? onlyGroup)
     {
-        // If the text quotes an exception, it ends with that exception's message (Thrown). A very long text has been shortened in the
-        // middle, and may be shorter than that message.
+        // Text ends with the exception's message (Thrown), if there is one, so reword only the prefix before that message. A very long Text
+        // has been shortened, and may be shorter than Thrown. The prefix is then empty.
         int prefixLength = Math.Max(0, found.Text.Length - (found.Thrown?.Length ?? 0));
         return found with
         {
@@ -102,10 +105,13 @@ internal sealed class PhraseFormatter(RunIndex index)
     public string NameWaitTarget(TraceEvent wait) => NodeNames.ReplaceAddresses(wait.Wait?.What ?? "a task", _onlyGroup);
 
     /// <summary>Names a node, such as <c>server 0</c>.</summary>
+    /// <remarks>In a trace, <c>tester</c> is the address of the scenario's own code.</remarks>
     public string NameNode(string node) => node == "tester" ? "the scenario" : NodeNames.ReplaceAddresses(node, _onlyGroup);
 
-    /// <summary>Names the other nodes of a group that have an equal event at the same instant; empty if there are none.</summary>
-    /// <returns>A clause such as <c>; so do servers 1 and 2</c>.</returns>
+    /// <summary>Names the other nodes of a group that do the same thing at the same instant, such as crashing.</summary>
+    /// <remarks>Only the events' kind and variant are compared, so don't use this for events whose content matters, such as
+    /// messages.</remarks>
+    /// <returns>A clause such as <c>; so do servers 1 and 2</c>; empty if there are no such nodes.</returns>
     public string SoDoOthersClause(TraceEvent happened)
     {
         var alike = index.Events.Where(other => (other.At, other.Event, other.Variant) == (happened.At, happened.Event, happened.Variant));
@@ -128,7 +134,9 @@ internal sealed class PhraseFormatter(RunIndex index)
             : TraceText.List(names);
     }
 
-    /// <summary>Names an operation from the point of view of its node, such as <c>its put of "k"</c>.</summary>
+    /// <summary>Names an operation from the point of view of its node.</summary>
+    /// <returns>For a get, put or append, a text such as <c>its put of "k"</c>. For another operation of a client, its method and any key,
+    /// such as <c>Acquire on "k"</c>. For other work, just the method. A generic phrase stands in for an unknown method.</returns>
     public string NameOperation(TracedOperation operation)
     {
         var begin = operation.Begin;
@@ -144,12 +152,14 @@ internal sealed class PhraseFormatter(RunIndex index)
     }
 
     /// <summary>Says how often something happened, such as <c>twice</c>, or <c>at least 5 times</c> if the trace has gaps.</summary>
-    public string FormatCount(int rounds) => TraceHasGaps && HasTotals && rounds > 2 ? "again and again" : Count(rounds);
+    /// <remarks>Beside an exact total (<see cref="HasTotals"/>), a much smaller lower bound would confuse, so it becomes
+    /// <c>again and again</c>.</remarks>
+    public string FormatCount(int count) => TraceHasGaps && HasTotals && count > 2 ? "again and again" : Count(count);
 
-    private string Count(int rounds) => (TraceHasGaps ? "at least " : "") + rounds switch
+    private string Count(int count) => (TraceHasGaps ? "at least " : "") + count switch
     {
         1 => "once",
         2 => "twice",
-        _ => FormattableString.Invariant($"{rounds:N0} times"),
+        _ => FormattableString.Invariant($"{count:N0} times"),
     };
 }

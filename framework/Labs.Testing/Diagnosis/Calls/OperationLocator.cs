@@ -3,12 +3,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the operations in a trace that are relevant to a failure, so that the report can list their calls.</summary>
+/// <summary>Finds the piece of work whose calls a failure report should list, such as one client's put, when the failure doesn't name
+/// it.</summary>
 /// <remarks>
-/// <para>When a check rejects a result, <see cref="FailureLocator"/> identifies the operation. This class covers other cases: a failed
-/// task, an exception, an exceeded budget, and the earlier write that a wrong result contradicts.</para>
-/// <para>Not all such work is recorded as an operation, so some of it is reconstructed from the events of an <i>activity</i>, which is one
-/// logical thread of a node. An event's <c>Activity</c> is 0 outside any activity.</para>
+/// <para>The methods are independent heuristics, one for each situation:</para>
+/// <code>
+/// A check rejects a MapReduce task         CitedTask           that task
+/// A client or MapReduce worker throws      UpToException       what it was doing
+/// Too many messages were sent              OfMessage           the operation that sent a given message
+/// A check of speed fails                   AwaitedJustBefore   the operation that had just returned
+/// A get returns a stale value              WriteBefore         the write that it should have seen
+/// </code>
+/// <para>Work that the trace doesn't record as an operation is reconstructed from the events of its <i>activity</i>, one logical thread of
+/// a node. A wrong guess makes the report list unrelated calls, so return null when in doubt. Run <c>CallTreeTests</c> after a
+/// change.</para>
 /// </remarks>
 internal static class OperationLocator
 {
@@ -28,6 +36,7 @@ internal static class OperationLocator
     {
         if (thrown is not { Activity: > 0 } || index.Calls.Any(call => call.Target == thrown.Node))
             return null;
+        // The list is never empty, because it includes the throw itself.
         var events = index.ActivityEventsOf(thrown.Activity, thrown.Node);
         bool isWorker = events.Any(happened => happened.Event == EventKind.Read);
         return isWorker ? TaskUpTo(index, thrown) : new TracedOperation(events.First()) { End = thrown };
@@ -40,10 +49,10 @@ internal static class OperationLocator
         if (message is null || index.CallOf(message) is not { IsWithinGroup: false, Send: var send })
             return null;
         var events = index.ActivityEventsOf(send.Activity, send.Node);
-        // Invoke begins a client's recorded operation. Enter begins a method that the scenario called directly, and Exit is its return. An
-        // Exit with a variant belongs to something else, such as a method of the suite.
+        // The activity must begin with a client's operation (Invoke), or with a method that the scenario called directly (Enter).
         if (events.First() is not { Event: EventKind.Invoke or EventKind.Enter } begin)
             return null;
+        // The last return of a student's method ends the work. The suite's methods also record an Exit, but with the variant FromSuite.
         var exit = events.LastOrDefault(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None });
         var operation = index.Operations.FirstOrDefault(known => known.Begin == begin) ?? new TracedOperation(begin) { End = exit };
         // A background loop that the operation started shares its activity, and may keep sending after the operation has returned.
@@ -51,21 +60,22 @@ internal static class OperationLocator
     }
 
     /// <summary>Returns the operation whose return led directly to the failed check; null if there is none.</summary>
-    /// <remarks>This identifies the slow operation when a speed check fails, because such a check directly follows the last operation that
-    /// it timed. The result is also null if the scenario failed in a wait that never ended, which an <c>Expects</c> event marks.</remarks>
+    /// <remarks>A check of speed directly follows the last operation that it timed, so this finds the slow operation. But if the trace has
+    /// an <c>Expects</c> event, the scenario failed because a wait never ended, and no operation that did return is to blame.</remarks>
     public static TracedOperation? AwaitedJustBefore(RunIndex index, TraceEvent failure) => index.Last(EventKind.Expects) is null
         ? index.Operations.FirstOrDefault(operation => operation.End?.Id == failure.Cause && operation.End.At == failure.At)
         : null;
 
     /// <summary>Returns the earlier write that a wrong result contradicts; null if there is none.</summary>
     /// <remarks>That is the last earlier operation that the check also marked as wrong. Failing that, for a read, it is the last write of
-    /// the same key. An event's <c>Type</c> holds the key.</remarks>
+    /// the same key.</remarks>
     public static TracedOperation? WriteBefore(RunIndex index, TracedOperation wrong)
     {
         var earlier = index.Operations.Where(other => other != wrong && other.End?.Id < wrong.End?.Id).ToList();
         var marked = earlier.FindLast(other => other.IsWrong);
         if (marked is not null || !wrong.IsRead)
             return marked;
+        // Begin.Type is the key that an operation reads or writes.
         return earlier.FindLast(other => other.Begin.Type == wrong.Begin.Type && IsEffectiveWrite(other, wrong));
     }
 

@@ -5,26 +5,34 @@ namespace Labs.Testing;
 /// <summary>Adds rows to a failure report about clocks that the test has disturbed, because code that trusts a clock can fail for no other
 /// visible reason.</summary>
 /// <remarks>
-/// <para>Offsets between the nodes' wall clocks (the <i>time of day</i>) and jumps of those clocks are reported only for nodes whose code
-/// reads the time of day. Drift, a clock that runs fast or slow, is reported separately, as background that a long report drops.</para>
-/// <para>The <i>failing nodes</i> are <see cref="FailureScene.Nodes"/>: those involved in the failure, the most important first. Only
-/// faults up to <c>FocusEvent</c>, the moment that the report examines, count. <c>Origin = Suite</c> says that a row reveals only what the
-/// test did, and so need not be hidden to protect a secret solution.</para>
+/// <para>For example, a server measures a lease by its wall clock (the <i>time of day</i>), and the test sets that clock back. Nothing in
+/// the messages shows this. There are three independent kinds of row:</para>
+/// <code>
+/// Offsets     the code reads the time of day, which differs between nodes from the start: ...
+/// Jumps       its time of day jumps by -60000 ms
+/// FindDrift   its clock runs 10 % slow
+/// </code>
+/// <para>The first two must appear only for nodes whose code reads the time of day, or they would mislead. All three prefer the <i>failing
+/// nodes</i>, <see cref="FailureScene.Nodes"/>, of which the first is the most important. The rows say only what the test did, so
+/// <c>Origin = Suite</c> lets every student see them. Run <c>FaultRowTests</c> and <c>StallTests</c> after a change.</para>
 /// </remarks>
 internal static class ClockFinder
 {
+    // These limits are heuristics, which trade completeness for a short report.
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
     private const int OffsetsMax = 5;
 
     /// <summary>Finds the initial offsets and the jumps of the time of day.</summary>
+    /// <remarks><see cref="Diagnosis"/> runs <see cref="FindDrift"/> separately, as its last finder, so a long report drops that row
+    /// first.</remarks>
     public static IEnumerable<Evidence> Find(FailureScene scene) => [.. Offsets(scene), .. Jumps(scene)];
 
     // The nodes' clocks differ from the start, which breaks code that compares times from two nodes. No event records this, so the row is
     // attached to the trace's first event, with that event's time, node and line overridden.
     private static IEnumerable<Evidence> Offsets(FailureScene scene)
     {
-        // How far ahead each clock is at the start. It has only the nodes whose code reads the time of day.
+        // For each node whose code reads the time of day, how far ahead its clock is at the start.
         var offsets = scene.Fields.Log.TimeOfDayOffsets;
         var failingFirst = scene.Nodes.Where(offsets.ContainsKey).Union(offsets.Keys.Order(PhraseFormatter.AddressOrder));
         var shown = failingFirst.Take(OffsetsMax).OrderBy(node => offsets[node]).ToList();
@@ -51,11 +59,12 @@ internal static class ClockFinder
         var jumps = scene.Index.Events
             .Where(jump => jump.Event == EventKind.Clock && jump.Id < scene.FocusEvent.Id && nodesThatReadTime.Contains(jump.Node))
             .ToList();
-        // Keep each node's latest jump in each direction.
-        var latest = jumps.AsEnumerable().Reverse().DistinctBy(jump => (jump.Node, jump.Variant)).ToList();
-        var ofFailingNode = latest.Where(jump => jump.Node == scene.Nodes.ElementAtOrDefault(0)).Take(1);
-        // Prefer backward jumps, which break more code, but always include the latest jump of the first failing node.
-        var shown = latest.OrderByDescending(jump => jump.Variant == EventVariant.Backward).Take(JumpsMax).Union(ofFailingNode).ToList();
+        // Reduce the candidates to each node's latest jump in each direction, newest first.
+        var latestJumps = jumps.AsEnumerable().Reverse().DistinctBy(jump => (jump.Node, jump.Variant)).ToList();
+        var lastOfMainNode = latestJumps.Where(jump => jump.Node == scene.Nodes.ElementAtOrDefault(0)).Take(1);
+        // Show a few of these, preferring backward jumps, which break more code. Always add the latest jump of the first failing node.
+        var shown = latestJumps.OrderByDescending(jump => jump.Variant == EventVariant.Backward)
+            .Take(JumpsMax).Union(lastOfMainNode).ToList();
         var rows = shown.ConvertAll(jump => new Evidence($"its time of day {jump.Text}", jump) { Origin = EvidenceOrigin.Suite });
         if (jumps.Count > shown.Count)
         {
@@ -72,16 +81,18 @@ internal static class ClockFinder
     public static IEnumerable<Evidence> FindDrift(FailureScene scene)
     {
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);
-        var nodes = scene.Nodes.Take(NodesMax).ToList();
-        var groups = nodes.Select(TracedEvents.GroupOf).ToList();
-        // Each node's last period of drift, unless it ended well before the failing work began. EndsFault is a return to normal speed.
-        var drifts = nodes.Union(scene.Index.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node))))
+        var failingNodes = scene.Nodes.Take(NodesMax).ToList();
+        var groups = failingNodes.Select(TracedEvents.GroupOf).ToList();
+        // List the failing nodes, then their peers, and take each node's last period of drift. A node drops out if its clock never drifted,
+        // or returned to normal speed (EndsFault) well before the failing work began.
+        var drifts = failingNodes.Union(scene.Index.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node))))
             .Select(node => FaultPeriod.FindLast(scene, changes[node], change => change.Variant != EventVariant.EndsFault))
             .OfType<FaultPeriod>()
             .ToList();
         if (drifts is not [var first, ..])
             yield break;
-        // A Drift event's Value is the clock's speed in words, so clocks of equal speed share a clause.
+        // The detail names up to four other clocks, enough for a group of five. Clocks of equal speed (Value) share a clause, as in "10 %
+        // fast on servers 1 and 2".
         var others = drifts.Skip(1).Take(NodesMax + 1)
             .GroupBy(drift => drift.Begin.Value,
                 (rate, alike) => $"{rate} on {scene.Formatter.NameNodes(alike.Select(one => one.Begin.Node))}");

@@ -2,8 +2,7 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Adds rows to the report of a run that timed out (a <i>stall</i>) that show how the servers differ at the end, which often
-/// reveals who is stuck and why.</summary>
+/// <summary>Shows how the servers differ at the end of a run that timed out, which often tells the student who is stuck and why.</summary>
 /// <remarks>
 /// <para>There are up to four independent rows:</para>
 /// <list type="number">
@@ -14,6 +13,7 @@ namespace Labs.Testing;
 /// </list>
 /// <para>Servers differ in correct runs, too. So a row that says little about this failure gets a lower <see cref="Relevance"/> than
 /// <c>Supporting</c>: a long report drops <c>Background</c> rows, and only a verbose report shows <c>Aside</c> rows.</para>
+/// <para>Run <c>EndStateTests</c>, <c>StallTests</c> and <c>TrueRowTests</c> after a change.</para>
 /// </remarks>
 internal sealed class EndStateFinder(FailureScene scene)
 {
@@ -23,8 +23,8 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // The rows matter more if the scenario was waiting for the servers to reach some state, and not for a client's operation. Chain is
-        // the analysis of a stall, and null for other failures. ScenarioWait is the event that began the wait that timed out.
+        // The rows matter more if the scenario timed out waiting for the servers themselves, as in "wait until all have the value", than if
+        // a client's operation was late. ScenarioWait is the event that began that wait. Chain is null unless the run timed out.
         bool isAboutServers = scene.Operation is null && scene.Chain?.Run.ScenarioWait is not null;
         if (DifferentNumbersRow() is { } numbers)
             yield return numbers with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
@@ -37,8 +37,9 @@ internal sealed class EndStateFinder(FailureScene scene)
             yield return states with { Relevance = summary is null ? Relevance.Supporting : Relevance.Aside };
     }
 
-    // A wait that times out records up to two Summary notes. If a note's Wait property is null, its text describes all servers. Otherwise
-    // Wait.Nodes lists the servers that were on time.
+    // The suite records up to two notes when its wait times out:
+    // - A note without a Wait, whose text describes all servers.
+    // - A note with a Wait, whose Nodes are the servers that were on time.
     private IEnumerable<TraceEvent> NotesOfTimeout() =>
         scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At);
 
@@ -57,7 +58,7 @@ internal sealed class EndStateFinder(FailureScene scene)
 
     private Evidence? LagAndFaultsRow(StalledRun run)
     {
-        // Here, unlike in the notes, Wait.Nodes are the servers that were late.
+        // The event that began the wait lists the servers that never met its condition. A note at the timeout lists those that did.
         if (run.ScenarioWait?.Wait?.Nodes is not [var firstLagging, ..] lagging)
             return null;
         var onTime = NotesOfTimeout().LastOrDefault(note => note.Wait is not null)?.Wait?.Nodes;
@@ -81,8 +82,8 @@ internal sealed class EndStateFinder(FailureScene scene)
 
         // If a request got through a cut, the cut is one-way, and a plain "cut off" would mislead.
         string direction = group.Exists(node => run.HasOneWayCut(node, lagging)) ? " in at least one direction" : "";
-        // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. Put it last, by listing the running
-        // nodes last, and join the clauses with semicolons.
+        // For example: "server 1 is down; server 3 is cut off from servers 0 and 2". Sorting by IsRunning (false first) puts the servers
+        // that are down or paused first. The clause about a cut thus comes last, where its list of nodes can't run into another clause.
         var clauses = group.OrderBy(run.IsRunning).GroupBy(FaultOf).Where(nodes => nodes.Key is not null)
             .Select(nodes => $"{scene.Formatter.NameNodes(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
@@ -101,13 +102,14 @@ internal sealed class EndStateFinder(FailureScene scene)
         };
     }
 
-    // Compares the two most important running nodes of the stall, if they are peers, and shows the numbers and collection sizes that are
-    // furthest apart. A path is the number by which FieldHistory knows a field or an item, and is the same on all nodes.
+    // Compares two running peers, and shows the numbers and collection sizes that are furthest apart. A path is the number by which
+    // FieldHistory knows a field or an item, and is the same on all nodes.
     private Evidence? DifferentNumbersRow()
     {
         // With a DemandEvent, a server failed to react to one particular value, and DeliveryFinder shows the fields that hold it.
         if (!scene.IsStall || scene.DemandEvent is not null)
             return null;
+        // scene.Nodes is sorted by importance: first the node that the scenario waited for, then those that held it up.
         if (scene.Nodes.Where(scene.IsUp).ToList() is not [var node, var peer, ..] || !TracedEvents.AreInSameGroup(node, peer))
             return null;
 

@@ -1,10 +1,15 @@
 namespace Labs.Testing;
 
-/// <summary>Builds the row of a failure report that shows how the servers disagree about the key of a wrong result, such as <c>_table["k"]
-/// is absent on server 0; "a" on server 1</c>.</summary>
-/// <remarks>An <i>entry</i> is the key's item in one of the student's collections, identified by its <see cref="FieldHistory"/> path, an
-/// <c>int</c> that is the same on all nodes. The servers are compared at <see cref="FailureScene.FocusEvent"/>, which is usually the wrong
-/// reply. <c>scene.StateOf</c> and <c>scene.IsUp</c> refer to that moment.</remarks>
+/// <summary>Shows a student, after a client got a wrong result, that the servers hold different values for the key.</summary>
+/// <remarks>
+/// <para>The row reads, for example, <c>_table["k"] is absent on server 0; "a" on servers 1 and 2</c>. It is built in three steps:</para>
+/// <para>1. <see cref="ShownEntries"/> picks the places that store the key. Such an <i>entry</i>, here <c>_table["k"]</c>, is identified by
+/// an <c>int</c> that is the same on all nodes.</para>
+/// <para>2. <see cref="ServersToCompare"/> picks the servers that ought to agree.</para>
+/// <para>3. <see cref="ClausePerValue"/> groups them by their values at <see cref="FailureScene.FocusEvent"/>, usually the wrong
+/// reply.</para>
+/// <para>Correct servers also differ for a while, so the row is never marked as the cause. Run <c>KeyFactTests</c> after a change.</para>
+/// </remarks>
 /// <param name="trail">The history of the key's entries. It must contain at least one change.</param>
 internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
 {
@@ -31,8 +36,8 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
             // Tells the run's diagram which fields the row is about.
             FieldPaths = trail.Entries,
             Origin = EvidenceOrigin.TestedLab,
-            // A write often returns a wrong result although all servers hold correct data. So for a write, the row is an Aside, which only
-            // a verbose report shows.
+            // A write often returns a wrong result although all servers hold correct data, so only a verbose report shows the row for a
+            // write. Operation is not null, because this class is used only when an operation's result is wrong.
             Relevance = scene.Operation!.IsWrite ? Relevance.Aside : Relevance.Background,
         };
     }
@@ -40,20 +45,21 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
     private bool IsOnRunningNode(int entry) => _running.Exists(node => scene.StateOf(node).Has(entry));
 
     // Lists the running servers of the groups that store the key, which excludes clients. The server that answered comes first, or else the
-    // last to change the key. A replicated state machine restarts empty, so any other server is left out if the key's last change there was
-    // such a restart: the server is merely catching up.
+    // last to change the key.
     private IEnumerable<string> ServersToCompare()
     {
         string first = trail.ReplierOrLastWriter;
         var changes = trail.Changes.Where(change => ShownEntries.Contains(change.Entry));
         var groups = changes.Select(change => TracedEvents.GroupOf(change.Node)).ToHashSet();
-        // The first server's group may never have had the key. It still counts if the server has a collection in which the key would be.
+        // In a sharded store, the server that answered may be in a group that never got the key. Its "absent" is worth showing, so include
+        // that group if the server at least has the collection, such as _table.
         if (ShownEntries.Select(scene.Fields.FieldOf).Any(scene.StateOf(first).Has))
             groups.Add(TracedEvents.GroupOf(first));
         return _running.Where(node => groups.Contains(TracedEvents.GroupOf(node)))
             .Where(node => node == first || !IsCatchingUp(node))
             .OrderBy(node => node != first);
 
+        // A replicated state machine restarts empty, and then replays its log. Until the replay restores the key, its absence is normal.
         bool IsCatchingUp(string node) => trail.Changes.FindLast(change => change.Node == node) is { IsRestartOfMachine: true };
     }
 
@@ -61,7 +67,8 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
     // print alike. Their clauses then also name a part in which they differ.
     private List<string> ClausePerValue(List<NodeState> states)
     {
-        var statesByValue = states.GroupBy(state => states.First(first => AreEqual(first, state))).ToList();
+        // Each group's Key is the first state with that value. The printed text can't serve as the key, because it is abbreviated.
+        var statesByValue = states.GroupBy(state => states.First(candidate => AreEqual(candidate, state))).ToList();
         return statesByValue.ConvertAll(equal =>
         {
             var lookAlike = statesByValue.Find(other => other != equal && LookAlike(other.Key, equal.Key));
@@ -84,6 +91,7 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
     // DescribeBeside abbreviates a value so that the part in which it differs from the other state stays visible.
     private string DescribeHiddenDifference(NodeState state, NodeState lookAlike)
     {
+        // The states are unequal, so there is a difference. Any would do, and Min just picks one deterministically.
         int path = Differences(state, lookAlike).Min();
         return $"{scene.Fields.NameOf(path)} is {state.DescribeBeside(path, lookAlike)}";
     }

@@ -3,19 +3,27 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>The sequence of states that one replicated state machine went through during one incarnation of its server, from a start to the
-/// next crash. Comparing these sequences reveals replicas that differ at the same log index.</summary>
-/// <remarks>Each state is reduced to a hash of the machine's fields. A student's server need not execute a command as soon as it gets it,
-/// so its state at an index may be provisional. <see cref="QueuesCommands"/> and <see cref="DelaysCommands"/> detect such designs, so that
-/// the comparison can allow for them. For example, a server gets indexes 5 and 6 together, and executes both afterwards. Its machine then
-/// seems not to change at index 5, and to change twice at index 6.</remarks>
+/// <summary>Lists the states that one replica went through between a start and the next crash, so that a failure report can find replicas
+/// that differ after the same commands.</summary>
+/// <remarks>
+/// <para>Each state is a log index and a hash of the state machine's fields. The index says which command the server has been given, but a
+/// correct server may execute that command later. Let S5 be the state after command 5. Three correct servers may then record:</para>
+/// <code>
+/// executes at once   1.0 s: (5, S5) (6, S6)
+/// QueuesCommands     1.0 s: (5, S4) (6, S4) (6, S5) (6, S6)    two changes at one index
+/// DelaysCommands     1.0 s: (5, S4)    1.2 s: (5, S5)          a change later than its index
+/// </code>
+/// <para>This class only detects the two patterns, and both can hold at once. <see cref="ReplicaComparison"/> allows for them. For a queue,
+/// it has <see cref="SettledStates"/> skip (5, S4). For a delay, it excuses a replica that is behind but later <see cref="Reaches"/> the
+/// other's state. Missing a pattern makes the report blame correct code. Run <c>StateFactTests</c> after a change.</para>
+/// </remarks>
 internal sealed class ReplicaHistory
 {
     // For each hash, the step of the last state with that hash.
     private readonly Dictionary<ulong, int> _lastStepIndexes = [];
 
-    /// <param name="stepIndexes">The incarnation's steps in order, at least one. A step is the changes that the node's code made without a
-    /// pause.</param>
+    /// <param name="stepIndexes">The steps from the server's start to its crash, at least one. A step is the changes that the node's code
+    /// made without a pause.</param>
     /// <param name="compared">The values that make up a state, as <i>paths</i>: numbers that identify fields or their parts.</param>
     public ReplicaHistory(FieldHistory fields, IReadOnlyList<int> stepIndexes, IReadOnlySet<int> compared)
     {
@@ -55,8 +63,8 @@ internal sealed class ReplicaHistory
     public bool Reaches(ulong hash, int afterStepIndex = -1) => _lastStepIndexes.GetValueOrDefault(hash, -1) > afterStepIndex;
 
     /// <summary>Lists the states that can be compared with those of other replicas: the last state at each log index.</summary>
-    /// <param name="isQueued">Whether the server queues commands. Then, of a batch of indexes that arrive at the same instant, only the
-    /// last has its final state, so the others are skipped.</param>
+    /// <param name="isQueued">Whether <see cref="QueuesCommands"/> holds for any history of the group, whose servers all run the same code.
+    /// If so, of several indexes that arrive at the same instant, only the last is listed.</param>
     public IEnumerable<MachineState> SettledStates(bool isQueued)
     {
         foreach (var (i, state) in States.Index())

@@ -8,9 +8,13 @@ namespace Labs.Testing;
 /// <para>A stale result often comes from a server that replied without confirmation from its peers, or that had been replaced as leader. So
 /// a row says, for example, <c>answers Get with GetReply(Value=""), without asking another server</c>, with the detail <c>it is leader in
 /// term 2, but server 1 is leader in term 3</c>.</para>
-/// <para>A handler gets confirmation in one of two ways. It may call its peers itself, and <c>OfHandlers</c> lists those calls, along with
-/// any file accesses. Or it calls a method of an earlier lab that this lab builds on, which returns null if it fails. The trace records the
-/// return of such a method as an <i>exit</i> event, and <c>LastExitInHandler</c> finds the last one before the reply.</para>
+/// <para>Whether a reply was confirmed is a guess, from what its handler did:</para>
+/// <para>1. It replied at the instant at which the request arrived. Then it can't have heard from a peer.</para>
+/// <para>2. It called a method of an earlier lab that this lab builds on, which returns null if it fails. The trace records that return as
+/// an <i>exit</i> event.</para>
+/// <para>3. It called its peers itself. Then the last call must have been answered.</para>
+/// <para>The report may blame an unconfirmed reply to a read, so a stricter <see cref="IsConfirmed"/> risks blaming correct code. Check an
+/// edit with <c>dotnet run --project framework/benchmarks -- marks</c>, which tests the blame on solutions with a planted bug.</para>
 /// <para>Every call that is passed to this class must have a <see cref="TracedCall.Reply"/>.</para>
 /// </remarks>
 internal sealed class ReplyRows(FailureScene scene)
@@ -29,8 +33,9 @@ internal sealed class ReplyRows(FailureScene scene)
     /// <summary>Makes a row with the given text for a call's reply, pointing to the source line that produced the reply's value.</summary>
     public static Evidence RowAtReply(RunIndex index, TracedCall call, string text)
     {
-        // Usually the row points to the line that replies. But if the handler's last exit merely forwarded another method's result, that
-        // exit has the line that produced the result, which is more useful. Such an exit names the other method in Wait.What.
+        // Usually the row points to the line that replies. But if the handler got its result from a method that only passed on the result
+        // of another method, the line that produced the result is more useful. The exit event then has that line in Source, and the other
+        // method's name in Wait.What.
         var origin = call.LastExitInHandler(index) is { Source: not null, Wait.What: [_, ..] } forwarded ? forwarded : call.Reply!;
         // A cached reply was created earlier, so its line did not run for this call and would mislead.
         return origin.Variant == EventVariant.MadeEarlier
@@ -46,11 +51,14 @@ internal sealed class ReplyRows(FailureScene scene)
             return !HasPeerToAsk(call.Reply!);
         if (call.LastExitInHandler(_index) is { } exit)
             return exit.Value != ValueText.Null;
+        // Only the last action counts, so a retry that succeeds makes up for earlier failures. A file access is never Answered, so a
+        // handler that ends with one counts as unconfirmed.
         return _actions.OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
     }
 
-    // Returns an empty string if there is nothing to point out. The handler's own calls to peers are not mentioned even if they failed,
-    // because they get rows of their own.
+    // Returns an empty string if there is nothing to point out. This is not simply the opposite of IsConfirmed, which guesses: a clause
+    // must state a recorded fact. So an exit is examined first, even for an immediate reply. Failed calls to peers get rows of their own
+    // instead.
     private string MissingConfirmationClause(TracedCall call)
     {
         if (call.LastExitInHandler(_index) is { } exit)
