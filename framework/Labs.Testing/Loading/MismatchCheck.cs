@@ -4,19 +4,16 @@ namespace Labs.Testing;
 
 /// <summary>Checks that a lab's file <c>lab.json</c> lists the scenarios that the lab's test assembly has.</summary>
 /// <remarks>
-/// <para>The file has an <i>entry</i> for each scenario, with its name and points. It also lists the lab's <i>parts</i>, which are groups
-/// of scenarios. An instructor <i>drops</i> a part by removing it from that list. The two sides can differ in these ways:</para>
+/// <para>The code and the file are edited separately. Suppose that an author renames the scenario <c>Elects</c> to <c>Elects_a_leader</c>
+/// in the code only. The file's <i>entry</i> for <c>Elects</c> (its name and points) now matches nothing, and the renamed scenario would
+/// silently never run. This class reports both mistakes in one exception.</para>
+/// <para>A scenario may lack an entry in two cases, both decided in other classes:</para>
 /// <list type="bullet">
-/// <item>An entry names no scenario of the assembly: an error.</item>
-/// <item>A scenario has no entry: an error, unless one of the next two cases applies.</item>
-/// <item>A scenario has no entry, and its part is dropped: allowed.</item>
-/// <item>A scenario has no entry, and its attribute says <c>AddedIn</c>, so a release of Labs has added it, perhaps after the file was
-/// written: allowed, with a warning. This doesn't apply to an instructor's hidden scenarios, which no release adds.</item>
-/// <item>The file maps a renamed scenario's old name to a new name that has no entry: an error, unless some part is dropped.</item>
-/// <item>All parts are dropped: an error.</item>
+/// <item>The instructor has <i>dropped</i> its part of the lab, by removing that part from the file (<see cref="ScenarioCatalog"/>).</item>
+/// <item>A release of Labs has added the scenario, so the file may be older. <see cref="UnlistedScenarios"/> then only warns.</item>
 /// </list>
 /// <para>A change must keep two rules. Each error says how to fix it. And a file that was right for an earlier release of Labs must still
-/// pass, because instructors keep theirs when they upgrade.</para>
+/// pass, because instructors keep theirs when they upgrade. Check an edit with <c>SuiteTests</c>.</para>
 /// </remarks>
 /// <param name="catalog">The assembly's scenarios. Those with code are in <c>Kept</c> or <c>Dropped</c>, depending on their part. The
 /// others are <c>Plans</c>, which are files with the steps of one run.</param>
@@ -28,7 +25,7 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
     public void Run()
     {
         CheckEntries();
-        CheckOldNames();
+        CheckRetiredNames();
         CheckThatSomePartIsKept();
     }
 
@@ -53,8 +50,8 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
     {
         string[] scenarioNames = [.. catalog.Kept.Keys, .. catalog.Dropped.Keys, .. catalog.Plans.Names];
 
-        // AbsenceReasons has the names of the scenarios that the framework can generate, but doesn't for this lab. MismatchesWith reports
-        // their entries with the reason, so don't report them twice.
+        // An entry may name a generated scenario that doesn't apply to this lab, for example because the lab allows no such fault.
+        // MismatchesWith reports that entry with the reason, so don't report it twice.
         var reportedElsewhere = catalog.Generated.AbsenceReasons.Keys;
         return lab.Scenarios.ExceptBy(scenarioNames.Concat(reportedElsewhere), entry => entry.Name);
     }
@@ -68,15 +65,15 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
         return $"'scenarios' lists {entry.Name}, but {assembly.GetName().Name} has no such scenario; remove the entry or {fix}.";
     }
 
-    private void CheckOldNames()
+    // The file's "retiredNames" maps former names of scenarios to their current names. Each current name must have an entry.
+    private void CheckRetiredNames()
     {
-        // An instructor who drops a part may remove its entries, and leave their old names in the file. An old name doesn't say which part
-        // it belongs to, so skip the check if any part is dropped.
+        // An instructor who drops a part may remove its entries, and leave their retired names in the file. A retired name doesn't say
+        // which part it belongs to, so skip the check if any part is dropped.
         if (catalog.Dropped.Count > 0)
             return;
 
-        // The file's parser detects an old name that leads to no entry. It only stores the error, because it can't know whether a part is
-        // dropped.
+        // The file's parser has already done the comparison. It only stores the error, because it can't know whether a part is dropped.
         if (lab.RetiredNameError is { } error)
             throw new LabException(error);
     }

@@ -6,11 +6,12 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>The scenarios' code is in an assembly. The lab's file <c>lab.json</c> lists which of them count, with their points and their
 /// numbers of trials. <see cref="SuiteLoader"/> joins the two.</para>
-/// <para>A lab is divided into <i>parts</i>, named A, B, C and so on, and each scenario belongs to one. An instructor can <i>drop</i> a
-/// part by removing it from <c>lab.json</c>, without changing the code.</para>
-/// <para>A change must keep this invariant: after loading, <see cref="Lab"/> and <see cref="Scenarios"/> list the same scenarios in the
-/// same order, and none of a dropped part. So the code that grades needs to know nothing about dropping. The loader ensures this; the
-/// constructor checks nothing.</para>
+/// <para>A lab is divided into <i>parts</i>, named by letters. An instructor can <i>drop</i> a part by removing it from <c>lab.json</c>.
+/// For example, if the assembly has scenarios for A, B and C, and the file lists the parts A and B, then <c>Lab.Parts</c> has A and B,
+/// <see cref="Scenarios"/> has their scenarios, and <see cref="DroppedParts"/> has C.</para>
+/// <para>A loaded suite must keep this invariant: <c>Lab.Scenarios</c> and <see cref="Scenarios"/> list the same scenarios in the same
+/// order, and none of a dropped part. So the code that grades needs to know nothing about dropping. The loader ensures this; the
+/// constructor checks nothing. Check an edit with <c>SuiteTests</c>.</para>
 /// </remarks>
 /// <param name="Lab">The content of <c>lab.json</c>, without the scenarios of dropped parts.</param>
 /// <param name="Scenarios">The scenarios, in the order of <c>lab.json</c>.</param>
@@ -57,9 +58,12 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// <remarks>If a release has renamed a scenario, its old name finds it, too.</remarks>
     public Scenario? Find(string name) => Scenarios.FirstOrDefault(scenario => scenario.Names.Contains(name));
 
-    /// <summary>Lists the dropped parts of this suite that a student would have to solve before a given part.</summary>
-    /// <param name="lab">The lab that contains <paramref name="part"/>. It need not be this suite's lab, because labs build on each
-    /// other.</param>
+    /// <summary>Lists the dropped parts of this suite that a student would have to solve before a given part, of this lab or a later
+    /// one.</summary>
+    /// <remarks>For example, if this is the suite of <c>raft</c> with its part C dropped, and <paramref name="lab"/> is <c>kv-raft</c>,
+    /// which builds on <c>raft</c>, then the result is C by default.</remarks>
+    /// <param name="lab">The lab that contains <paramref name="part"/>. In contrast, <see cref="Lab"/> is the lab with the dropped
+    /// parts.</param>
     public IEnumerable<string> DroppedPartsNeededBy(Lab lab, LabPart part)
     {
         ArgumentNullException.ThrowIfNull(lab);
@@ -72,10 +76,10 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         return DroppedParts.Where(dropped => IsNeededBy(lab, part, dropped));
     }
 
-    /// <summary>Returns the points that the instructor's hidden scenarios would add to a grade's maximum.</summary>
-    /// <remarks>The students' copy of a suite lacks the instructor's <i>hidden</i> scenarios, and knows only their total points in each
-    /// part. A part's hidden points count only if the grade covers all of that part's visible scenarios. For example, for all of part A and
-    /// half of part B, the result is the hidden points of A. In the instructor's copy, the result is 0.</remarks>
+    /// <summary>Returns the points of the instructor's hidden scenarios that go with the given visible scenarios.</summary>
+    /// <remarks>The students' copy of a suite lacks the <i>hidden</i> scenarios, and knows only their total points in each part. These
+    /// points would add to a grade's maximum. They count only for a part whose visible scenarios are all graded. For example, for all of
+    /// part A and half of part B, the result is the hidden points of A. In the instructor's copy, the result is 0.</remarks>
     /// <param name="graded">The scenarios that the grade covers. They must be objects from <see cref="Scenarios"/>.</param>
     public int HiddenPointsBeside(IReadOnlyList<Scenario> graded)
     {
@@ -89,9 +93,9 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         return Lab.Parts.Where(part => completeParts.Contains(part.Name)).Sum(part => part.HiddenPoints);
     }
 
-    private bool IsNeededBy(Lab labOfPart, LabPart part, string dropped)
+    private bool IsNeededBy(Lab dependentLab, LabPart part, string dropped)
     {
-        bool isSameLab = labOfPart.Name == Lab.Name;
+        bool isSameLab = dependentLab.Name == Lab.Name;
 
         // A part can list what it needs in lab.json: "B" for a part of its own lab, and "LAB/B" for a part of another.
         if (part.Needs is not null)
@@ -102,6 +106,6 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
             return false;
 
         // A part's name is a single letter, so the alphabet gives the order of the parts.
-        return isSameLab ? dropped[0] < part.Name[0] : labOfPart.BuildsOn.Contains(Lab.Name);
+        return isSameLab ? dropped[0] < part.Name[0] : dependentLab.BuildsOn.Contains(Lab.Name);
     }
 }

@@ -7,9 +7,12 @@ namespace Labs.Testing;
 /// <para>The assembly says what a scenario does, and the file says what it is worth. For example, the method <c>Elects_a_leader</c> and the
 /// file's <i>entry</i> <c>{ "name": "Elects_a_leader", "points": 5, "trials": 20 }</c> together become one <see cref="Scenario"/>.</para>
 /// <para>Each scenario belongs to a <i>part</i> of the lab, named by a letter. An instructor <i>drops</i> a part by removing it from the
-/// file. Its scenarios are then left out, even if they still have entries.</para>
+/// file. Its scenarios are then left out, even if they still have entries. The scenarios of all other parts are <i>kept</i>.</para>
+/// <para>Not all scenarios are methods. A lab can have a <i>declaration</i>: a class that describes its service or protocol, from which the
+/// framework generates scenarios. These need entries too, and are loaded in the same way.</para>
 /// <para>A change must keep this rule: a <c>lab.json</c> that was right for an earlier release of Labs must still load, because instructors
-/// keep theirs when they upgrade. A new check of the file against the assembly belongs in <see cref="MismatchCheck"/>.</para>
+/// keep theirs when they upgrade. A new check of the file against the assembly belongs in <see cref="MismatchCheck"/>. Check an edit with
+/// <c>SuiteTests</c>.</para>
 /// </remarks>
 internal sealed class SuiteLoader
 {
@@ -19,7 +22,7 @@ internal sealed class SuiteLoader
     // The content of the file.
     private readonly Lab _lab;
 
-    // The scenarios that the assembly offers. Those with code are in Kept or Dropped, depending on their part.
+    // The scenarios that the assembly offers, whether or not they have entries.
     private readonly ScenarioCatalog _catalog;
 
     /// <summary>Reads the <c>lab.json</c> at a path, and finds the assembly's scenarios.</summary>
@@ -41,8 +44,7 @@ internal sealed class SuiteLoader
 
         var scenarios = CreateScenarios();
 
-        // A rule is a requirement of the lab's README, which the scenarios check. Generated holds the rules and scenarios that the
-        // framework derives from a declaration, a class that describes the lab's service or protocol. RuleList finds handwritten rules.
+        // Collect the requirements that the scenarios check: first those generated from the declaration, then the handwritten ones.
         Rule[] rules = [.. _catalog.Generated.Rules, .. RuleList.FindIn(_assembly)];
         SuiteRules.Check(rules, _lab, _path);
 
@@ -54,6 +56,7 @@ internal sealed class SuiteLoader
     /// <summary>Creates a scenario for each entry, apart from those of dropped parts, and returns the scenarios by name.</summary>
     private Dictionary<string, Scenario> CreateScenarios()
     {
+        // GroupSizes are the numbers of servers that the declaration says to test with; null if the lab has no declaration.
         Scenario[] fromCode =
         [
             .. _lab.Scenarios
@@ -75,10 +78,11 @@ internal sealed class SuiteLoader
         return new Suite(_lab with { Scenarios = keptEntries }, ordered)
         {
             Rules = [.. rules],
-            // Unlisted warns of scenarios that a release has added, and that the file doesn't list yet.
+            // Warn of scenarios that a release has added but the file doesn't list yet, and of flaws in the declaration.
             Warnings = [.. _catalog.Unlisted.Warnings(), .. _catalog.Generated.Warnings],
             GroupSizes = _catalog.Generated.GroupSizes,
             DroppedParts = _catalog.DroppedParts(),
+            // The same, without the parts that were optional for students anyway.
             DroppedRequiredParts = _catalog.DroppedRequiredParts(),
         };
     }
@@ -91,10 +95,10 @@ internal sealed class SuiteLoader
         {
             scenario.AdviceRules = adviceRules;
 
-            // The author sets ChangedIn on a scenario's attribute. A plan is not in Kept, so its changedIn is null.
+            // changedIn is the release in which the author last changed the scenario's code. It is null for a plan, which isn't in Kept.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
-            // Despite its name, which is public and must stay, DrawnSince holds the release of the last change. The grader compares it with
-            // the release of a stored grade, to tell whether its seeds still give the same runs.
+            // A seed from a grade that is older than the release DrawnSince may now give another run, which the grader must allow for.
+            // FindRelease also counts changes to the framework, some of which affect only labs with a declaration.
             scenario.DrawnSince = LastChange.FindRelease(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
     }

@@ -7,13 +7,16 @@ namespace Labs.Testing;
 /// <summary>The tests that a student has written in a lab's folder <c>my-tests</c>, ready to be loaded and run like the lab's own
 /// tests.</summary>
 /// <remarks>
-/// <para>The folder can hold scenarios in C#, and <i>plans</i>, which are text files with the steps of one trial. The scenarios are
-/// compiled into an assembly of their own. <see cref="Load(Suite)"/> turns both kinds into a suite whose tests give no points.</para>
+/// <para>The folder can hold scenarios in C#, and <i>plans</i>, which are text files with the steps of one trial. For example,
+/// <c>labs/raft/my-tests</c> may have <c>Election.cs</c> and <c>lost-vote.plan</c>. The first is compiled into an assembly of its own,
+/// <c>Labs.Raft.MyTests</c>, and the second is read as text. This record holds both results, and <see cref="Load(Suite)"/> turns them into
+/// a suite whose tests give no points.</para>
 /// <para>Grading for points must never load these tests, so that a compile error in them can't break the lab's scenarios or cost
 /// points.</para>
-/// <para>The grader sends this record to its worker processes as JSON, so all of its data must be serializable.</para>
+/// <para>The grader sends this record to its worker processes as JSON, so all of its data must be serializable. Check an edit with
+/// <c>MyTestsTests</c>, in both the framework's and the grader's tests.</para>
 /// </remarks>
-/// <param name="Image">The compiled scenarios; null if the folder has no C# file.</param>
+/// <param name="Image">The bytes of the assembly with the compiled scenarios; null if the folder has no C# file.</param>
 public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Plans)
 {
     /// <summary>The folder's name.</summary>
@@ -28,9 +31,11 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     [JsonInclude]
     internal SubmissionAssembly? Submission { get; init; }
 
-    /// <summary>Returns the assembly name for a student's tests, such as <c>Labs.Raft.MyTests</c>.</summary>
+    /// <summary>Derives the assembly name for a student's tests from the suite's: <c>Labs.Raft.Tests</c> gives
+    /// <c>Labs.Raft.MyTests</c>.</summary>
     /// <remarks>The lab's suite makes its internal members visible to an assembly of that name.</remarks>
-    /// <param name="suite">The name of the suite's assembly, such as <c>Labs.Raft.Tests</c>.</param>
+    /// <param name="suite">The name of the suite's assembly, without <c>.dll</c>, because its last segment is replaced like a file
+    /// extension.</param>
     public static string NameBeside(string suite) => Path.ChangeExtension(suite, MyTestsSuffix);
 
     /// <summary>Lists the files with the given extensions in a folder and its subfolders, as sorted relative paths with forward
@@ -40,6 +45,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     {
         if (!Directory.Exists(folder))
             return [];
+        // The limit is arbitrary. It is deep enough for any real folder, and keeps a cycle of symbolic links from being followed for long.
         var options = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 16 };
         var files = new FileSystemEnumerable<string>(folder, (ref entry) => Path.GetRelativePath(folder, entry.ToFullPath()), options)
         {
@@ -81,6 +87,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         List<Scenario> mine = [.. assembly is null ? [] : ScenariosIn(assembly, suite)];
         // A plan names the scenario that executes its steps, which may be the lab's or the student's.
         var combined = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
+        // Only an instructor's hidden plan has an entry in lab.json.
         mine.AddRange(plans.Select(plan => PlanScenario.Create(plan, combined, hiddenEntry: null)));
         // Names must differ in more than case: commands ignore case when they look up a scenario, and the name is also used in the file
         // name of the scenario's diagram. Scenario.Names includes the old names of a renamed scenario, which still select it.
@@ -103,6 +110,7 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     {
         try
         {
+            // The framework generates scenarios only for a lab's own suite, so only methods count here.
             var definitions = ScenarioDefinition.FindAll(assembly, generated: []).Values;
             return
             [

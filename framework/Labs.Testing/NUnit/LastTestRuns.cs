@@ -7,8 +7,14 @@ namespace Labs.Testing;
 /// running any test.</summary>
 /// <remarks>
 /// <para>Each part of the lab has its own file, such as <c>.labs/raft/test-A.json</c>. Students often run only a few tests at a time, so
-/// results accumulate as long as the sources stay the same. The first run of a part with changed sources starts that part afresh.</para>
-/// <para>The files are only a convenience. A file that can't be read or written counts as missing.</para>
+/// results accumulate as long as the sources stay the same. For example:</para>
+/// <list type="number">
+/// <item>A student runs test X of part A, which fails, and then test Y, which passes. The file has both outcomes.</item>
+/// <item>X passes in a rerun with fewer trials. The file keeps the failure, because the bug is still there.</item>
+/// <item>The student edits the code and runs X. The file starts afresh, with only the new outcome of X.</item>
+/// </list>
+/// <para>The files are only a convenience. A file that can't be read or written counts as missing. Check the merging with
+/// <c>RunOutputTests</c>, and that the files of earlier releases can still be read with <c>StoredEvidenceTests</c>.</para>
 /// </remarks>
 internal sealed partial class LastTestRuns(string root, string lab)
 {
@@ -28,6 +34,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
             var known = earlier is not null && sources.AreSameAs(earlier.Sources) ? earlier.Outcomes : [];
             foreach (var (scenario, outcome) in part)
             {
+                // A scenario without a stored outcome gets the enum's default value, which must be NotRun.
                 if (!IsWeakerEvidence(outcome, known.GetValueOrDefault(scenario.Name), isSeedChosen))
                     known[scenario.Name] = outcome;
             }
@@ -49,12 +56,12 @@ internal sealed partial class LastTestRuns(string root, string lab)
         return run is { Schema: Schema } ? run : null;
     }
 
-    // Whether a new outcome must not replace the known outcome for the same sources, which is NotRun if there is none:
-    // - A pass of only a few trials adds nothing to any earlier result.
-    // - A pass with a seed of the student's choice doesn't disprove an earlier failure. Unwritten is a failure for lack of code.
+    // Whether a new outcome says less than the known outcome for the same sources, and so must not replace it.
     private static bool IsWeakerEvidence(TestOutcome outcome, TestOutcome known, bool isSeedChosen) => outcome switch
     {
+        // A pass of only a few trials adds nothing to any earlier result.
         TestOutcome.PassedFewTrials => known != TestOutcome.NotRun,
+        // Another seed runs other trials, so its pass doesn't disprove a failure. Unwritten is a failure because code is still missing.
         TestOutcome.Passed => isSeedChosen && known is TestOutcome.Failed or TestOutcome.Unwritten,
         _ => false,
     };

@@ -5,11 +5,14 @@ namespace Labs.Testing;
 /// <summary>Locates the submission and its repository under <c>dotnet test</c>, and formats the paths and the commands of the <c>labs</c>
 /// tool that appear in messages.</summary>
 /// <remarks>
-/// <para>The submission is chosen at build time, and <c>Suites.targets</c> records the choice in the metadata of the test assembly. A
-/// student's code is in the folder <c>labs</c>. An instructor's repository also has solutions, in the folders <c>solutions-*</c>.</para>
-/// <para>A lab may build on earlier labs. For some of these, its suite has a <i>model</i>: a fake that can replace the student's solution.
-/// A command that is suggested for repeating a trial must select the same submission and models, so write it with
-/// <see cref="LabsCommand"/>.</para>
+/// <para>The submission is chosen at build time, and <c>Suites.targets</c> records the choice in the metadata of the test assembly. For
+/// example, when a student tests the lab <c>kv-raft</c>, <see cref="Submission"/> is the folder <c>labs</c>, <see cref="Subject"/> is the
+/// path of the student's key-value DLL, and <see cref="Below"/> has the path of the student's Raft DLL. An instructor's repository also has
+/// solutions to test, in the folders <c>solutions-*</c>.</para>
+/// <para>The build can replace an earlier lab with a <i>model</i>, a fake that the suite supplies. With the model of Raft,
+/// <see cref="Below"/> lacks the Raft DLL, and <see cref="Models"/> has <c>raft</c>.</para>
+/// <para>A suggested command must select the same submission and models, or its seed gives another run. So write every command with
+/// <see cref="LabsCommand"/> or <see cref="TestCommands"/>.</para>
 /// </remarks>
 /// <param name="Subject">The path of the submission's assembly for this lab.</param>
 /// <param name="Below">The paths of the submission's assemblies for the labs that this lab builds on.</param>
@@ -26,8 +29,9 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     /// <summary>Whether the submission is an instructor's solution.</summary>
     public bool IsReference => Submission.StartsWith("solutions-", StringComparison.Ordinal);
 
-    /// <summary>The values of <c>--with-model</c> that a command needs to run the same trials. Unlike <see cref="Models"/>, this may
-    /// contain <see cref="Lab.NoModel"/>, which turns off the course's default models.</summary>
+    /// <summary>The values of <c>--with-model</c> that a command needs to run the same trials.</summary>
+    /// <remarks>Besides names of labs, there may be the word <see cref="Lab.NoModel"/>. A command needs that word to turn off the course's
+    /// default models, but it names no lab, so <see cref="Models"/> omits it.</remarks>
     private IReadOnlyList<string> ModelOptions { get; init; } = [];
 
     /// <summary>Reads the paths that the build has stored in the suite's assembly.</summary>
@@ -37,10 +41,10 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
         string folder = Path.GetDirectoryName(suite.Location) ?? "";
         string? root = Repository.RootAbove(folder);
         // This lab's assembly comes first, followed by those of the earlier labs.
-        string[] subjects = Metadata(suite, "Subject").Split(';');
+        string[] assemblyPaths = Metadata(suite, "Subject").Split(';');
         string submission = Relative(root, Metadata(suite, "Submission"));
         string[] options = FindMetadata(suite, "WithModel")?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        return new SubmissionLocation(subjects[0], subjects[1..], submission, root) { ModelOptions = options };
+        return new SubmissionLocation(assemblyPaths[0], assemblyPaths[1..], submission, root) { ModelOptions = options };
     }
 
     /// <summary>Loads the submission.</summary>
@@ -92,11 +96,11 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     /// <param name="isMine">Whether the commands run the student's own tests, instead of the lab's.</param>
     public TestCommandLine TestCommands(Lab lab, bool isMine)
     {
-        // The command needn't name the build's default submission. In an instructor's repository, the default is the reference solution: a
-        // solutions-* folder itself, not a subfolder. In any other repository, the default is the student's own code.
+        // A command can omit the submission that the build picks by default. In a student's repository, that is the student's own code. In
+        // an instructor's repository, it is the reference solution: a solutions-* folder itself, not one of its subfolders.
         bool isInstructorRepository = Root is not null && File.Exists(Path.Combine(Root, "Instructor.props"));
-        bool isDefault = isInstructorRepository ? IsReference && !Submission.Contains('/') : IsOwnWork;
-        return new TestCommandLine(lab, Models) { IsMine = isMine, Submission = isDefault ? null : Submission };
+        bool isDefaultSubmission = isInstructorRepository ? IsReference && !Submission.Contains('/') : IsOwnWork;
+        return new TestCommandLine(lab, Models) { IsMine = isMine, Submission = isDefaultSubmission ? null : Submission };
     }
 
     /// <summary>Suggests grading a scenario with all of the lab's models, which helps to tell whether the bug is in an earlier lab. Returns
@@ -118,6 +122,8 @@ internal sealed record SubmissionLocation(string Subject, IReadOnlyList<string> 
     public string PathFor(string path) => SectionLinks.AddLineNumbers(Relative(Root, path), Root);
 
     /// <summary>Writes the command that repeats a trial.</summary>
+    /// <remarks>A scenario's name needs quoting only if it comes from a plan's file name, and a plan is selected by its path
+    /// here.</remarks>
     public string ReplayCommand(Lab lab, Scenario scenario, ulong seed)
     {
         // A plan is a file with the steps of one trial, so the command needs no seed.

@@ -8,15 +8,21 @@ namespace Labs.Testing;
 
 /// <summary>Runs the scenarios of one test assembly during <c>dotnet test</c>, and holds the state that they share.</summary>
 /// <remarks>
-/// <para>NUnit sees each scenario as one test, which <see cref="ScenarioCommand"/> passes to this class. The session loads the submission
-/// once, runs each scenario's trials, and reports one trial that didn't pass. Under a debugger, <see cref="DebugSession"/> runs a single
-/// trial instead.</para>
-/// <para>Unlike the grader, the session runs all trials in its own process, and can't kill a trial that never ends. Such a trial keeps its
-/// memory. If too little memory is left, the remaining scenarios are skipped, instead of being blamed for the shortage.</para>
-/// <para>A scenario is <i>unwritten</i> if it needs code that the student hasn't written yet. That is a failure, unless the scenario is
-/// optional, which means that it belongs to the lab but gives no points.</para>
+/// <para>NUnit sees each scenario as one test, which <see cref="ScenarioCommand"/> passes to this class. A run goes like this:</para>
+/// <list type="number">
+/// <item>The first test creates the session, which loads the submission once.</item>
+/// <item>Each test runs its scenario's trials, starting with the seeds that failed last time, and reports one trial that didn't pass. Under
+/// a debugger, it runs a single trial instead.</item>
+/// <item>After the last test, the session saves the outcomes and prints the summary.</item>
+/// </list>
+/// <para>Unlike the grader, the session can't kill a trial that never ends, because all trials share its process. Such a trial keeps its
+/// memory, and later scenarios must not be blamed for the shortage. So the remaining scenarios are skipped if the heap is half full before
+/// a scenario, or if a scenario starts with leftover memory in use and then runs into a limit.</para>
+/// <para>A scenario that needs code which the student hasn't written is <i>unwritten</i>. It fails, unless it is <i>optional</i>: one of
+/// the lab's that gives no points. Missing code shows either as a <see cref="SubjectException"/> or as a failed trial, so an optional
+/// scenario is skipped in both places.</para>
 /// <para>Trials must run through <see cref="TrialRunner"/> and be judged by a <see cref="VerdictRule"/>, as in the grader, so that a seed
-/// gives students the same result in both.</para>
+/// gives students the same result in both. Check an edit with <c>ScenarioTests</c>, <c>RunOutputTests</c> and <c>DebugTests</c>.</para>
 /// </remarks>
 internal sealed class SuiteSession
 {
@@ -30,7 +36,7 @@ internal sealed class SuiteSession
     private readonly SuiteSettings _settings;
 
     // Where the submission and its repository are, and the loaded submission.
-    private readonly SubmissionLocation _place;
+    private readonly SubmissionLocation _location;
     private readonly Subject _subject;
 
     // The seeds that failed in earlier runs, which are tried first. Null outside a repository.
@@ -67,19 +73,20 @@ internal sealed class SuiteSession
         // Weaving instruments the compiled code, but a debugger needs the original.
         _suite = tested.Load(weave: !isDebugging);
         _settings.CheckPart(_suite);
-        _place = tested.Place;
+        _location = tested.Place;
         PrintHeading();
-        _subject = _place.LoadSubmission(weave: !isDebugging);
-        _rememberedSeeds = _place.Root is null ? null : new RememberedSeeds(_place.Root);
-        _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, TestRunOutput.Writer) : null;
+        _subject = _location.LoadSubmission(weave: !isDebugging);
+        _rememberedSeeds = _location.Root is null ? null : new RememberedSeeds(_location.Root);
+        _debug = isDebugging ? new DebugSession(_location, _suite.Lab.Name, entry, TestRunOutput.Writer) : null;
         _replay = new LimitedReplay(_subject, _settings.TimeLimit);
-        _failures = new TestFailures(_place.ForReports(_suite.Lab), _replay);
-        _summary = new TestSummary(_suite, _place, _settings, tested.IsMine);
-        // IsOwnWork means that the student wrote the submission. IsMine means that the student wrote the tests.
-        if (_place is { IsOwnWork: true, Root: { } root } && !tested.IsMine)
+        _failures = new TestFailures(_location.ForReports(_suite.Lab), _replay);
+        _summary = new TestSummary(_suite, _location, _settings, tested.IsMine);
+        // Save progress only if the student's own code (IsOwnWork) runs against the lab's tests, not against tests that the student wrote
+        // (IsMine).
+        if (_location is { IsOwnWork: true, Root: { } root } && !tested.IsMine)
         {
             _lastRuns = new LastTestRuns(root, _suite.Lab.Name);
-            _sources = TestedSources.Read(root, _suite.Lab, _place.Models, _place.BuiltAt());
+            _sources = TestedSources.Read(root, _suite.Lab, _location.Models, _location.BuiltAt());
         }
     }
 
@@ -121,9 +128,10 @@ internal sealed class SuiteSession
 
     private void PrintHeading()
     {
-        string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
-        TestRunOutput.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
-        if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
+        string models = string.Concat(_location.Models.Select(lab => $", on the model of {lab}"));
+        TestRunOutput.Writer.WriteLine($"Testing the submission in {_location.Submission} ({Path.GetFileName(_location.Subject)}){models}");
+        // The suite's warnings are meant for the instructor, so print them only in a run of the reference solution.
+        if (_location.ReferenceNotice(_suite.Lab.Name) is { } notice)
             TestRunOutput.Writer.WriteLine(string.Join('\n', _suite.Warnings.Prepend(notice)));
     }
 
@@ -147,7 +155,8 @@ internal sealed class SuiteSession
             return TestOutcome.NotRun;
         }
 
-        // IsMissing means that the submission lacks the interface of an optional part. Then no code runs, so there is nothing to debug.
+        // If the submission doesn't implement an extra interface that the scenario needs, no code runs, so there is nothing to debug.
+        // RunTrials then gets a failed trial that counts as unwritten.
         if (_debug is not null && !OptionalPart.IsMissing(scenario, _subject))
             return Debug(_debug, scenario, test);
         if (_isHeapExhausted || TestHeap.IsHalfFull())
@@ -192,7 +201,7 @@ internal sealed class SuiteSession
         }
 
         var failed = new FailedTest(scenario, results, seeds.Count);
-        // Shown is the trial picked for the report. IsLeftOut means that the scenario gives no points, and that its code is unwritten.
+        // Skip an optional scenario if the trial picked for the report (Shown) failed only for lack of code.
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
             return SkipOptionalPart(scenario, test);
         // ProbeFailure reruns the trial while inspecting the servers, to find the first wrong state. Add also fails the test.
@@ -206,7 +215,8 @@ internal sealed class SuiteSession
         var watch = Stopwatch.StartNew();
         var options = new TrialOptions
         {
-            // Probing (inspecting the servers' state during the trial) is slow, so this probes only trial 0.
+            // Probing (inspecting the servers' state during the trial) is slow, so probe only trial 0. Other failures aren't probed at once
+            // either (probesLater), because RunTrials reruns just the one that it reports.
             Probing = ProbeRule.OfTrial(trialIndex, probesLater: true),
             // A stress test polls this, and stops early once half of the time or of the heap is used.
             IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull(),
@@ -235,7 +245,7 @@ internal sealed class SuiteSession
         // An endless loop in a crashed node can use up memory without failing any scenario. But a run that couldn't finish must not be
         // green, so if nothing has failed yet, the first skipped test fails.
         if (!HasFailed && !_isHeapExhausted)
-            test.SetResult(ResultState.Failure, $"{HeapExhaustedMessage} Run them with: {_place.LabsCommand("grade", _suite.Lab.Name)}");
+            test.SetResult(ResultState.Failure, $"{HeapExhaustedMessage} Run them with: {_location.LabsCommand("grade", _suite.Lab.Name)}");
         else
             test.SetResult(ResultState.Ignored, "Not run.");
         _isHeapExhausted = true;

@@ -4,16 +4,26 @@ namespace Labs.Testing;
 
 /// <summary>Writes the summary at the end of <c>dotnet test</c>, which tells a student how each part of the lab went, and what to do
 /// next.</summary>
-/// <remarks>The student sees the bottom of the output first, so the most important lines come last: either the one failure to start with,
-/// or the next step if nothing has failed. A lab's parts are named A, B and so on, and are solved in that order. The student can limit a
-/// run to one part, with a filter or in <c>.runsettings</c>.</remarks>
+/// <remarks>
+/// <para>The student sees the bottom of the output first, so the most important lines come last. The order is: advice, the failures that
+/// can wait, each part's results, and then either the one failure to start with, or the next step if nothing has failed. A lab's parts are
+/// solved in alphabetical order, so a passing run of only part A ends like this:</para>
+/// <code>
+/// Results of raft:
+///   part A: 6 passed
+/// Next, go on with part B:
+///   dotnet test ...
+/// </code>
+/// <para>Students paste the commands, so write each with <see cref="Command"/>, which keeps it from being wrapped like prose.
+/// <c>RunOutputTests</c> and <c>ScenarioTests</c> check the wording and the width.</para>
+/// </remarks>
 /// <param name="place">Knows the tested submission, and writes the paths and commands that refer to it.</param>
-/// <param name="isMine">Whether the run was of the student's own tests, instead of the lab's.</param>
-internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSettings settings, bool isMine)
+/// <param name="areStudentTests">Whether the run was of the student's own tests, instead of the lab's.</param>
+internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSettings settings, bool areStudentTests)
 {
     private static readonly ReportLine Blank = new("", "");
 
-    private readonly TestCommandLine _commands = place.TestCommands(suite.Lab, isMine);
+    private readonly TestCommandLine _commands = place.TestCommands(suite.Lab, areStudentTests);
 
     /// <summary>Returns the summary's lines, wrapped if the logger needs that.</summary>
     /// <param name="outcomes">The outcomes of the scenarios that NUnit was asked to run.</param>
@@ -28,22 +38,22 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
             .Select(part => new PartOutcome(part.Key, suite.Scenarios.Count(scenario => scenario.Part == part.Key), [.. part]))
             .OrderBy(part => part.Name, StringComparer.Ordinal)
             .ToList();
-        lines.Add(Sentence(isMine ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:"));
+        lines.Add(Sentence(areStudentTests ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:"));
         lines.AddRange(parts.Select(part => Detail($"part {part.Name}: {part.Describe()}")));
         // Name the settings that make this run differ from a grade, as in "LABS_TRIALS is 5".
         lines.AddRange(settings.Reminders.Select(setting => Detail($"{setting}.")));
         if (parts.Exists(part => part.HasFewTrials))
             lines.Add(Detail("These are too few trials to find rare failures; a grade runs more."));
 
-        // Next steps are only for a student who runs the lab's tests, so the instructor's solution (IsReference) gets none.
         if (failures.First is { } first)
             lines.AddRange(StartHereLines(first).Prepend(Blank));
-        else if (!isMine && !place.IsReference)
+        // Next steps lead a student through the lab's tests, so they make no sense for other tests, or for the instructor's solution.
+        else if (!areStudentTests && !place.IsReference)
             lines.AddRange([.. NextStepLines(parts.FindAll(part => part.HasRun)), .. OtherLabReminder()]);
         return TestRunOutput.HasTerminalLogger ? lines.SelectMany(LoggerRows.WrapLine) : lines.Select(line => line.ToString());
     }
 
-    // A ReportLine is a prefix (its head) and a text. A line with the style Command is never wrapped, so that it can be pasted.
+    // A ReportLine is a prefix (its head), such as an indent or a label, and a text.
     private static ReportLine Sentence(string text) => new("", text);
 
     private static ReportLine Detail(string text) => new("  ", text);
@@ -54,7 +64,8 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
     private IEnumerable<ReportLine> AdviceLines(List<Advice> advice, TestFailures failures) =>
         new AdviceLayout(suite.Rules) { PathFor = place.PathFor }
             .Blocks(advice, failures.All)
-            .SelectMany(block => block.WithReplayCommand((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
+            .SelectMany(block =>
+                block.WithReplayCommand((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
 
     // Describes the failure to fix first. If it only means that some code isn't written yet, there is no run worth examining.
     private IEnumerable<ReportLine> StartHereLines(FailureReport first)
@@ -86,18 +97,20 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
     // failure. So point back to the most recently reported failure, if it belongs to another lab and hasn't been fixed.
     private ReportLine[] OtherLabReminder()
     {
-        // Test runs save their reported failures (ShownTrialStore) and their results (LastTestRuns) in the student's repository.
-        if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrialStore(root).Last() is not { } last
-            || last.Lab == suite.Lab.Name)
+        // Only a student who tests their own code needs the reminder, and only if the failure that was saved last is from another lab.
+        if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrialStore(root).Last() is not { } lastFailure
+            || lastFailure.Lab == suite.Lab.Name)
             return [];
         try
         {
-            var lab = Lab.Load(Path.Combine(root, "labs", last.Lab, Lab.FileName));
+            var lab = Lab.Load(Path.Combine(root, "labs", lastFailure.Lab, Lab.FileName));
             var runs = new LastTestRuns(root, lab.Name);
-            if (!lab.Parts.Any(part => runs.Find(part.Name)?.HasFailed(last.Scenario) == true))
+            // A saved failure may have been fixed since, so look at the latest results of its lab.
+            if (!lab.Parts.Any(part => runs.Find(part.Name)?.HasFailed(lastFailure.Scenario) == true))
                 return [];
-            var commands = _commands with { Lab = lab, Models = last.Models };
-            string command = commands.ForScenario(last.Scenario, lab.Scenarios.Select(scenario => scenario.Name));
+            // The command must use the same fakes of earlier labs (Models) as the run that failed.
+            var commands = _commands with { Lab = lab, Models = lastFailure.Models };
+            string command = commands.ForScenario(lastFailure.Scenario, lab.Scenarios.Select(scenario => scenario.Name));
             return [Blank, Sentence($"But {lab.Name} failed in its last run. Start with this test:"), Command(command)];
         }
         catch (LabException)
@@ -115,6 +128,7 @@ internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSe
         // HasPassed requires that all of the part's scenarios ran.
         if (partsRun.Find(part => !part.HasPassed && !part.HasFailed) is { } partlyRun)
             return [Sentence($"Next, run all of part {partlyRun.Name}:"), Command(_commands.ForPart(partlyRun.Name))];
+        // TrialsSource names the setting that has lowered the number of trials, such as LABS_TRIALS.
         if (partsRun.Exists(part => part.HasFewTrials))
             return [Sentence($"Next, run the tests without {settings.TrialsSource}.")];
 

@@ -2,14 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Computes a dynamic backward slice: the earlier changes of fields on which some events, such as a wrong reply, depend.</summary>
+/// <summary>Traces a failure, such as a wrong reply, back to the earlier writes to fields that led to it (a dynamic backward
+/// slice).</summary>
 /// <remarks>
-/// <para>A <i>turn</i> (<see cref="InputTurn"/>) is a node's handling of one input. It changes fields in <i>steps</i>, each an
-/// uninterrupted stretch of code. A <i>path</i> is a number that identifies one value in those fields. The search is breadth first, along
-/// two kinds of edges: from a value that a turn read to the step that set it, and from a message that a turn handled to its sender. Each
-/// edge adds 1 to the distance.</para>
-/// <para>For example, a leader commits after reading <c>_match[1]</c>. The step that set this number is at distance 1. That step handled a
-/// follower's reply, whose sending is at distance 2, so the steps that set what the follower read for its reply are at distance 3.</para>
+/// <para>The code that fails often just trusts a value that went wrong earlier, perhaps on another node. So this class searches breadth
+/// first, from each read to the write before it, and from each handled message to its sender. Each such edge adds 1 to the distance.
+/// Suppose that a leader commits wrongly after reading <c>_match[1]</c>:</para>
+/// <list type="number">
+/// <item>At distance 1 is the write to <c>_match[1]</c>, which the leader made while handling a follower's reply.</item>
+/// <item>At distance 2 is the sending of that reply.</item>
+/// <item>At distance 3 are the writes to the fields that the follower read before it replied.</item>
+/// </list>
+/// <para>A <i>turn</i> is a node's handling of one input, such as that reply. Writes are recorded by <i>step</i>, an uninterrupted stretch
+/// of code within a turn.</para>
+/// <para>A report shows only the top of the result, so a change to the limits or the ranking can change which code it blames. Check with
+/// <c>SliceTests</c>.</para>
 /// </remarks>
 internal sealed class BackwardSlice(FailureScene scene)
 {
@@ -22,37 +29,40 @@ internal sealed class BackwardSlice(FailureScene scene)
     private readonly DependencyRule _rule = new(scene);
 
     /// <summary>Lists the steps on which some events depend, or none if the fields were not recorded to the end of the run.</summary>
-    /// <remarks>The most suspicious steps come first, such as one in which a late message set a value back. <see cref="Suspicion"/> is
-    /// declared in that order. Ties go to the nearer step, then to a step that sets more than Booleans, times and tasks (<i>routine</i>
-    /// values), and then to the later step.</remarks>
-    /// <param name="actions">At least one event, the most important first. The others start one edge further away.</param>
-    public List<SliceStep> FindStepsBehind(IReadOnlyList<TraceEvent> actions)
+    /// <remarks>The steps are sorted by <see cref="Suspicion"/>, which starts with a value that a late message has set back, then a value
+    /// lost in a restart, and ends with ordinary writes. Ties go to the nearer step, then to a step that sets more than Booleans, times and
+    /// tasks (<i>routine</i> values), and then to the later step.</remarks>
+    /// <param name="events">At least one event, the most important first. The others start one edge further away.</param>
+    public List<SliceStep> FindStepsBehind(IReadOnlyList<TraceEvent> events)
     {
         if (!scene.Fields.IsRecordedToEnd)
             return [];
-        var steps = DependenciesBehind(actions).GroupBy(dependency => dependency.StepIndex, MergeIntoStep);
+        var steps = DependenciesBehind(events).GroupBy(dependency => dependency.StepIndex, MergeIntoStep);
         var ranked = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
         return [.. ranked.ThenBy(SetsOnlyRoutineValues).ThenByDescending(step => step.StepIndex)];
     }
 
-    private List<Dependency> DependenciesBehind(IReadOnlyList<TraceEvent> actions)
+    private List<Dependency> DependenciesBehind(IReadOnlyList<TraceEvent> events)
     {
-        List<Point> points = [PointAt(actions[0])];
-        // A turn can also depend on a value that it overwrites, as when a node votes again after a restart has lost its first vote.
-        List<Dependency> dependencies = [.. _rule.OfRestartLosses(points[0].Turn)];
+        List<Point> frontier = [PointAtEvent(events[0])];
+        // A turn can also depend on a value that it overwrites, as when a node votes again after a restart has lost its first vote. Such a
+        // dependency keeps the default Distance of 1.
+        List<Dependency> dependencies = [.. _rule.OfRestartLosses(frontier[0].Turn)];
         HashSet<int> followedSteps = [];
         for (int distance = 1; distance <= DistanceMax; distance++)
         {
-            // For each value read, OfReads returns its last change, and any earlier rollback from which the value has not recovered.
-            var found = points.SelectMany(point => _rule.OfReads(point.Reads)).ToList();
+            // Find the last write to each value read. A harmless write can hide a harmful one: if a late message sets a counter back from 9
+            // to 2, and it is then read as 3, OfReads also returns the write of 2.
+            var found = frontier.SelectMany(point => _rule.OfReads(point.Reads)).ToList();
             dependencies.AddRange(found.Select(dependency => dependency with { Distance = distance }));
 
-            // The next frontier: the other actions (once), the sending of each message that these turns handled, and the new setters.
-            var otherActions = distance == 1 ? actions.Skip(1) : [];
-            var sends = points.Select(point => point.Turn.FindSendEvent(scene.Index)).OfType<TraceEvent>();
-            var setters = found.Select(dependency => dependency.StepIndex).Except(followedSteps).ToList();
-            followedSteps.UnionWith(setters);
-            points = [.. otherActions.Concat(sends).Select(PointAt).Concat(setters.Select(PointAt)).Take(PointsPerDistanceMax)];
+            // Go one edge further back: to the senders of the messages that the frontier handled, and to the writes just found. The less
+            // important starting events join after the first round. If the frontier gets too large, the writes are cut first.
+            var otherEvents = distance == 1 ? events.Skip(1) : [];
+            var sends = frontier.Select(point => point.Turn.FindSendEvent(scene.Index)).OfType<TraceEvent>();
+            var writes = found.Select(dependency => dependency.StepIndex).Except(followedSteps).ToList();
+            followedSteps.UnionWith(writes);
+            frontier = [.. otherEvents.Concat(sends).Select(PointAtEvent).Concat(writes.Select(PointAtStep)).Take(PointsPerDistanceMax)];
         }
 
         return dependencies;
@@ -70,13 +80,13 @@ internal sealed class BackwardSlice(FailureScene scene)
         return new SliceStep(stepIndex, [.. paths.Distinct()], best.Suspicion, best.Distance);
     }
 
-    private Point PointAt(TraceEvent action)
+    private Point PointAtEvent(TraceEvent happened)
     {
-        var turn = scene.Turns.OfEvent(action);
-        return new Point(turn, scene.Reads.BeforeEvent(action, turn));
+        var turn = scene.Turns.OfEvent(happened);
+        return new Point(turn, scene.Reads.BeforeEvent(happened, turn));
     }
 
-    private Point PointAt(int stepIndex)
+    private Point PointAtStep(int stepIndex)
     {
         var turn = scene.Turns.OfStep(stepIndex);
         return new Point(turn, scene.Reads.UpToStep(stepIndex, turn));
@@ -87,6 +97,7 @@ internal sealed class BackwardSlice(FailureScene scene)
 }
 
 /// <summary>A step on which a failure depends.</summary>
-/// <param name="Paths">The values that the step changed, and on which later code relied.</param>
+/// <param name="Paths">The values that the step changed, and on which later code relied. Each is an index into
+/// <see cref="FieldHistory.Paths"/>, the table of names such as <c>_match[1]</c>.</param>
 /// <param name="Distance">The number of reads and messages between the step and the failure, at least 1.</param>
 internal sealed record SliceStep(int StepIndex, IReadOnlyList<int> Paths, Suspicion Suspicion, int Distance);

@@ -8,8 +8,11 @@ namespace Labs.Testing;
 /// <para>A call's events are <c>Send</c>, <c>Receive</c> at the target, <c>Reply</c> when the target responds, and <c>ReplyArrival</c> when
 /// the reply reaches the caller (or <c>LateReply</c>, if the caller has given up). <c>End</c> is the reply's arrival or the timeout. An
 /// event that didn't happen is null. Every array of calls must be non-empty and in the order of sending.</para>
-/// <para><i>The stall</i> is the period in which progress was due, up to the failure at <c>run.End</c>. "Recent" means in its second half,
-/// and <c>run.LongWaitThreshold</c> is a fixed fraction of its length. Links and leaders are judged as of the failure.</para>
+/// <para><i>The stall</i> is the period in which progress was due, up to the failure at <c>run.End</c>. A wait is long if it lasts for
+/// <c>run.LongWaitThreshold</c>, a fixed fraction of the stall. Links and leaders are judged as of the failure.</para>
+/// <para>The choice has three stages: keep each target's last calls, pick the best target for a request type
+/// (<see cref="CallsToBestTarget"/>), and pick among the types (<see cref="CallsToBlocker"/>). All rankings are heuristics. They affect
+/// only the report, but a bad one sends the student to correct code, so check an edit with <c>StallTests</c>.</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, and so can't help each other.</param>
 internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string[] lagging)
@@ -20,7 +23,8 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
     // Each type adds its own rows to the report.
     private const int OngoingTypesMax = 2;
 
-    // If a reply arrived in time, its handler is blamed only if it took longer than the threshold for long waits divided by this.
+    // A handler that replied in time is blamed only if it took more than LongWaitThreshold / SlowHandlerDivisor. This is a heuristic: a
+    // larger divisor catches shorter delays, but also blames more healthy handlers.
     private const int SlowHandlerDivisor = 6;
 
     private readonly CallTree _tree = new(run.Index, words);
@@ -43,12 +47,14 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
 
     /// <summary>Returns the last calls to the <i>blocker</i>: the server that keeps an operation from finishing, by delaying its reply or
     /// by refusing. Returns null if there is no such server.</summary>
-    /// <remarks>The operation hasn't finished, so any reply from the submission is taken for a refusal. Each request type yields one
-    /// candidate. A delayed reply wins over a refusal. Next, a server in a group of several wins, because such a group is the service
-    /// itself, whereas a lone server usually only says whom to ask. Then the latest call wins.</remarks>
+    /// <remarks>The operation hasn't finished, so any reply from the submission is taken for a refusal.</remarks>
     public TracedCall[]? CallsToBlocker(IEnumerable<TracedCall> calls) => calls.GroupBy(call => call.Send.Type)
         .Select(CallsToBestTarget)
         .Where(toTarget => IsHeldUp(toTarget[^1]) || (toTarget[^1].ReplyArrival is not null && !IsToSuite(toTarget)))
+        // False sorts before true, and the last candidate wins. So the priorities are:
+        // 1. A delayed reply, rather than a refusal.
+        // 2. A server in a group of several, which is the service itself. A lone server usually only says whom to ask.
+        // 3. The latest call.
         .OrderBy(toTarget => (IsHeldUp(toTarget[^1]), run.NodesInGroupOf(toTarget[0].Target).Count() > 1, toTarget[^1].Send.Id))
         .LastOrDefault();
 
@@ -61,9 +67,11 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
 
         // Each preference narrows the candidates, unless no candidate meets it. So the preferences are in order of priority.
         var candidates = lastCalls;
+        // First rule out the targets that are excused: those that are unreachable, or that the caller has stopped asking.
         Prefer(call => run.AreConnected(call.Caller, call.Target));
-        // Recent calls. A call that is still open counts as ending at the failure.
+        // A call that is still open counts as ending at the failure.
         Prefer(call => run.InSecondHalf(call.End ?? run.Failure));
+        // Then favor the target whose job it is to answer, and then a target whose handler can be shown delaying or replying.
         Prefer(IsToLeader);
         Prefer(IsHeldUp);
         Prefer(call => call.Reply is not null);
@@ -85,14 +93,15 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
     /// reply came too late, or if a lagging server answered an up-to-date server and yet has not caught up.</remarks>
     public FactKind FactKindOf(TracedCall call)
     {
-        bool isIgnoredByLagging = call.ReplyArrival is not null && lagging.Contains(call.Target) && !lagging.Contains(call.Caller);
+        bool isTargetStillLagging = call.ReplyArrival is not null && lagging.Contains(call.Target) && !lagging.Contains(call.Caller);
         bool isSlow = (call.End?.At ?? run.End) - call.Send.At >= run.LongWaitThreshold;
-        bool holdsUp = !call.IsWithinGroup || isIgnoredByLagging || isSlow || call.LateReply is not null;
+        bool holdsUp = !call.IsWithinGroup || isTargetStillLagging || isSlow || call.LateReply is not null;
         return holdsUp ? FactKind.Wait : FactKind.Circumstance;
     }
 
-    /// <summary>Whether the target's handler is delaying a call: it has yet to reply, or it took more than half of the round trip and was
-    /// slow enough to matter.</summary>
+    /// <summary>Whether a call's time goes into the target's handler, rather than into the network.</summary>
+    /// <remarks>Either the handler has yet to reply, or it took more than half of the round trip. In the second case, the delay must also
+    /// matter: the reply didn't arrive in time, or the handler was slow.</remarks>
     public bool IsHeldUp(TracedCall call)
     {
         if (call.Receive is not { } receive)

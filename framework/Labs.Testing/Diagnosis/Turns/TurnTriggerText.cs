@@ -6,13 +6,18 @@ namespace Labs.Testing;
 /// <summary>Puts into words what made a node's code run, such as <c>restarts</c> or <c>gets no reply to Push from server 1</c>, for a row
 /// of a failure report.</summary>
 /// <remarks>
-/// <para>A <i>turn</i> is all that a node's code does at one instant because of one <i>input</i>. The input is an event of the trace: a
-/// start, a call of one of the node's methods (<c>Enter</c>), a timeout, or the arrival of a request (<c>Receive</c>) or a reply
-/// (<c>Answer</c>). A turn has no input if a timer started it, or if the trace doesn't show the input.</para>
-/// <para>Many bugs involve stale or duplicate messages. So the text for a message has three optional parts: the receiver's <i>epoch</i>
-/// (its term, view or ballot), whether the message is a repeat, and its age. For example: <c>in term 3, gets Push(Number=7) from server 1
-/// again, late: it was sent 200 ms earlier</c>.</para>
-/// <para>Before rewording a phrase, see whether <c>RowClaims</c> in the grader's tests parses it to check it against the trace.</para>
+/// <para>Each row describes a <i>turn</i>: all that a node's code does at one instant because of one event, its <i>input</i>. Usually the
+/// input is a message. Many bugs involve stale or duplicate messages, so the text has three optional parts, added in this order:</para>
+/// <code>
+/// in term 3,                           EpochPrefix: the receiver's term, view or ballot (its "epoch")
+/// gets Push(Number=7) from server 1
+/// again                                Again: the request is a repeat
+/// , late: it was sent 200 ms earlier   AgeSuffix
+/// </code>
+/// <para>A turn has no input if a timer started it, or if the trace doesn't show the input. The text is then inferred from the recorded
+/// changes of fields, or else from the node's other events at that instant.</para>
+/// <para>A phrase may claim only what the trace proves; when in doubt, say just "runs". <c>TimelineTruthTests</c> checks this by parsing
+/// some phrases with <c>RowClaims</c>, so look there before you reword one.</para>
 /// </remarks>
 internal sealed class TurnTriggerText(FailureScene scene)
 {
@@ -28,8 +33,10 @@ internal sealed class TurnTriggerText(FailureScene scene)
         { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
         { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
         { Event: EventKind.Start } => "restarts",
+        // Enter is a direct call of one of the node's methods, by the suite or by another lab's code.
         { Event: EventKind.Enter } call => $"runs {FormatMessage(call)}",
         { Event: EventKind.Timeout } call => $"gets no reply to {call.Type} from {scene.Formatter.NameNode(call.Peer!)}",
+        // The remaining inputs are the arrival of a request (Receive) or of a reply (Answer).
         var message =>
             $"{EpochPrefix(message)}gets {FormatMessage(message)} from {scene.Formatter.NameNode(message.Peer!)}{Again(turn)}{AgeSuffix(message)}",
     };
@@ -38,7 +45,8 @@ internal sealed class TurnTriggerText(FailureScene scene)
     /// <param name="step">The recorded field changes of one uninterrupted stretch of a node's code.</param>
     public static string DescribeMethod(FieldStep step) => $"runs {ShortText.Of($"{step.Method}({step.Arguments ?? "..."})")}";
 
-    // Describes a turn for which the trace shows no input, by falling back on the turn's steps.
+    // Describes a turn for which the trace shows no input. Its changes of fields are recorded apart from the trace, in steps (uninterrupted
+    // stretches of code), and a step may tell how it began.
     private string DescribeWithoutInput(InputTurn turn)
     {
         var steps = turn.StepIndexes.Select(stepIndex => scene.Fields.Steps[stepIndex]).ToList();
@@ -63,6 +71,7 @@ internal sealed class TurnTriggerText(FailureScene scene)
         {
             [] => "continues after a wait",
             [{ Event: EventKind.Start }] => "runs just after its start",
+            // Without an input, turn.Event is the event that stands for the turn in reports. IDs give the order of events.
             [{ Event: EventKind.Enter } call] when call.Id < turn.Event.Id => $"runs just after the call {FormatMessage(call)}",
             _ => "runs",
         };
@@ -80,10 +89,9 @@ internal sealed class TurnTriggerText(FailureScene scene)
         return $"{role}in {epoch.Name} {epoch.Text}, ";
     }
 
-    // Returns a node's epoch, or null if it would mislead:
-    // - IsOutdated: the recorded epoch is left over from before a restart with an empty disk.
-    // - No RoleName (such as "leader" or "backup"): such a node either takes part in many rounds at once, or creates new views itself,
-    //   which the suite sees only later.
+    // Returns a node's epoch, or null if the recorded epoch would mislead. An outdated epoch is left over from before a restart with an
+    // empty disk. A node without a role, such as "leader" or "backup", has no single epoch that the suite can rely on: it either takes part
+    // in many rounds at once, or creates new views itself, which the suite sees only later.
     private static StateValue? EpochIn(NodeCondition? condition) =>
         condition is { IsOutdated: false, RoleName: not null } ? condition.Epoch : null;
 
@@ -93,7 +101,8 @@ internal sealed class TurnTriggerText(FailureScene scene)
     {
         if (turn.Input is not { Event: EventKind.Receive } arrival || _index.CallOf(arrival) is not { } call)
             return "";
-        // A call links all events of one request and its reply. Its Receive is the first arrival, so a later arrival is a duplicate.
+        // call.Receive is the request's first arrival, so a later arrival is a duplicate. It can't be null, because this arrival is among
+        // the call's events.
         if (call.Receive!.Id < arrival.Id)
             return " again";
         var previous = _index.Calls
@@ -118,7 +127,8 @@ internal sealed class TurnTriggerText(FailureScene scene)
             return "";
         if (age < NoticeableAge)
             return ", out of order";
-        string what = message.Event == EventKind.Receive ? "late: it was" : "for a request";
-        return $", {what} sent {FormatDuration(age)} earlier";
+        // A late request gets "late: it was sent 200 ms earlier", and a late reply gets "for a request sent 200 ms earlier".
+        string wording = message.Event == EventKind.Receive ? "late: it was" : "for a request";
+        return $", {wording} sent {FormatDuration(age)} earlier";
     }
 }
