@@ -2,20 +2,26 @@ using Labs.Checking;
 
 namespace Labs.Testing;
 
-/// <summary>Generates and checks the random gets and puts of a search (a scenario with random steps), for a key/value service with
-/// conditional puts.</summary>
+/// <summary>Generates random gets and conditional puts for a test of a key/value service, and checks their results.</summary>
 /// <remarks>
 /// <para>A missing key has version 0. A put succeeds only if it names the key's current version, and then creates the next version.</para>
-/// <para>Each operation is a <i>step</i>: a line of text that is recorded, so that the trial can be replayed. A failed trial is minimized
-/// by removing steps, which changes the keys' versions. So a step names its version relative to the newest one that any client has seen, as
-/// in "the previous version". The only fixed version is 0.</para>
-/// <para>A put must name either a version that the key has had, or one that it never reaches. Otherwise a put could be refused as too
-/// early, and a late copy of its request could still succeed once the key has reached that version.</para>
+/// <para>A test calls <see cref="DrawStyle"/> to pick a mix of operations, <see cref="Draw"/> for each operation, and finally
+/// <see cref="ReadAllAsync"/>. Each random operation is recorded for replay as a line of text, called a <i>step</i>:</para>
+/// <code>
+/// client/0 puts "v1" in "k" with the newest version
+/// client/1 puts "v2" in "k" with the previous version
+/// </code>
+/// <para>Versions are relative to the newest one that any client has seen. A failed trial is minimized by removing steps, and a literal
+/// version would then lose its meaning. Steps are saved, so their texts must not change (<c>SavedPlanTests</c>).</para>
+/// <para>Never add a version that lies slightly ahead. Suppose that a put names version 4 while the key has 3. The put is refused, but a
+/// late copy of its request could succeed once the key reaches 4, and a correct solution would be blamed. So versions that are too high
+/// must be out of reach.</para>
 /// </remarks>
 /// <typeparam name="TReply">The type that the lab's <i>clerk</i>, the submission's client library, returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public sealed class VersionedSteps<TReply, TResult>
 {
+    // The share of trials with edge-case keys. Like all percentages here, it is a heuristic, and changing it changes what a seed generates.
     private const int UnusualKeysPercent = 36;
 
     // Of the puts that are meant to have a wrong version, the share that name the previous one. The others pick from Versions.
@@ -51,11 +57,14 @@ public sealed class VersionedSteps<TReply, TResult>
     // The clients record each operation here, and the history checks its result.
     private readonly VersionedHistory _history;
 
-    // Also fails the trial if a clerk claims more or less than it can know from its messages, such as "maybe" after a single request.
+    // Fails a clerk that makes up an answer, or that says "maybe executed" although it must know, as after a single, promptly answered put.
     private readonly ClerkChecker _clerkChecker;
 
     private readonly Action<VersionedClient<TReply, TResult>, string> _get;
+
+    // The value comes before the key, as in the step's text: "CLIENT puts VALUE in KEY with VERSION".
     private readonly Action<VersionedClient<TReply, TResult>, string, string, PutVersion> _put;
+
     private (int Get, int EqualValue, int UnusualValue, int WrongVersion) _percent;
     private IReadOnlyList<string>? _keys;
     private int _uniqueValueCount;
@@ -90,12 +99,13 @@ public sealed class VersionedSteps<TReply, TResult>
             StepWord.Text,
             StepWord.Text,
             StepWord.Choice("VERSION", Versions, version => version.Name),
-            // OfPut converts the lab's own TResult into an OperationResult.
+            // From the outside in: operate starts the put in the background, the checker watches it, and OfPut translates the lab's TResult
+            // for the checker. The relative version becomes a number only when the put begins.
             (client, value, key, version) => operate(client, () => _clerkChecker.RunAndCheckAsync(client, async () =>
                 client.Answers.OfPut(await client.PutAsync(key, value, version.From(history.NewestVersion(key)))))));
     }
 
-    /// <summary>The number of operations that <see cref="Draw"/> has generated.</summary>
+    /// <summary>The number of operations that <see cref="Draw"/> has generated, by which a test can limit its length.</summary>
     public int Drawn { get; private set; }
 
     /// <summary>The step in which a client gets a key.</summary>

@@ -1,18 +1,24 @@
 namespace Labs.Testing;
 
-/// <summary>Generates random arguments for the operations of a service, and for the extra steps that its lab defines.</summary>
+/// <summary>Generates random arguments for the calls in a test of a service, such that the calls often touch the same data.</summary>
 /// <remarks>
-/// <para>To <i>draw</i> is to choose at random, and a <i>word</i> (<see cref="IStepParameter"/>) describes one parameter.
-/// <see cref="ArgumentGenerator"/> draws an argument for each word, and calls back into this class for strings. Independent random strings
-/// would rarely make two calls interact, so keys come from a small pool (<see cref="KeyValueGenerator"/>), and reads ask for values that
-/// were written before.</para>
+/// <para>With independent random strings, a get would almost never find what a put has stored. So keys come from a small pool, and reads
+/// ask for values that were written before. A typical sequence is <c>put("k", "[1]")</c>, <c>get("k")</c>, <c>contains("k",
+/// "[1]")</c>.</para>
+/// <para>Each parameter is described by an <see cref="IStepParameter"/>, which the code calls a <i>word</i>. The arguments of a call are
+/// chosen at random (<i>drawn</i>) in three stages:</para>
+/// <list type="number">
+/// <item><see cref="ArgumentGenerator"/> goes through the parameters, and draws an argument for each.</item>
+/// <item>For a string, it calls back into <see cref="DrawText"/>, which picks a key or a value.</item>
+/// <item>If the call is meant to collide with another call, <see cref="ShareKey"/> then overwrites its key.</item>
+/// </list>
 /// <para>Adding, removing or reordering a random choice changes the <i>plan</i> (the replayable list of steps) that a seed produces. Then
 /// raise <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class InputGenerator
 {
     private readonly Dice _dice;
-    private readonly KeyValueGenerator _texts;
+    private readonly KeyValueGenerator _keysAndValues;
     private readonly ArgumentGenerator _arguments;
     private readonly List<string> _drawnValues = [];
 
@@ -21,12 +27,14 @@ internal sealed class InputGenerator
 
     public InputGenerator(Dice dice, TimeSpan timeout)
     {
-        (_dice, _texts) = (dice, new KeyValueGenerator(dice));
+        (_dice, _keysAndValues) = (dice, new KeyValueGenerator(dice));
         _arguments = new ArgumentGenerator(dice, timeout, DrawText);
     }
 
     /// <summary>Chooses the pools of keys and values for a trial. Call it before drawing any arguments.</summary>
-    public void DrawStyle() => _texts.DrawStyle(mayRepeat: true);
+    /// <remarks>Some trials write the same value several times (<c>mayRepeat</c>), to expose servers that detect duplicates by their
+    /// content.</remarks>
+    public void DrawStyle() => _keysAndValues.DrawStyle(mayRepeat: true);
 
     /// <summary>Draws the arguments of a call, in the form in which a plan stores them.</summary>
     /// <remarks>In that form (<see cref="ServiceOperation.PlanWords"/>), an argument that must be an earlier result, such as a version, is
@@ -59,6 +67,7 @@ internal sealed class InputGenerator
         int keyIndex = Array.FindIndex(operation.PlanWords, word => word.IsKey);
         if (keyIndex < 0)
             return;
+        // Both lists have the same order. Words has the real parameters, while PlanWords, like values, has references for earlier results.
         var word = operation.Words[keyIndex];
         var sourceWords = source.Operation.Words;
         // Only keys that are valid for this parameter qualify: they must have its type, and the word must be able to parse them.
@@ -69,15 +78,15 @@ internal sealed class InputGenerator
             values[keyIndex] = _dice.Pick(sourceKeys);
     }
 
-    // ArgumentGenerator calls this for each string. keysBefore is null for a value. For a key, it is the number of string keys that the
-    // same call has drawn already.
-    // - The first key comes from the pool. Only a write may get a new key.
-    // - A further key, as in transfer(from, to), usually differs from the first, which is _texts.Key.
-    private string DrawText(int? keysBefore) => keysBefore switch
+    // Draws one string argument. keyPosition is its index among the call's string keys, or null if it is not a key. For transfer(from, to,
+    // note), the positions are 0, 1 and null.
+    private string DrawText(int? keyPosition) => keyPosition switch
     {
         null => DrawValue(),
-        0 => _texts.NextKey(_isDrawingWrite),
-        _ => _dice.Chance(GeneratorTuning.SameKeyTwicePercent) ? _texts.Key : _texts.OtherKey(),
+        // The first key comes from the pool. Only a write may add a new key.
+        0 => _keysAndValues.NextKey(_isDrawingWrite),
+        // A further key sometimes equals the first (Key), as in a transfer from an account to itself.
+        _ => _dice.Chance(GeneratorTuning.SameKeyTwicePercent) ? _keysAndValues.Key : _keysAndValues.OtherKey(),
     };
 
     private string DrawValue()
@@ -85,7 +94,7 @@ internal sealed class InputGenerator
         // A read that takes a value should ask for one that has been written.
         if (!_isDrawingWrite && _drawnValues.Count > 0)
             return _dice.Pick(_drawnValues);
-        _drawnValues.Add(_texts.NextValue(_drawnValues));
+        _drawnValues.Add(_keysAndValues.NextValue(_drawnValues));
         return _drawnValues[^1];
     }
 }

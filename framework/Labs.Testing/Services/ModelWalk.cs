@@ -3,19 +3,27 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Tests the model of a service with random sequences of calls, so that a mistake of the lab's author is found before any
-/// submission is judged by that model.</summary>
+/// <summary>Tests a lab author's specification of a service with random calls, so that a mistake in it is found before it fails a correct
+/// submission.</summary>
 /// <remarks>
-/// <para>The model is the author's sequential specification: it maps a state and an input to the allowed results and next states. A
-/// <i>walk</i> applies random calls to the model alone, one at a time, without any servers. It finds a model that throws, mutates its
-/// state, or depends on something that the linearizability checker can't see.</para>
-/// <para>The walks also note which operations block and which change the state. They are only a sample, so they can miss rare
-/// behaviour.</para>
+/// <para>The specification, or <i>model</i>, maps a state and an input to the allowed results and next states. A <i>walk</i> needs no
+/// servers:</para>
+/// <list type="number">
+/// <item>It applies random calls to the model, one at a time. This finds a model that throws or mutates its state.</item>
+/// <item>It gives the resulting history to the linearizability checker. The model itself produced the history, so a rejection means that
+/// the model breaks an assumption of the checker.</item>
+/// </list>
+/// <para>For example, the checker treats calls with different keys as independent. Suppose that <c>move(from, to)</c> declares only
+/// <c>from</c> as a key. Then <c>get(to)</c> returns a value that no call with that key has written, and the history is rejected.</para>
+/// <para>The walks also note which operations block and which change the state. They are only a sample, so they can miss rare behaviour.
+/// <c>ServiceTests</c> has faulty models that they must catch.</para>
 /// </remarks>
 internal static class ModelWalk
 {
     private const int WalkCount = 12;
     private const int Steps = 25;
+
+    // Calls alternate between this many clients. That affects only their arguments, such as a caller's number or its own last result.
     private const int Clients = 2;
 
     /// <exception cref="DeclarationException">The model has a mistake.</exception>
@@ -25,13 +33,14 @@ internal static class ModelWalk
         for (int walk = 0; walk < WalkCount; walk++)
         {
             var history = Walk(service, new Dice(service.Cluster.World.RandomFor("model", walk)), facts);
-            // The model itself produced this history, so the checker should accept it. But the checker makes two assumptions: calls with
-            // different keys are independent, and states with equal content behave alike. A rejection means that the model breaks one of
-            // them.
+            // An undecided check, which has reached StatesMax, has no contradictions. It passes, because it proves no mistake.
             var result = new LinearizabilityChecker(service.Model).Check(new History(history), new CheckLimit { StatesMax = 100_000 });
             if (result.Contradictions is [var contradiction, ..])
             {
-                // Blocked is the first call whose result the checker can't explain.
+                // Blocked is the first call whose result the checker can't explain. The message names the assumption that is suspect:
+                // - If the call has keys, that calls with different keys are independent.
+                // - Otherwise, that states with equal content behave alike.
+                // Each text continues "depends on more than", and ends with advice for the author.
                 string cause = contradiction.Blocked.ModelCall!.Keys.Length > 0
                     ? "the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all"
                     : "the content of the state; if the order of a set or a dictionary matters, declare a list or an OrderedDictionary; leave nothing that matters out of CompareBy";
@@ -51,18 +60,20 @@ internal static class ModelWalk
 
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
-        // KnownResults remembers results, such as versions, that later calls must take as arguments. The hasher compares states by their
-        // content.
-        var (inputs, known, hasher) =
-            (new InputGenerator(dice, service.Timeout), new KnownResults(service.Operations), SearchModelOf(service).CreateStateHasher());
+        // inputs generates the arguments. known remembers results, such as versions, that later calls must take as arguments. hasher
+        // compares states by their content.
+        var (inputs, known, hasher) = (
+            new InputGenerator(dice, service.Timeout),
+            new KnownResults(service.Operations),
+            SearchModelOf(service).CreateStateHasher());
         // Choose this walk's pools of keys and values.
         inputs.DrawStyle();
         List<Operation> history = [];
         object? state = service.Initial;
         foreach (var (step, (operation, input)) in Calls(service, dice, inputs, known).Index())
         {
-            // The arguments are the client, the input and the start time. Each call begins at an even time and returns at the next odd one,
-            // so no calls overlap.
+            // The call begins at the time 2 * step and returns one tick later, so no calls overlap. All entries can therefore name client
+            // 0.
             var entry = operation.CreateEntry(0, input, 2 * step);
             try
             {
@@ -108,8 +119,8 @@ internal static class ModelWalk
             yield return (operation, input);
         }
 
-        // Finally, use each input that was not a key as the key of a read. If move(from, to) declares only 'from' as a key, then get(to)
-        // shows an effect that the checker can't explain, and the missing key is reported.
+        // Random reads may never hit an undeclared key, like 'to' in move(from, to). So finally try each non-key argument as a key, in each
+        // operation that observes a single key.
         foreach (var reader in service.Operations.Where(operation => operation is { IsObserver: true, Words: [{ IsKey: true }] }))
         {
             var key = reader.Words[0];

@@ -4,24 +4,31 @@ using static Labs.Testing.LargeSteps;
 
 namespace Labs.Testing;
 
-/// <summary>Decides where and by how much one stress-test trial grows, by inserting <see cref="LargeSteps"/> among the steps that the lab
-/// generates.</summary>
+/// <summary>Turns one run of a randomized test into a stress test, by slipping an oversized step in among the test's ordinary
+/// steps.</summary>
 /// <remarks>
-/// <para>The trial grows in a single <i>dimension</i>: repetitions, lost messages, long strings, or a long time. It usually gets one large
-/// step. The lab's steps are generated one at a time, so the place can't be chosen in advance. Instead, each step has a chance of being
-/// chosen, which is higher where a bug is more likely to show. Losses begin at a random message instead.</para>
-/// <para>This class runs only while the steps are generated (<i>drawn</i>), and not when they are replayed. So it must change the world
-/// only through <paramref name="steps"/>, whose delegates record a step and run it at once.</para>
+/// <para>The <paramref name="dimension"/> says what grows: repetitions, lost messages, the length of strings, or time. This class chooses
+/// the place and the size. For example, after a client's put it may insert "repeat the last step 500 times, with new values".</para>
+/// <para>The lab generates its steps one at a time, so the place can't be chosen in advance. Instead:</para>
+/// <list type="number">
+/// <item><see cref="WrapStep"/> gives each step a chance of being the place, until the trial has its large step (or three, for long
+/// strings). Losses begin at a random message, in <see cref="OnPoint"/>.</item>
+/// <item>A lab that knows a good moment can ask for a repetition or a long time there, which leads to <see cref="EnlargeAgain"/>.</item>
+/// <item>After the lab's last step, <see cref="SearchScale"/> calls <see cref="Enlarge"/>, in case no place was chosen.</item>
+/// </list>
+/// <para>A replay runs the recorded steps without this class. So change the world only through <paramref name="steps"/>, whose delegates
+/// record a step and run it at once. <c>LargeTrialTests</c> checks that a replay gives the same run.</para>
 /// <para>Adding, removing or reordering a use of <paramref name="dice"/>, or changing a percentage, changes the steps that a seed produces.
-/// Record such a change in both <see cref="Release.SamePlansSince"/> and <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// Then raise both <see cref="Release.SamePlansSince"/> and <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 /// <param name="repetitionsMax">The lab's limit on how often steps are repeated.</param>
 internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
 {
+    // All percentages and weights are heuristics.
     private const int LossPercentAtMessage = 8;
     private const int AllSleepPercent = 55;
     private const int OneSleepsPercent = 30;
-    private const int StoppedClocksRunPercent = 40;
+    private const int RunClocksInsteadOfSleepPercent = 40;
     private const int EachTextPercent = 35;
     private const int RepetitionsMin = 6;
 
@@ -32,9 +39,8 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     // chance.
     private const int NearMaxPercent = 20;
 
-    // A step is chosen with the chance _usualPercent * weight / UsualWeight. Steps with string arguments are the clients' operations. Those
-    // with two strings (a key and a value) are writes, which are most worth enlarging. A long time is most useful while an operation is
-    // pending.
+    // How promising a step is as the place to grow. Steps with string arguments are the clients' operations. Those with two strings (a key
+    // and a value) are writes, which are most worth enlarging. A long time is most useful while an operation is pending.
     private const int UsualWeight = 4;
     private const int WeightWithoutText = 1;
     private const int WeightOfWrite = 12;
@@ -49,8 +55,9 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     private const int SecondsAsleepMax = 7200;
     private const int SecondsAwakeMax = 300;
 
-    // These initializers consume random numbers, so reordering them would change every large trial.
-    private readonly int _usualPercent = dice.OneOf(5, 15, 50);
+    // These initializers consume random numbers, so reordering them would change every large trial. The first varies the chance per step,
+    // so that some trials grow early and others late.
+    private readonly int _percentAtUsualWeight = dice.OneOf(5, 15, 50);
     private readonly int _letters = DrawOftenNearMax(dice, min: 100, max: LettersMax);
     private readonly bool _isEachTextLong = dice.Chance(EachTextPercent);
 
@@ -59,10 +66,12 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     // Whether a run of losses has begun, and still needs the step that waits for its end.
     private bool _mustAwaitLosses;
 
-    /// <summary>Draws a number of up to <paramref name="most"/>, and of at least a hundredth of that. An upper bound below 4 is raised
-    /// to 4.</summary>
+    /// <summary>Picks a random size for a lab that places a large step itself, from a hundredth of <paramref name="most"/> up to
+    /// <paramref name="most"/>.</summary>
+    /// <remarks>An upper bound below 4 is raised to 4.</remarks>
     public static int DrawSize(Dice dice, int most) => DrawOftenNearMax(dice, Math.Max(1, most / 100), Math.Max(4, most));
 
+    /// <summary>Like <see cref="DrawSize"/>, for a time in whole milliseconds.</summary>
     public static TimeSpan DrawTime(Dice dice, TimeSpan most) =>
         DrawSize(dice, (int)(most.Ticks / TimeSpan.TicksPerMillisecond)).Milliseconds();
 
@@ -70,9 +79,9 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     /// it.</summary>
     public void WrapStep(StepCall call, Action perform)
     {
-        // TextCount is the number of the step's arguments that contain strings.
-        bool isChosen = DrawIsChosen(call.TextCount switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
-        if (isChosen && dimension == Dimensions.Lengths && call.HasTexts)
+        // Choose before the step runs, because long strings must be announced in advance. TextCount counts the arguments with strings.
+        bool isPlaceToGrow = DrawIsPlaceToGrow(call.TextCount switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
+        if (isPlaceToGrow && dimension == Dimensions.Lengths && call.HasTexts)
         {
             _largeStepsLeft--;
             steps.Lengthen(_isEachTextLong, _letters);
@@ -83,10 +92,11 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
             steps.AwaitLosses();
         _mustAwaitLosses = false;
 
-        // The chance of a long time depends on whether a client's operation is pending after the step, so the choice is made again.
+        // For a long time, what matters is whether an operation is pending after the step. So discard the first choice, and choose again.
+        // The discarded choice has still consumed a random number, on which stored seeds depend.
         if (dimension == Dimensions.Durations)
-            isChosen = DrawIsChosen(search.Pending() > 0 ? WeightOfTimeInOperation : WeightOfOtherTime);
-        if (isChosen)
+            isPlaceToGrow = DrawIsPlaceToGrow(search.Pending() > 0 ? WeightOfTimeInOperation : WeightOfOtherTime);
+        if (isPlaceToGrow)
             Enlarge();
     }
 
@@ -115,7 +125,8 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
         }
 
         var change = dice.OneOf(Change.Nothing, Change.Values, Change.KeysAndValues, Change.KeysAndValues, Change.Clients);
-        // If the lab's limit is below RepetitionsMin, the drawn count exceeds it, but the step itself still stops at the limit.
+        // The arguments are how many of the last steps to repeat, how often, and what to vary. If the lab's limit is below RepetitionsMin,
+        // the count exceeds that limit, but the step itself still stops there.
         steps.Repeat(dice.OneOf(1, 1, 1, 2, 3), dice.Magnitude(RepetitionsMin, Math.Max(RepetitionsMin, repetitionsMax)), change);
     }
 
@@ -131,14 +142,15 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     private static int DrawOftenNearMax(Dice dice, int min, int max) =>
         dice.Chance(NearMaxPercent) ? dice.Between(3 * (max / 4), max) : dice.Magnitude(min, max);
 
-    private bool DrawIsChosen(int weight) => _largeStepsLeft > 0 && dice.Chance(weight * _usualPercent / UsualWeight);
+    // The product can exceed 100 %, as for a write at 50 %. The step is then always chosen.
+    private bool DrawIsPlaceToGrow(int weight) => _largeStepsLeft > 0 && dice.Chance(weight * _percentAtUsualWeight / UsualWeight);
 
     private void DrawLongTime()
     {
         var (nodes, areClocksStopped) = (search.World.Nodes, search.Time.AreClocksStopped);
-        // Some tests stop all clocks, so that only steps fire timers. Only then does RunClocks exist. It runs some nodes' clocks for a
-        // time.
-        if (areClocksStopped && dice.Chance(StoppedClocksRunPercent))
+        // Some tests stop all clocks, so that only steps fire timers. There, a long time is either a stretch in which some clocks run
+        // normally (RunClocks, which is null in other tests), or one jump of the sleepers' clocks (LetTimePass).
+        if (areClocksStopped && dice.Chance(RunClocksInsteadOfSleepPercent))
         {
             steps.RunClocks!(dice.SomeOf(nodes), dice.Magnitude(SecondsMin, SecondsAwakeMax).Seconds());
             return;

@@ -2,32 +2,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Detects livelock in a large trial (a stress test): the faults are over and the solution keeps working, but the scenario gets no
-/// answer.</summary>
+/// <summary>Fails a stress test in which the faults are over, but the solution stays busy without ever answering (a livelock).</summary>
 /// <remarks>
-/// <para>A trial runs random steps with faults (its <i>plan</i>), and then final checks, which wait for answers. An <i>answer</i> is an
-/// operation that returns, or a wait of the scenario that ends. In an ordinary trial, a timeout catches a missing answer.</para>
-/// <para>But a large trial can extend its timeouts by minutes of virtual time. A polling loop would first reach <see cref="WorkCap"/>'s
-/// limit on the total work, which only makes the trial inconclusive. So this class limits the <i>work</i> between two answers. Work is the
-/// number of simulated events, plus the bytes sent and saved, converted to events (<see cref="WorkMeter"/>).</para>
-/// <para>Some trials keep links slow or lossy during their final checks (<i>bad links</i>). A correct solution may make no progress over
-/// those links, so reaching a limit then repairs the links instead of failing the trial.</para>
+/// <para>Suppose that a client resends a request forever. In an ordinary trial, a timeout catches that. But a stress test (a <i>large</i>
+/// trial) extends its timeouts by minutes, so the loop would first reach <see cref="WorkCap"/>'s limit on the total cost, and the trial
+/// would only be inconclusive. So this class limits the work between two answers.</para>
+/// <para>An <i>answer</i> is an operation that returns, or a wait of the scenario that ends. <i>Work</i> counts simulated events, and bytes
+/// converted to events (<see cref="WorkMeter"/>). As the work rises, <see cref="EnforceLimits"/> does this:</para>
+/// <list type="number">
+/// <item>While the random steps are still running, or nobody is waiting, or answers keep arriving, it only moves its baseline up to
+/// now.</item>
+/// <item>Otherwise the baseline stays put, and the work since then is compared with a limit.</item>
+/// <item>If the trial still keeps links slow or lossy (<i>bad links</i>), even a correct solution may make no progress. So reaching the
+/// limit repairs the links, and counting starts again. Over good links, reaching the limit fails the trial.</item>
+/// </list>
+/// <para>A limit that is too low fails correct solutions. Check a change with <c>OutcomeTests</c> and <c>EarlyEndTests</c>.</para>
 /// </remarks>
 internal sealed class LivelockWatch(SearchContext search)
 {
-    // The limits between two answers. Code steps are the submission's calls and loop iterations.
+    // The limits between two answers. Code steps are the submission's calls and loop iterations. Both limits are heuristics: higher ones
+    // spare wasteful but correct solutions, and lower ones catch a loop before the trial runs out of processor time.
     private const long WorkMax = 2_000_000;
     private const long CodeStepsMax = 2_000_000_000;
 
-    // Over bad links, a correct solution with a short timeout may resend forever. The links are repaired at these lower limits.
+    // Over bad links, a correct solution with a short timeout may resend forever, so the links are repaired at lower limits. The divisor is
+    // a heuristic: an earlier repair saves work, but tests less. If these limits change, raise Release.SameLinkRepairsSince.
     private const long BadLinksWorkMax = WorkMax / 8;
     private const long BadLinksCodeStepsMax = CodeStepsMax / 8;
 
     // Counting the pending operations costs more than simulating an event, so it isn't done after every event.
     private const long WorkBetweenChecks = 100;
 
-    // A correct solution that saves long values repeatedly can write many bytes for one answer, but doesn't need this much virtual time. So
-    // until a wait has lasted this long, only its events count against WorkMax, and not its bytes.
+    // Until a wait has lasted this much virtual time, only its events count against WorkMax, and not its bytes. Otherwise a correct
+    // solution that saves long values repeatedly could reach the limit in a short burst, just before it answers.
     private static readonly TimeSpan TimeBeforeBytesCount = TimeSpan.FromSeconds(30);
 
     // The time limit to assume if the lab waits in a loop of its own, so that there is no Cluster.OpenWait with the real limit.
@@ -43,8 +50,8 @@ internal sealed class LivelockWatch(SearchContext search)
     // The limits count from here: the counters at the last check at which an answer had arrived or none was due.
     private Counters _baseline;
 
-    // The time of the first check since the baseline that found an answer missing; null if none is due. Checks happen only as work is done,
-    // so after a quiet period this can be much later than _baseline.Time.
+    // The time of the first check that found an answer missing; null if none is due. The wait has certainly lasted since then, so
+    // FailIfOverdue uses this time. _baseline.Time can be long before the wait began, because a quiet period has no checks.
     private TimeSpan? _unansweredSince;
 
     /// <summary>The trial's total work, not counting the current unanswered wait.</summary>
@@ -72,8 +79,9 @@ internal sealed class LivelockWatch(SearchContext search)
         if (_unansweredSince is null)
             return;
 
-        // The exact count (Steps) can differ slightly between two runs of a trial. SampledSteps is updated only now and then, so it crosses
-        // a limit at the same event in every run. It lags behind the exact count, so subtracting the exact baseline can only underestimate.
+        // A replay must cross the limit at the same event, but the exact count of code steps can differ slightly between two runs. So read
+        // SampledSteps, a copy that is updated only now and then. It lags behind the exact count in the baseline, so the difference errs in
+        // the submission's favor.
         long codeSteps = _kernel.WorkLimits.SampledSteps - _baseline.CodeSteps;
         if (search.HasBadLinks)
             RepairLinksIfOverLimit(work, codeSteps);
@@ -92,8 +100,8 @@ internal sealed class LivelockWatch(SearchContext search)
         if (!isOverdue || search.HasBadLinks)
             return;
 
-        // TimedOut creates, but doesn't throw, the exception for this wait's timeout. Fail only if that timeout would count against the
-        // submission. For example, it doesn't count if the lab's rule about this wait is only advice.
+        // Fail only if this wait's own timeout would count against the submission, which it doesn't if the lab's rule is only advice.
+        // TimedOut creates that exception without throwing it. If there is none, assume a plain liveness failure, whose text is set below.
         var timeout = wait?.TimedOut?.Invoke() ?? new FailureException(FailureKind.Liveness, "");
         if (timeout is not FailureException failure || !_kernel.Judge.CountsAsFailure(failure))
             return;
@@ -133,7 +141,7 @@ internal sealed class LivelockWatch(SearchContext search)
     {
         if (work - _baseline.Work <= BadLinksWorkMax && codeSteps <= BadLinksCodeStepsMax)
             return;
-        // SuiteCode.Run runs the repair at once, as the scenario's code.
+        // This check runs after a node's event, but the repair is the scenario's action. So run it at once as the scenario's code.
         search.World.SuiteCode.Run(RepairLinksEarly);
         ResetBaseline(work);
     }

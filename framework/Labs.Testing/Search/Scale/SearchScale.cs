@@ -3,26 +3,28 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// This class is the facade that labs call. Behind it:
-// - LargeSteps defines and runs the steps that make a trial large. It exists in a replay, too.
-// - LargeTrial chooses where to insert those steps among the lab's own. It exists only while a plan is generated.
-// - WorkCap limits the work that the steps cause.
+// This class is the facade that labs call. A trial goes through it in this order:
+// 1. Allow creates LargeSteps, which defines the oversized steps. It also picks the trial's dimension, if any (Drawn).
+// 2. Draw runs the lab's code that generates the plan. Meanwhile, LargeTrial inserts oversized steps among the lab's own. A replay skips
+//    this stage, and takes all steps from the saved plan.
+// 3. An oversized step runs, and makes the trial large. From then on, WorkCap limits the trial's cost.
 // Adding, removing or reordering a use of _dice changes the plan that a seed produces. Then raise both Release.SamePlansSince and
-// Release.SameDeclaredPlansSince.
+// Release.SameDeclaredPlansSince. Check a change with LargeTrialTests and ScaleMisuseTests.
 
-/// <summary>Turns some trials of a search into stress tests (<i>large</i> trials), to find bugs that appear only with much data or after a
-/// long time.</summary>
+/// <summary>Turns some runs of a randomized test into stress tests, to find bugs that appear only with much data or after a long
+/// time.</summary>
 /// <remarks>
-/// <para>A <i>search</i> is a scenario that runs random steps, and records them as a <i>plan</i> that can be replayed. A lab calls
-/// <see cref="Allow"/> once. Some trials then grow in one of the <see cref="Dimensions"/>, at a random place and by a roughly log-uniform
-/// size. The growth is itself a step of the plan, such as "repeat the last step 500 times, with new values".</para>
-/// <para>A lab can also choose the place itself, with the methods whose names begin with <c>Draw</c>. To <i>draw</i> is to choose a step at
-/// random and run it. Call these methods from the code that generates the plan, and not from inside a step.</para>
-/// <para>A correct solution must never fail just because a trial is large. So timeouts are extended for repetitions and long strings, and
-/// budgets, such as a maximum number of messages, don't apply. If the solution needs much work, the trial stops growing and goes on to its
-/// final checks. During those checks, too much work without an answer does fail the trial.</para>
-/// <para>These rules apply from the moment when a step makes the trial large, as through <see cref="Grow"/>, so they also apply in a
-/// replay. Being chosen to grow (<see cref="Drawn"/>) does not switch them on.</para>
+/// <para>The test (a <i>search</i>) chooses random steps, runs them, and records them as a <i>plan</i> that can be replayed. After
+/// <c>Allow(Dimensions.All, percent: 5)</c>, one trial in twenty is chosen to grow in one dimension: many repetitions, many lost messages
+/// in a row, long strings, or a long time. The growth is one more step of the plan, at a random place and of a random size, such as "repeat
+/// the last step 500 times, with new values".</para>
+/// <para>A lab can also choose the place itself, with the methods whose names begin with <c>Draw</c>, which means "choose at random".
+/// <see cref="DrawNow"/> adds the growth that the trial was chosen for, and the others add a specific kind. Call them from the code that
+/// generates the plan, and not from inside a step.</para>
+/// <para>Being chosen changes no rule yet. The trial becomes <i>large</i> only when a step makes it so, as through <see cref="Grow"/>, and
+/// therefore in a replay too. A correct solution must never fail just because a trial is large. So timeouts are then extended for
+/// repetitions and long strings, and budgets, such as a maximum number of messages, don't apply. If the solution needs much work, the trial
+/// stops growing and goes on to its final checks. During those checks, too much work without an answer does fail the trial.</para>
 /// </remarks>
 public sealed class SearchScale
 {
@@ -40,7 +42,7 @@ public sealed class SearchScale
     private LargeSteps? _steps;
 
     // These two are set only while the plan is being generated, and only in the trials that use them.
-    private LargeTrial? _trial;
+    private LargeTrial? _largeStepInserter;
     private TransferFaults? _transferFaults;
 
     internal SearchScale(SearchContext search)
@@ -48,8 +50,8 @@ public sealed class SearchScale
         _search = search;
         _cap = new WorkCap(search.World, search.Time, new LivelockWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
-        // A full-size run replays a saved plan with higher limits, so that its long steps can run in full. Even a plain wait can then be
-        // very long, so the limits of a large trial apply from the start.
+        // If a saved plan passes, but the limits on work have cut a step short, the plan is run again with higher limits ("at full size").
+        // Even a plain wait can then be very long, so treat the trial as large from the start.
         if (search.World.Kernel.Options.IsFullSize)
             _cap.MakeLarge();
     }
@@ -78,7 +80,7 @@ public sealed class SearchScale
     public void Allow(Dimensions dimensions, int percent)
     {
         _steps = new LargeSteps(_search, this, _cap);
-        // The trial stops growing once the submission's code has made this many calls and loop iterations.
+        // Stop growing once the submission's code has made this many calls and loop iterations, which the kernel calls steps, too.
         _search.World.Kernel.WorkLimits.SlowSteps = WorkCap.GrowthStepsMax;
 
         // Repetitions are twice as likely as each other dimension.
@@ -99,9 +101,10 @@ public sealed class SearchScale
         _search.World.Kernel.ExtraTime += WaitsAtEnd * units * TimePerUnit.Ticks;
     }
 
-    /// <summary>Adds a repetition of the last steps, or a long time, if the trial was chosen to grow in that dimension. Call it at a moment
-    /// when that is likely to expose a bug.</summary>
-    public void DrawNow() => _trial?.EnlargeAgain();
+    /// <summary>Adds a repetition of the last steps, or a long time, if the trial was chosen to grow in that dimension.</summary>
+    /// <remarks>Call it at a moment when that is likely to expose a bug. It adds the step even if the trial has already grown
+    /// elsewhere.</remarks>
+    public void DrawNow() => _largeStepInserter?.EnlargeAgain();
 
     /// <summary>Repeats the last step a random number of times, with new keys or by restarted clients, which makes the trial
     /// large.</summary>
@@ -151,7 +154,7 @@ public sealed class SearchScale
     /// <remarks>That code is aborted once the trial has done too much work.</remarks>
     internal void Draw(Action draw)
     {
-        _trial = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
+        _largeStepInserter = Drawn == Dimensions.None ? null : new LargeTrial(_search, Steps, _dice, Drawn, RepetitionsMax);
         // Until this method returns, the lab's top-level steps go through this hook, which is given an action that records and runs the
         // step.
         _search.Run.Repeatable.Around = PerformOrAbortPlan;
@@ -160,14 +163,14 @@ public sealed class SearchScale
         {
             draw();
             // If no earlier place was chosen for the repetition or the long time, add it at the end.
-            _trial?.Enlarge();
+            _largeStepInserter?.Enlarge();
         }
         catch (PlanFullException)
         {
             // The steps so far are a valid plan, so the trial goes on to its final checks.
         }
 
-        _trial = null;
+        _largeStepInserter = null;
         _transferFaults = null;
     }
 
@@ -175,7 +178,7 @@ public sealed class SearchScale
     /// <param name="point">A moment within a step at which a fault can be injected, such as just before a message arrives.</param>
     internal void DrawAt(SearchPoint point)
     {
-        _trial?.OnPoint(point);
+        _largeStepInserter?.OnPoint(point);
         _transferFaults?.OnPoint(point);
     }
 
@@ -191,10 +194,10 @@ public sealed class SearchScale
     {
         if (_cap.IsPlanFull)
             throw new PlanFullException();
-        if (_trial is null)
+        if (_largeStepInserter is null)
             perform();
         else
-            _trial.WrapStep(call, perform);
+            _largeStepInserter.WrapStep(call, perform);
     }
 
     /// <summary>Unwinds the lab's code that generates the plan. Merely skipping its steps wouldn't do, because that code may be waiting for

@@ -3,15 +3,23 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Aims faults at bulk transfers, such as a snapshot that is sent in chunks, in trials with a moderate amount of data.</summary>
+/// <summary>Injects faults into bulk transfers, such as a snapshot that is sent in chunks, which a test's ordinary random faults would
+/// rarely hit.</summary>
 /// <remarks>
-/// <para>A transfer has only a few chunks among a trial's many messages, so the search's ordinary random faults would rarely hit one. The
-/// search doesn't know the solution's protocol, so this class recognizes a <i>chunk</i> by its size alone.</para>
-/// <para>A search records its steps as a <i>plan</i>, and a replay runs that plan without this class. So every fault must be a step, as
-/// <c>Messages.Lose</c> and <c>Faults.Crash</c> are. Before each fault, ask <c>Faults.Allows</c> whether the lab permits it. For a request
-/// and its reply alike, the question is about the node that made the call.</para>
+/// <para>A transfer has only a few chunks among a trial's many messages. The test doesn't know the solution's protocol, so any large
+/// message counts as a <i>chunk</i>. For example, while the test waits for a follower to catch up:</para>
+/// <list type="number">
+/// <item>Chunk 1 is about to arrive. <see cref="DrawStyle"/> decides how to treat this wait: say, reorder or duplicate each chunk with a
+/// chance of 50 %, at most three times.</item>
+/// <item>Chunks 1 and 2 are spared. At chunk 3, <see cref="MaybeHarm"/> delivers chunk 1 again, which exposes a receiver that appends
+/// blindly.</item>
+/// <item>The test's next action gets a new style.</item>
+/// </list>
+/// <para>A replay runs the recorded actions and faults (the <i>plan</i>) without this class. So inject a fault only through a call that
+/// records it, such as <c>Messages.Lose</c> or <c>Faults.Crash</c>. Ask <c>Faults.Allows</c> first. A lab permits faults of messages per
+/// calling node, so pass <c>message.Caller</c> even for a reply.</para>
 /// <para>Any change in the use of the dice changes the plan that a seed produces. Then raise both <see cref="Release.SamePlansSince"/> and
-/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <see cref="Release.SameDeclaredPlansSince"/>. Check a change with <c>TransferFaultTests</c>.</para>
 /// </remarks>
 internal sealed class TransferFaults(SearchContext search, Dice dice)
 {
@@ -31,11 +39,11 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
     // The node to restart right after its next effect, such as a save or a send; null if no restart is planned.
     private SimulatedNode? _restartAfterNextEffect;
 
-    /// <summary>May inject a fault at a point, which is either just before a message arrives or, if it has no message, just after a node's
-    /// effect.</summary>
+    /// <summary>May inject a fault just before a message arrives or, if the point has no message, just after a node has sent or saved
+    /// something, or had another effect.</summary>
     public void OnPoint(SearchPoint point)
     {
-        // Skip a message that another step has already lost or delayed.
+        // Skip a message that another fault has already lost or delayed. Transit is the network's view of the message, which has its size.
         if (point.Message is { IsLostOrHeld: false } message && BelongsToTransfer(message.Transit))
         {
             MaybeHarm(message);
@@ -49,18 +57,18 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
         }
     }
 
-    // True for a large request or reply, and also for the small reply that acknowledges a large request. For a request, Request is the
-    // message itself.
-    private static bool BelongsToTransfer(InFlightMessage message) =>
-        Math.Max(message.Bytes, message.Request.Payload.Length) >= ChunkBytesMin;
+    // True if the message is large, or if it is the reply to a large request (an acknowledgement).
+    private static bool BelongsToTransfer(InFlightMessage transit) =>
+        Math.Max(transit.Bytes, transit.Request.Payload.Length) >= ChunkBytesMin;
 
     private void MaybeHarm(SearchMessage message)
     {
-        // Step is the number of the step that was running when the message arrived. Each step gets a style of its own.
+        // Step numbers the test's action, such as a put or a wait, during which the message arrived. Injected faults don't advance it.
         if (_style is null || _style.Step != message.Step)
             _style = DrawStyle(message.Step);
         bool isWithinLimits = _harmed.Count(other => other.Type == message.Type) < FaultsOfTypeMax
             && _harmed.Count(other => other.Step == message.Step) < _style.FaultsMax;
+        // Acknowledgements get half the chance. This is a heuristic, which leaves more of the few faults for the chunks themselves.
         bool isAcknowledgement = message.Transit.Bytes < ChunkBytesMin;
         if (!isWithinLimits || !dice.Chance(isAcknowledgement ? _style.Percent / 2 : _style.Percent))
             return;
@@ -68,8 +76,8 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
         dice.Pick(_style.Harms).Invoke(message);
     }
 
-    // Chooses the faults for one step of the plan. A loss or a restart often makes the transfer start over, which would hide the damage
-    // done by other faults. So a step gets only a few faults, all from one family: losses, reordering and duplicates, or restarts.
+    // Chooses the faults for one action of the test. A loss or a restart often makes the transfer start over, which would hide the damage
+    // done by other faults. So an action gets only a few faults, all from one family: losses, reordering and duplicates, or restarts.
     private Style DrawStyle(int step)
     {
         List<Action<SearchMessage>[]> families = [[Lose], [Delay, Duplicate, RepeatEarlierChunk]];
@@ -114,6 +122,8 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
 
     private void RestartEitherEnd(SearchMessage message) => Restart(dice.OneOf(message.From, message.To));
 
+    // Lets the message arrive, and restarts its receiver after that node's next effect, whatever it is. Typically the receiver has then
+    // just saved or acknowledged the chunk, or just sent the next one.
     private void RestartAfterEffect(SearchMessage message) => _restartAfterNextEffect = message.To;
 
     // A crash of zero duration is an immediate restart.
@@ -127,7 +137,7 @@ internal sealed class TransferFaults(SearchContext search, Dice dice)
     // after which a typical solution gives up on another node.
     private TimeSpan DrawDelay() => dice.OneOf(3.Milliseconds(), 40.Milliseconds(), search.RandomFaults.Timeout);
 
-    /// <summary>How transfers are disturbed during one step of the plan: the chance of a fault per message, the limit on faults, and the
+    /// <summary>How transfers are disturbed during one action of the test: the chance of a fault per message, the limit on faults, and the
     /// faults to choose from.</summary>
     private sealed record Style(int Step, int Percent, int FaultsMax, Action<SearchMessage>[] Harms);
 }
