@@ -12,8 +12,17 @@ namespace Labs.Testing;
 /// <para>Students must not lose points for a requirement that they were never told. So every check belongs to a rule, and the README's
 /// tables of requirements are generated from the same rules, by <c>labs rules</c>. A failure quotes its rule, and links to hints about the
 /// usual causes.</para>
-/// <para>A suite lists its rules as the static fields of a class <c>Rules</c>, and creates them with the factory methods below, such as
-/// <see cref="Safety"/> and <see cref="Within"/>. The lab's name is taken from the path of the source file that calls the factory.</para>
+/// <para>A suite declares each rule as a static field of its class <c>Rules</c>, and then uses that field in its checks:</para>
+/// <code>
+/// public static readonly Rule OneLeader = Rule.Safety("one-leader", table: "A", "A term has at most one leader.");
+/// ...
+/// Rules.OneLeader.Check(leaders.Count &lt;= 1, $"term {term} has {leaders.Count} leaders");
+/// </code>
+/// <para><see cref="Check(bool, string)"/> is the usual way to report a violation. Without a condition, write <c>throw
+/// rule.Broken(...)</c>. Both only throw, and the code that catches the exception decides on the verdict. <c>throw rule.Fail(...)</c>
+/// records the verdict first.</para>
+/// <para>The link to the hints takes the lab's name from the path of the calling source file, so create a rule inside its lab's folder.
+/// After a change here, run <c>RuleTests</c>, and <c>LabRulesTests</c>, which compares each README with its lab's rules.</para>
 /// </remarks>
 public record Rule
 {
@@ -46,19 +55,22 @@ public record Rule
     /// <c>demands</c> in <c>lab.json</c>.</summary>
     public bool IsAdvice { get; init; }
 
-    /// <summary>The reason why only staged (scripted) scenarios can check the rule; <see langword="null"/> if a search, a scenario with
-    /// random steps, checks it too.</summary>
+    /// <summary>The author's explanation of why only a scripted (staged) scenario can check the rule; usually
+    /// <see langword="null"/>.</summary>
+    /// <remarks>An example is "It needs links that work one after the other". Without such a reason, <c>labs rules</c> expects the lab's
+    /// randomized tests to check the rule too.</remarks>
     public string? OnlyStaged { get; init; }
 
     /// <summary>The last release of Labs that relaxed the rule's check; <see langword="null"/> if none did.</summary>
-    /// <remarks><c>--verify</c> reruns the trials of a stored grade, and compares the results. A trial that broke the rule in an older
-    /// release may pass today, so for a scenario with such a trial, only the scenario's verdict is compared.</remarks>
+    /// <remarks>Suppose that release 1.15.0 raises a time limit. A trial that failed in 1.14.0 may now pass, and <c>--verify</c>, which
+    /// reruns a stored grade, would report the difference. With "1.15.0" here, it compares only the verdict of that trial's
+    /// scenario.</remarks>
     public string? LoosenedIn { get; init; }
 
-    /// <summary>The default hints of a rule that the framework has generated from a lab's declaration of a service or protocol;
-    /// <see langword="null"/> for a rule that the lab's author wrote.</summary>
-    /// <remarks><c>labs rules --write</c> adds this text to <see cref="HintsFile"/> if the rule has no section there. The framework checks
-    /// such rules, so the lab needs no mutants (solutions with a planted bug) to show that the checks work.</remarks>
+    /// <summary>Ready-made text for the rule's section in <see cref="HintsFile"/>; <see langword="null"/> for a handwritten rule.</summary>
+    /// <remarks>Some labs only declare a service or protocol, and the framework generates their rules and this text. <c>labs rules
+    /// --write</c> adds the text if the section is missing. A value here also marks the check as the framework's own, so the lab needn't
+    /// prove with a buggy solution that the check works.</remarks>
     public string? GeneralHints { get; internal init; }
 
     /// <summary>Whether the rule was generated from a property in a lab's declaration of a protocol.</summary>
@@ -111,7 +123,7 @@ public record Rule
     /// <summary>Returns the same rule with another section of hints, for a check that knows more about the cause.</summary>
     public virtual Rule WithHints(string anchor) => this with { Hints = anchor };
 
-    /// <summary>Fails the run unless a condition holds.</summary>
+    /// <summary>Throws the exception from <see cref="Broken"/> unless a condition holds.</summary>
     /// <param name="otherwise">The failure's message: what was seen, such as 'term 3 has two leaders: servers 0 and 2'.</param>
     /// <exception cref="FailureException"><paramref name="holds"/> is false.</exception>
     public void Check([DoesNotReturnIf(false)] bool holds, string otherwise)
@@ -121,27 +133,30 @@ public record Rule
     }
 
     /// <inheritdoc cref="Check(bool, string)"/>
+    /// <remarks>The compiler picks this overload for a <c>$"..."</c> message, which is then formatted only if the check fails. That matters
+    /// for checks that run after every event.</remarks>
     public void Check([DoesNotReturnIf(false)] bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] FailureText otherwise)
     {
         if (!holds)
             throw Broken(otherwise.ToString());
     }
 
-    /// <summary>Creates the exception that says that the rule was broken.</summary>
+    /// <summary>Creates the exception that reports a violation, for the caller to throw.</summary>
     /// <param name="seen">What was seen.</param>
     public FailureException Broken(string seen) => new(Kind, Describe(seen));
 
-    /// <summary>Ends the run with a failure that no fault excuses, such as a wrong answer to a client.</summary>
-    /// <remarks>Shrinking simplifies a failed trial by rerunning it with some faults left out. If a <see cref="Check(bool, string)"/> in
-    /// the scenario's own body fails in such a rerun, the run is only inconclusive, because the check may have relied on the missing
-    /// faults. Use this method for a failure that proves a bug whichever faults have happened.</remarks>
+    /// <summary>Like <see cref="Broken"/>, but first records the run as failed, for a violation that is a bug whichever faults have
+    /// happened.</summary>
+    /// <remarks>To simplify a failed trial, Labs reruns it with some faults left out. In such a rerun, an exception from the scenario's
+    /// body only makes the run inconclusive: "the cut-off server must not lead" proves nothing if the cut was left out. But a wrong answer
+    /// to a client is still a bug, so report it with this method.</remarks>
     /// <param name="seen">What was seen.</param>
     /// <param name="details">More information, in lines.</param>
-    /// <returns>The exception to throw, which also ends the scenario.</returns>
+    /// <returns>The exception that the caller must throw to stop the scenario's code.</returns>
     public FailureException Fail(World world, string seen, string details = "")
     {
         ArgumentNullException.ThrowIfNull(world);
-        // This records the verdict at once, unless the rule is exempt, as advice is. It does not throw, so the scenario is still running.
+        // This records no failure if the violation costs no points: if the rule is advice, or is a budget in a stress test.
         world.Fail(Kind, Describe(seen), details);
         return Broken(seen);
     }

@@ -3,17 +3,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Generates the random test steps that suit any service with clients: lost replies that force a retry, operations that race,
-/// requests that arrive again, slow links, and faults of clients.</summary>
+/// <summary>Puts the clients of any service into random situations that expose bugs, such as a lost reply that forces a retry, two
+/// operations that race, or an old request that arrives again.</summary>
 /// <remarks>
-/// <para>A <i>search</i> is a scenario that <i>draws</i> its steps: it chooses each at random, runs it at once, and records it in a
-/// <i>plan</i>. A <i>move</i> is one recipe for drawing steps. The search calls most moves between steps. It calls <see cref="DrawAt"/> in
-/// the middle of a step, at each <see cref="SearchPoint"/>, such as just before a message arrives.</para>
-/// <para>The probabilities at points, the <i>style</i>, are themselves picked from <see cref="ClientTuning"/>. A style holds for one
-/// <i>round</i>, which lasts until the next style is drawn.</para>
-/// <para>A replay runs only the plan, and never this code. So a move must change the world only through steps, such as those of
-/// <c>_faults</c> and <c>_messages</c>. A step does nothing if the lab doesn't allow its fault. Adding or reordering a random choice
-/// changes the plan of a seed. The moves assume running clocks, so don't use them after <see cref="PlanSearch.StopClocks"/>.</para>
+/// <para>To <i>draw</i> a step is to choose it at random, run it at once, and record it in the trial's <i>plan</i>. The test calls most
+/// methods here between steps. But the simulator also stops during a step, at each <i>point</i>, such as just before a message arrives.
+/// There the test calls <see cref="DrawAt"/>. For example, <see cref="DrawRetry"/> and <see cref="DrawAt"/> together may produce:</para>
+/// <code>
+/// 1. client/0 appends "x" to "k"                                 DrawRetry sets NextToBeCutOff, and begins an operation.
+///      at its reply: lose it, and cut off client/0 forever       DrawAt sees the reply to that client.
+/// 2. crash server/0 for a moment                                 The caller's "meanwhile".
+/// 3. client/1 appends "y" to "k"                                 DrawEndOfRetry, from here on.
+/// 4. recover client/0                                            The retry arrives, and must not append "x" again.
+/// </code>
+/// <para>A plan is drawn in <i>rounds</i>, each with its own probabilities (its "style"). To begin a round, the test calls both
+/// <see cref="DrawFaultStyle"/> and <see cref="DrawPointStyle"/>.</para>
+/// <para>A replay runs only the plan, and never this code. So change the world only through steps, such as those of <c>_faults</c> and
+/// <c>_messages</c>. A step does nothing if the lab doesn't allow its fault. The retries need timers, so don't use this class after
+/// <see cref="PlanSearch.StopClocks"/>. Adding, removing or reordering a use of <c>dice</c> changes the plan of a seed. Then raise
+/// <see cref="Release.SamePlansSince"/> and <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only banks</c> to check
+/// that known bugs are still found.</para>
 /// </remarks>
 /// <param name="servers">The nodes that answer the clients' operations.</param>
 internal sealed class ClientMoves<TClient>(
@@ -33,17 +42,20 @@ internal sealed class ClientMoves<TClient>(
     private int _racesLeft;
 
     /// <summary>The client that will lose its next reply, and then be cut off until a step recovers it; null for none.</summary>
+    /// <remarks>To stage a variant of <see cref="DrawRetry"/>, set this, begin the client's operation, and later call
+    /// <see cref="DrawEndOfRetry"/>.</remarks>
     public TClient? NextToBeCutOff { get; set; }
 
-    /// <summary>Draws a new style for <see cref="RandomFaults"/>, which injects the general faults at points, such as crashes. Their rate
-    /// and their maximum number then come from <see cref="ClientTuning"/>, instead of the usual values.</summary>
+    /// <summary>Chooses this round's kinds, rate and maximum number of the general faults at points, such as crashes, which
+    /// <see cref="RandomFaults"/> injects.</summary>
     public void DrawFaultStyle()
     {
         _randomFaults.DrawStyle();
+        // Replace the rate and the number that DrawStyle has just chosen with values that are tuned for tests with clients.
         (_randomFaults.PerMille, _randomFaults.Left) = (dice.Pick(ClientTuning.FaultsPerMille), dice.Pick(ClientTuning.FaultCounts));
     }
 
-    /// <summary>Begins a round: draws the probability of each move of <see cref="DrawAt"/>, and resets the limits per round.</summary>
+    /// <summary>Chooses this round's probability of each branch of <see cref="DrawAt"/>, and resets the limits per round.</summary>
     public void DrawPointStyle()
     {
         _percents = new MovePercents(
@@ -55,7 +67,7 @@ internal sealed class ClientMoves<TClient>(
         _redeliveredTypes.Clear();
     }
 
-    /// <summary>Switches off new random faults and random moves at points, until the next style is drawn.</summary>
+    /// <summary>Switches off new general faults and the random branches of <see cref="DrawAt"/>, until the next round.</summary>
     public void DisableFaultsAtPoints() => (_randomFaults.Left, _percents, _slowLink) = (0, default, default);
 
     /// <summary>Decides what happens just before a message arrives. Does nothing at other points.</summary>
@@ -68,14 +80,14 @@ internal sealed class ClientMoves<TClient>(
         if (point.IsIdle)
             return;
 
-        // At most one of these moves happens at a point.
+        // At most one of these branches runs, in addition to any delay on the slow link above.
         if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percents.LostAnswer)))
         {
             LoseAnswerAndCutOff(message.To);
         }
         else if (dice.Chance(_percents.Race) && _racesLeft > 0)
         {
-            // A race: Draw begins another operation at this very moment, to find state that changes during an await.
+            // A race: another operation begins at this very moment, to find state that changes during an await.
             _racesLeft--;
             Draw(operations.AnyReady());
         }
@@ -155,6 +167,7 @@ internal sealed class ClientMoves<TClient>(
             _faults.Recover(node);
     }
 
+    // Begins a random operation of the client, and waits for its answer for at most "within". A null client does nothing.
     private void Draw(TClient? client, bool? isWrite = null, TimeSpan within = default) => operations.Draw(client, isWrite, within);
 
     private void DrawDelayOnSlowLink(SearchMessage message)
@@ -190,7 +203,7 @@ internal sealed class ClientMoves<TClient>(
             .LastOrDefault(old => !old.IsReply && (old.To, old.Type) == (message.To, message.Type) && old.Step < message.Step);
     }
 
-    // The probability of each move of DrawAt in this round. The default value switches them all off.
+    // The probability of each branch of DrawAt in this round. The default value switches them all off.
     private record struct MovePercents(int Race, int LostAnswer, int EarlierRequest, int ReplyToCopy);
 
     // A link on which MessagesLeft more messages will be delayed. The default value means that no link is slow.

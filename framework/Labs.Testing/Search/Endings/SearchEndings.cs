@@ -2,20 +2,26 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Adds stricter checks of progress, called <i>endings</i>, to the last phase of some trials of a search (a randomized
-/// test).</summary>
+/// <summary>Ends some trials of a randomized test with a stricter check of progress, to find bugs that a full repair would hide.</summary>
 /// <remarks>
 /// <para>After its random steps, every trial has the <i>usual end</i>: it repairs all faults, sends a new operation, and demands progress.
-/// That can hide a bug, because the new operation or a returning node may get a stuck system going again. An ending demands more, such as
-/// progress without a new operation, or while a minority stays down. A lab's search defines, in its constructor, the endings in which its
-/// README (the <i>handout</i>) promises progress. A trial then runs in this order:</para>
+/// But the new operation or a returning node may get a stuck system going again. An <i>ending</i> demands more, such as progress without a
+/// new operation, or while a minority stays down. For example:</para>
 /// <list type="number">
-/// <item>The random steps, which are recorded as the trial's <i>plan</i>. The last of them only select endings, so that this choice is
-/// replayed, and can be minimized away, like any other step.</item>
-/// <item>At most one <i>early</i> ending: a repair of all faults, then the ending's own faults, if any, and its check.</item>
-/// <item>The usual end.</item>
-/// <item>The check of <see cref="HealthyAgain"/>, if that was selected.</item>
+/// <item>The test's constructor calls <see cref="WithoutMinority"/>, because the lab's README promises such progress. That only defines a
+/// step, "at the end, these nodes stay {}: {}".</item>
+/// <item>After the other random steps, <see cref="Draw"/> may call that step. The trial's <i>plan</i>, its replayable list of steps, gets
+/// the line "at the end, these nodes stay down: raft/2". The step only stores a check for later. Being a step, this choice is replayed, and
+/// can be minimized away.</item>
+/// <item><see cref="RunAsync"/> repairs all faults, and runs the stored check, which crashes raft/2 and demands progress of the
+/// others.</item>
+/// <item>The usual end follows, and then the check of <see cref="HealthyAgain"/>, if the plan has selected it.</item>
 /// </list>
+/// <para>All endings but <see cref="HealthyAgain"/> are <i>early</i>: they run before the usual end, and a trial has at most one of
+/// them.</para>
+/// <para>Saved plans contain the steps' sentences, so don't reword them. Changing a use of <c>_dice</c>, or the order in which a lab
+/// defines its endings, changes the plan of a seed. Check a change with <c>LargeTrialTests</c>, <c>AdviceEndingTests</c> and
+/// <c>SavedPlanTests</c>.</para>
 /// </remarks>
 public sealed class SearchEndings
 {
@@ -34,11 +40,11 @@ public sealed class SearchEndings
     private readonly SearchContext _search;
     private readonly Dice _dice;
 
-    // The early endings that the lab has defined. Draw picks an ending's parameters, and calls its step.
-    private readonly List<(int Percent, Action Draw)> _earlyEndings = [];
+    // The early endings that the lab has defined. AddToPlan picks an ending's parameters, and calls its step.
+    private readonly List<(int Percent, Action AddToPlan)> _earlyEndings = [];
 
-    // Percent is 0 and Draw is null unless the lab has defined this ending.
-    private (int Percent, Action? Draw) _healthyAgain;
+    // Percent is 0 and AddToPlan is null unless the lab has defined this ending.
+    private (int Percent, Action? AddToPlan) _healthyAgain;
 
     // An ending's step only sets one of these, and RunAsync runs them after the plan. They are null if the plan has no such step.
     private Func<Task>? _checkBeforeUsualEnd;
@@ -69,7 +75,7 @@ public sealed class SearchEndings
     /// <summary>Defines the ending in which some nodes stay cut off, down or paused, as far as the fault model allows.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
     /// <param name="nodes">The nodes from which the unavailable ones are chosen.</param>
-    /// <param name="canSpare">Whether the handout promises progress without the given nodes. It is asked when they are chosen, and again
+    /// <param name="canSpare">Whether the README promises progress without the given nodes. It is asked when they are chosen, and again
     /// after the repair; if it then says no, the check is skipped.</param>
     /// <param name="check">Demands progress of the other nodes. It gets the unavailable ones.</param>
     public void WithoutMinority(
@@ -78,16 +84,17 @@ public sealed class SearchEndings
         Func<IReadOnlyList<SimulatedNode>, bool> canSpare,
         Func<IReadOnlyList<SimulatedNode>, Task> check)
     {
-        // Each {} stands for an argument of the step, which a StepWord prints and parses.
+        // Each {} stands for an argument of the step, which a StepWord prints and parses. The outer lambda runs with the step, during the
+        // plan. It only stores the inner lambda, which RunAsync calls after the repair.
         var step = _search.Steps.Passive.Define(
             "at the end, these nodes stay {}: {}",
             StepWord.Choice("HOW", Absences, absence => absence.Text),
             StepWord.ListOf(StepWord.OneOf(nodes)),
             (absence, away) =>
                 _checkBeforeUsualEnd = () => canSpare(away) ? CheckWithoutNodesAsync(away, absence.Harm, check) : Task.CompletedTask);
-        _earlyEndings.Add((percent, Draw));
+        _earlyEndings.Add((percent, DrawAbsentNodes));
 
-        void Draw()
+        void DrawAbsentNodes()
         {
             List<SimulatedNode> away = [];
             // Greedily take as many nodes as can be spared. Where is lazy, so each test sees the nodes that were added before.
@@ -101,7 +108,7 @@ public sealed class SearchEndings
     /// <summary>Defines the ending in which the links of one node stay slow, or keep losing up to half of their messages.</summary>
     /// <param name="percent">The share of the trials that end in this way.</param>
     /// <param name="nodes">The nodes whose links may be bad.</param>
-    /// <param name="delayMax">The longest one-way delay at which the handout promises progress. A longer delay in a plan is reduced to
+    /// <param name="delayMax">The longest one-way delay at which the README promises progress. A longer delay in a plan is reduced to
     /// it.</param>
     /// <param name="check">Demands progress. It gets the node whose links are bad.</param>
     public void OverBadLinks(int percent, IReadOnlyList<SimulatedNode> nodes, TimeSpan delayMax, Func<SimulatedNode, Task> check)
@@ -114,9 +121,9 @@ public sealed class SearchEndings
             StepWord.OneOf(nodes),
             StepWord.Number(1, LossPercentMax),
             (node, share) => _checkBeforeUsualEnd = () => CheckOverLossyLinksAsync(node, share, check));
-        _earlyEndings.Add((percent, Draw));
+        _earlyEndings.Add((percent, DrawBadLinks));
 
-        void Draw()
+        void DrawBadLinks()
         {
             if (_dice.Chance(SlowLinkPercent))
                 slow(_dice.Pick(nodes), _dice.Between(delayMax / 8, delayMax));
@@ -128,7 +135,7 @@ public sealed class SearchEndings
     /// <summary>Defines the ending that checks, after the usual end, that the nodes are again as fast and frugal as if there had been no
     /// faults.</summary>
     /// <param name="percent">The share of the trials that end in this way. It can follow any other ending.</param>
-    /// <param name="check">Checks the handout's limits for time, messages and bytes.</param>
+    /// <param name="check">Checks the README's limits for time, messages and bytes.</param>
     public void HealthyAgain(int percent, Func<Task> check) =>
         _healthyAgain = (percent, _search.Steps.Passive.Define(
             "at the very end, the limits without faults must hold again", () => _checkAfterUsualEnd = check));
@@ -140,27 +147,29 @@ public sealed class SearchEndings
             SetClocksBack();
         DrawEarlyEnding();
         if (_dice.Chance(_healthyAgain.Percent))
-            _healthyAgain.Draw!();
+            _healthyAgain.AddToPlan!();
     }
 
     /// <summary>Runs the last phase of the trial: the usual end, and the checks that the plan's steps have selected.</summary>
-    /// <param name="repair">Ends all faults.</param>
+    /// <param name="repairPlanFaults">Ends the faults that steps have injected, but not the bad links of an ending.</param>
     /// <param name="finish">The lab's usual end, which begins with a repair of its own.</param>
-    internal Task RunAsync(Action repair, Func<Task> finish)
+    internal Task RunAsync(Action repairPlanFaults, Func<Task> finish)
     {
         // Without an ending, return the lab's task itself. Awaiting it would add an event to the simulation, and so change the run.
-        return _checkBeforeUsualEnd is null && _checkAfterUsualEnd is null ? finish() : RunWithChecksAsync(repair, finish);
+        return _checkBeforeUsualEnd is null && _checkAfterUsualEnd is null
+            ? finish()
+            : RunWithChecksAsync(repairPlanFaults, finish);
     }
 
     // A weighted choice: with shares of 10 % and 20 %, a roll of 1 to 10 picks the first ending, 11 to 30 the second, and the rest none.
     private void DrawEarlyEnding()
     {
         int roll = _dice.Between(1, 100);
-        foreach (var (percent, draw) in _earlyEndings)
+        foreach (var (percent, addToPlan) in _earlyEndings)
         {
             if (roll <= percent)
             {
-                draw();
+                addToPlan();
                 return;
             }
 
@@ -178,14 +187,14 @@ public sealed class SearchEndings
 
     // Some failed checks cost no points (CountsAsFailure is false), such as those of advisory rules. If the rule is advisory, KeepIfAdvice
     // saves the failure as a warning for the report. The trial must then still go on to its usual end, which has the final reads.
-    private async Task RunWithChecksAsync(Action repair, Func<Task> finish)
+    private async Task RunWithChecksAsync(Action repairPlanFaults, Func<Task> finish)
     {
         var kernel = _search.World.Kernel;
         if (_checkBeforeUsualEnd is not null)
         {
-            repair();
-            // The cluster may call this to end the remaining faults, if one of its waits exceeds a limit that is only advisory.
-            _search.Cluster.EndingRepair = RepairAll;
+            repairPlanFaults();
+            // If a wait of the check exceeds a limit that is only advisory, the cluster may give up on the ending through this hook.
+            _search.Cluster.EndingRepair = AbandonEnding;
             try
             {
                 await _checkBeforeUsualEnd();
@@ -193,7 +202,7 @@ public sealed class SearchEndings
             catch (FailureException failure) when (!kernel.Judge.CountsAsFailure(failure))
             {
                 kernel.Judge.KeepIfAdvice(failure.Violation);
-                RepairAll();
+                AbandonEnding();
             }
 
             _search.Cluster.EndingRepair = null;
@@ -209,12 +218,14 @@ public sealed class SearchEndings
             kernel.Judge.KeepIfAdvice(failure.Violation);
         }
 
-        void RepairAll()
+        // Cleans up after a check that didn't finish: this also resets HasBadLinks and the interceptor. A failure that counts needs no
+        // cleanup, because it ends the trial.
+        void AbandonEnding()
         {
             // The failed check may have left its wait open. Tell the simulator that the scenario no longer waits for anything.
             kernel.Progress.WaitingFor = null;
             _search.RepairLinks();
-            repair();
+            repairPlanFaults();
         }
     }
 
@@ -242,6 +253,7 @@ public sealed class SearchEndings
         }
 
         // While this is set, LivelockWatch repairs the links if the nodes do too much work without progress, instead of failing the trial.
+        // If the check throws, RunWithChecksAsync does any cleanup, here and for lossy links.
         _search.HasBadLinks = true;
         await check(node);
         _search.HasBadLinks = false;

@@ -2,18 +2,21 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Generates (<i>draws</i>) random arguments for a step of a randomized test, so that a lab only has to declare their
-/// types.</summary>
+/// <summary>Generates random arguments for the operations of a randomized test, so that a lab only has to declare their types.</summary>
 /// <remarks>
-/// <para>Each parameter is described by a <i>word</i> (<see cref="StepWord{T}"/>). The word's <c>TryDraw</c> calls back into this class for
-/// a time, a number, a string or a list. Uniformly random values would rarely interact, so the distributions favor small numbers, the ends
-/// of ranges, and recently used keys. A <i>key</i> selects a part of the service's state, as an account's name does.</para>
-/// <para>Adding, removing or reordering a random choice, or changing a constant here, changes the steps that a seed produces. Record such a
-/// change in <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>Uniformly random arguments would rarely interact: each transfer would name unknown accounts, and an amount that nobody has. So
+/// this class favors small numbers, the ends of ranges, and recently used keys. A <i>key</i> is an argument that selects a part of the
+/// service's state, as an account's name does.</para>
+/// <para>For <c>transfer(from, to, amount)</c>, <see cref="Draw"/> gets three <i>words</i> (<see cref="StepWord{T}"/>), each of which
+/// describes one parameter. It asks each word for a value, and the word calls back the method for its type. Here that is <see cref="Text"/>
+/// twice and then <see cref="Number"/>, which may give <c>("k", "m", 7)</c>.</para>
+/// <para>The constants are heuristics. Changing one, or adding, removing or reordering a random choice, changes the steps that a seed
+/// produces. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c> to check that known bugs are
+/// still found.</para>
 /// </remarks>
 /// <param name="timeout">The time after which a typical solution gives up on another node. It sets the scale of random times.</param>
-/// <param name="text">Generates a string. Its argument is null if the string is not a key, and otherwise the number of string keys that the
-/// step already has.</param>
+/// <param name="text">Generates a string. For a key, it gets the key's index among the step's string keys: 0 for <c>from</c>, and 1 for
+/// <c>to</c>. So it can make the second key differ from the first. For any other string, it gets null.</param>
 internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, string> text)
 {
     // Some numbers are an end of their range. Many others are close to zero, so that operations interact: for example, a withdrawal then
@@ -33,13 +36,14 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
 
     private const int ZeroOrForeverPercent = 40;
 
-    // For each word whose keys are not strings, the distinct keys that it has produced, oldest first.
+    // For each parameter whose keys are not strings, the distinct keys that it has produced, oldest first.
     private readonly Dictionary<IStepParameter, List<object?>> _earlierKeys = new(ReferenceEqualityComparer.Instance);
     private int _textKeysInStep;
 
     public Dice Dice => dice;
 
-    /// <summary>Generates a value for each word of a step. Returns null if a word can't generate any value.</summary>
+    /// <summary>Generates a value for each parameter of a step.</summary>
+    /// <returns>Null if some parameter has neither a generator nor a valid example, such as a choice from an empty list.</returns>
     public object?[]? Draw(IReadOnlyList<IStepParameter> words)
     {
         object?[] values = new object?[words.Count];
@@ -48,7 +52,7 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
         {
             if (!words[i].TryDraw(this, out values[i]))
                 return null;
-            // String keys come from the "text" callback, which decides by itself when to reuse a key.
+            // Only keys without strings, such as numbers, are reused here. For keys with strings (HasTexts), the "text" callback does that.
             if (words[i] is { IsKey: true, HasTexts: false })
                 values[i] = ChooseKey(words[i], values[i]);
         }
@@ -76,7 +80,7 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
         return (int)dice.Random.NextInt64(Math.Max(min, low), Math.Min(max, high) + 1);
     }
 
-    /// <summary>Generates distinct values for a list: a shuffled subset if the word has a fixed list of values, and otherwise a few random
+    /// <summary>Generates distinct items for a list: a shuffled subset if the items come from a fixed choice, and otherwise a few random
     /// values.</summary>
     public IEnumerable<object?> SomeOf(IStepParameter word)
     {
@@ -88,7 +92,7 @@ internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, 
         return some.Distinct();
     }
 
-    // Returns the key to use: usually one of the word's newest keys, and otherwise the key that was just drawn, which is then remembered.
+    // Usually returns one of the parameter's newest keys. Otherwise it remembers and returns the key that was just drawn.
     private object? ChooseKey(IStepParameter word, object? drawn)
     {
         if (!_earlierKeys.TryGetValue(word, out var keys))

@@ -4,14 +4,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Provides ready-made <i>words</i> for the arguments of a randomized test's steps: times, strings, numbers, nodes and
+/// <summary>Prints, parses and generates the common arguments of a randomized test's steps: times, strings, numbers, nodes and
 /// lists.</summary>
 /// <remarks>
-/// <para>Such a test saves its steps as lines of text, which form a <i>plan</i>. A word (<see cref="StepWord{T}"/>) prints one argument in
-/// such a line, parses it back, and can generate random values for it. For example, <c>crash raft/0 for 250 ms</c> uses a word for nodes
-/// and <see cref="Duration"/>.</para>
-/// <para>A word's <c>Read</c> must accept everything that its <c>Write</c> produces. It returns <c>(IsRight, Value)</c>, so <c>default</c>
-/// means that the text is invalid. Plans are stored in files, so a text that parses today must keep its meaning.</para>
+/// <para>Such a test saves its steps as lines of text, which form a <i>plan</i>. A <i>word</i> (<see cref="StepWord{T}"/>) handles one
+/// argument in such a line. For example, in <c>crash raft/0 for 250 ms</c>, <see cref="Duration"/> turns a time into "for 250 ms" and back.
+/// Its <c>Read</c> returns <c>(IsRight, Value)</c>, so <c>default</c> means that the text is invalid.</para>
+/// <para>A word generates a random value in one of two ways. If it sets <c>Draw</c>, as <see cref="Number"/> does, that is called.
+/// Otherwise one of its <c>Examples</c> is picked and parsed, which is all that a <see cref="Choice"/> needs. The examples also supply the
+/// "did you mean" of error messages.</para>
+/// <para><c>Read</c> must accept everything that <c>Write</c> produces. Plans are stored in files, so a text that parses today must keep
+/// its meaning. <c>PlanFileTests</c> and <c>SavedPlanTests</c> check these two rules.</para>
 /// </remarks>
 public static partial class StepWord
 {
@@ -39,7 +42,8 @@ public static partial class StepWord
     };
 
     /// <summary>Any string, written in quotation marks, with backslash escapes.</summary>
-    /// <remarks>No message can carry an unpaired surrogate, so the step's action receives U+FFFD in its place.</remarks>
+    /// <remarks>An unpaired surrogate is written and parsed unchanged. But no message can carry one, so <see cref="PlanRun"/> replaces it
+    /// with U+FFFD before the step runs.</remarks>
     public static StepWord<string> Text { get; } = new(
         "\"TEXT\"",
         text => $"\"{Special().Replace(text, special => special.Value is "\"" or "\\" ? $"\\{special.Value}" : $"\\u{(int)special.Value[0]:x4}")}\"",
@@ -47,7 +51,8 @@ public static partial class StepWord
         () => "a text in quotation marks")
     {
         Examples = ["\"k\""],
-        // Through this hook, stress tests lengthen or vary the string, and the generator replaces the example with a random string.
+        // ChangeTexts applies a function to each string in a value; here the value is the only string. Stress tests use it to lengthen
+        // strings. It also stands in for Draw: a generated value is the example "k", changed into a random string.
         ChangeTexts = (text, change) => change(text),
     };
 
@@ -55,10 +60,9 @@ public static partial class StepWord
     /// its operations interact.</summary>
     public static StepWord<string> Key { get; } = Text with { Name = "\"KEY\"", IsKey = true };
 
-    /// <summary>The number of the client that calls an operation of a declared service. Use it if the service's model must know who calls,
-    /// as for a lock.</summary>
-    /// <remarks>The number is the <c>Id</c> of the client's node, and stays the same after a crash. Labs fills it in when the operation
-    /// runs. So a plan only says <c>itself</c>, and a scenario with fixed steps can pass any number.</remarks>
+    /// <summary>An argument that tells a declared service's model which client is calling, as the model of a lock must know.</summary>
+    /// <remarks>When the operation runs, Labs overwrites the argument with the <c>Id</c> of the client's node, which stays the same after a
+    /// crash. So the value given beforehand doesn't matter: it is always printed as <c>itself</c>, and parsed as 0.</remarks>
     public static StepWord<int> Caller { get; } =
         new("CALLER", _ => "itself", text => (text == "itself", 0), () => "'itself'") { Examples = ["itself"], IsCaller = true };
 
@@ -92,6 +96,7 @@ public static partial class StepWord
         () => $"one of {string.Join(", ", values.Select(write))}")
     {
         Examples = values.Select(write),
+        // With the complete choice, ListOf can generate a random subset of it.
         Values = [.. values.Cast<object?>()],
     };
 

@@ -3,18 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Defines the steps that turn a trial of a randomized test (a <i>search</i>) into a stress test, called a <i>large</i>
-/// trial.</summary>
+/// <summary>Lets a randomized test reach bugs that need thousands of operations, many lost messages, long strings or a long time.</summary>
 /// <remarks>
-/// <para>These steps add many repetitions, many lost messages, long strings, or a long time. Each is a single line of the trial's list of
-/// steps (its <i>plan</i>), such as "repeat the last step 500 times, with new values". So a large trial can be replayed and minimized like
-/// any other. The sentences are stored in plan files, so they must keep their meaning.</para>
-/// <para>Rules for a new step:</para>
+/// <para>A trial records its actions, the <i>steps</i>, as the lines of a <i>plan</i>. Thousands of lines would be too many to read or
+/// minimize, so each step defined here stands for much work. In this plan, the second line runs 500 more appends:</para>
+/// <code>
+/// 1. client/0 appends "x" to "k"
+/// 2. repeat the last step 500 times, with new values
+/// </code>
+/// <para>A trial starts with the ordinary rules, and these steps switch it to those of a <i>large</i> trial. Those rules lift budgets, such
+/// as a maximum number of messages, and cap the total work instead. Losing and lengthening switch at once. The other steps switch only if
+/// they turn out to cause much work.</para>
+/// <para>Rules for a change, which <c>LargeTrialTests</c> and <c>SavedPlanTests</c> help to check:</para>
 /// <list type="bullet">
+/// <item>The sentences are stored in plan files, so they must keep their meaning.</item>
 /// <item>A long step must stop early once <see cref="WorkCap.MayGrow"/> is false, which means that the trial has done too much work.</item>
-/// <item>If it leaves the solution more to catch up on, it must call <see cref="SearchScale.Grow"/>, which extends the later
+/// <item>A step that leaves the solution more to catch up on must call <see cref="SearchScale.Grow"/>, which extends the later
 /// timeouts.</item>
-/// <item>Some searches stop the nodes' clocks, so that only steps fire timers. A step that lets time pass must handle that mode too.</item>
+/// <item>Some tests stop the nodes' clocks, so that only steps fire timers. A step that lets time pass must handle that mode too.</item>
 /// </list>
 /// </remarks>
 internal sealed class LargeSteps
@@ -24,7 +30,8 @@ internal sealed class LargeSteps
     public const int LossesMax = 3000;
     public const int LettersMax = 100_000;
 
-    // Random faults are injected during a RunClocks step only if the step is at most this long.
+    // Random faults are injected during a RunClocks step only if it is at most this long. The value is a heuristic: a higher one tests more
+    // faults, but each fault adds a line to the plan.
     private static readonly TimeSpan RunWithFaultsMax = 2.Seconds();
 
     private readonly SearchContext _search;
@@ -34,7 +41,7 @@ internal sealed class LargeSteps
     public LargeSteps(SearchContext search, SearchScale scale, WorkCap cap)
     {
         (_search, _scale, _cap) = (search, scale, cap);
-        var (steps, firstForm) = (search.Steps, search.Run.Forms.Count);
+        var (steps, definitionsBefore) = (search.Steps, search.Run.Forms.Count);
         var repeater = new StepRepeater(search, scale, cap);
         var losses = new LossesInRow(search, cap);
         // Define takes a sentence, a StepWord that prints and parses each {}, and an action. It returns a delegate that records the step in
@@ -45,6 +52,7 @@ internal sealed class LargeSteps
             StepWord.Number(1, RepetitionsMax),
             StepWord.Choice("CHANGE", Enum.GetValues<Change>(), Describe),
             (count, times, change) => RunWithoutFaults(Dimensions.Repetitions, () => repeater.Repeat(count, times, change)));
+        // Lose needs no RunWithoutFaults: it runs just before a message arrives, and lets no time pass. AwaitLosses does the waiting.
         Lose = steps.As(StepRole.Loss).Define("lose it, and the next {} messages on its link", StepWord.Number(1, LossesMax), losses.Begin);
         AwaitLosses = steps.Passive.Define(
             "wait until these messages are lost", () => RunWithoutFaults(Dimensions.Losses, losses.AwaitEnd));
@@ -67,8 +75,8 @@ internal sealed class LargeSteps
                 DoRunClocks);
         }
 
-        // The steps defined above must not themselves be repeated or lengthened.
-        search.Run.ExcludeFromRepeats(firstForm);
+        // Forms lists all kinds of step in the order of definition. Those that were added above must not be repeated or lengthened.
+        search.Run.ExcludeFromRepeats(definitionsBefore);
 
         // TryAdmit sees an arriving message before a fault can be injected there. Drop the messages of a run of losses first, so that they
         // get no other fault, and don't appear in the search's list of messages.
@@ -104,7 +112,7 @@ internal sealed class LargeSteps
     /// <remarks>If the clocks are stopped, the clocks of these nodes jump ahead by that time instead.</remarks>
     public Action<TimeSpan, IReadOnlyList<SimulatedNode>> LetTimePass { get; }
 
-    /// <summary>The step that runs the stopped clocks of some nodes for a time; null if the search doesn't stop its clocks.</summary>
+    /// <summary>The step that runs the stopped clocks of some nodes for a time; null if the test doesn't stop its clocks.</summary>
     public Action<IReadOnlyList<SimulatedNode>, TimeSpan>? RunClocks { get; }
 
     private static string Describe(Change change) => change switch
@@ -115,25 +123,26 @@ internal sealed class LargeSteps
         _ => "new clients",
     };
 
-    // Returns padding of the given length. Occasional digits among the dots reveal if a solution swaps or repeats pieces of the string.
+    // Returns padding of the given length. Occasional digits among the dots reveal if a solution swaps or repeats pieces of the string. The
+    // pattern repeats every 50 * 7 letters. Other numbers would do, but would change the strings of saved plans.
     private static string Filler(int letters) =>
         new([.. Enumerable.Range(1, Math.Max(0, letters)).Select(i => i % 50 == 0 ? (char)('0' + (i / 50 % 7)) : '.')]);
 
     // Runs a long step without injecting random faults. The step passes thousands of injection points (arrivals of messages, saves, ...),
     // and faults at those would make the plan too long to read. It does nothing if it is itself called at such a point (Run.Point), where
     // no time can pass.
-    private void RunWithoutFaults(Dimensions dimension, Action step)
+    private void RunWithoutFaults(Dimensions dimension, Action work)
     {
-        // RunLongStep exempts the step from the plan's time limit, and makes the trial large if the step causes much work.
+        // WithoutDrawing switches off the random faults. RunLongStep exempts the work from the plan's time limit, and switches to the rules
+        // for large trials if there was much of it.
         if (_search.Run.Point is null)
-            _search.Run.WithoutDrawing(() => _cap.RunLongStep(dimension, step));
+            _search.Run.WithoutDrawing(() => _cap.RunLongStep(dimension, work));
     }
 
     // Schedules padding for the next step that has strings. Its first string is usually the stored value, and is padded at the end. The
     // others are usually keys. They are padded at the front, so that two long keys differ only at their ends.
     private void DoLengthen(bool isEachText, int letters) => _search.Run.Repeatable.ChangeNext(call =>
     {
-        // Switch to the rules for large trials, which lift budgets such as a maximum number of messages, and limit the work instead.
         _cap.MakeLarge(Dimensions.Lengths);
         // A solution may send a long value in small pieces. So extend the later timeouts as if each 100 letters were an item to process.
         _scale.Grow(units: letters / 100);
