@@ -4,14 +4,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Explains an exception in a lab's test code by recording what the submission returned to that code.</summary>
+/// <summary>Finds out whether a lab's test code threw because the student's code returned a bad value to it.</summary>
 /// <remarks>
-/// <para>A lab declares small functions that call the student's object or read its state, such as <c>server => server.Status.Leader</c>. If
-/// <c>Status</c> is null, the lab's function throws, although the submission is at fault. The spy passes the function a proxy that records
-/// each returned value, or <i>answer</i>. If an answer has a null that the lab's interface forbids, the trial fails as the submission's
-/// error. Otherwise, the last answer is noted in the exception, for the report.</para>
-/// <para>The proxy is slow, and can't be cast to another interface. So a spy is used only to rerun a trial in which the test code has
-/// thrown. The spy must add no events, or the rerun would differ from the first run.</para>
+/// <para>Suppose a lab reads a server's state with the function <c>server => server.Status.Leader</c>, and the student's <c>Status</c>
+/// returns null. The exception comes from the lab's function, so it looks like a bug in the tests. To find the real cause:</para>
+/// <para>1. The trial is run again with a spy, and the lab's functions go through <see cref="Run"/>.</para>
+/// <para>2. Each function gets a proxy of the student's object. The proxy records each value that the object returns, an
+/// <i>answer</i>.</para>
+/// <para>3. <see cref="Examine"/> fails the trial if an answer has a null that the lab's interface forbids. It also notes the last answer
+/// in the function's exception, so that a report can say "after Status returned null".</para>
+/// <para>The proxy is slow, and can't be cast to another interface, which is why the first run has no spy. The spy must not schedule
+/// anything in the simulation, or the second run would differ from the first. Check a change with <c>SuiteExceptionTests</c>.</para>
 /// </remarks>
 internal sealed class ReturnValueSpy
 {
@@ -23,7 +26,8 @@ internal sealed class ReturnValueSpy
     public ReturnValueSpy(World world)
     {
         _world = world;
-        // This check runs even if the run ends early. If it fails, its failure replaces an outcome that proves no bug, such as a timeout.
+        // The exception of a lab's function may end the run early, without a verdict. AtAnyEnd runs the check even then, and a forbidden
+        // null that it finds becomes the verdict.
         world.AtAnyEnd(() => _examinedAtEnd.ForEach(Examine));
     }
 
@@ -31,7 +35,7 @@ internal sealed class ReturnValueSpy
     public bool HasFoundNull { get; private set; }
 
     /// <summary>Runs one of the lab's functions on the submission's object, and records what the object returns to it.</summary>
-    /// <param name="place">The function's name in messages, such as <c>the view 'leader'</c>.</param>
+    /// <param name="place">Where in the tests a message says that the error happened, such as <c>the view 'leader'</c>.</param>
     /// <param name="code">The function. It may return a task.</param>
     public TResult Run<TContract, TResult>(string place, TContract target, Func<TContract, TResult> code)
     {
@@ -53,6 +57,7 @@ internal sealed class ReturnValueSpy
         }
         catch (Exception error)
         {
+            // Record the exception as a failed task, so that Examine treats it like the exception of an async function.
             invocation.Task = Task.FromException(error);
             _examinedAtEnd.Add(invocation);
             throw;
@@ -87,7 +92,8 @@ internal sealed class ReturnValueSpy
 
     private sealed record Answer(MethodInfo Method, object? Value)
     {
-        // A property is named as in the source: "Status", not "get_Status".
+        // A property is named as in the source: "Status", not "get_Status". This assumes that a special name belongs to a property, whose
+        // other prefix, "set_", is just as long.
         public string Name => Method.IsSpecialName ? Method.Name["get_".Length..] : Method.Name;
 
         public string Show()

@@ -4,19 +4,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// One Subject serves many trials, so no trial may leave state in it that affects another trial. Also, the objects that it creates for
-// different nodes must share nothing through which they could communicate outside the simulated network.
-
-/// <summary>A submission, which is the student's code under test, loaded so that a scenario can create its objects.</summary>
+/// <summary>Loads a student's compiled code, and creates its objects for tests that don't know the names of its classes.</summary>
 /// <remarks>
-/// <para>A lab's tests never reference the student's assembly. They know only the lab's interfaces, the <i>contracts</i>, and
-/// <see cref="Create{TContract}"/> finds the class that implements one. So the same tests run on a student's code, on the reference
-/// solution, and on solutions with planted bugs.</para>
-/// <para>Before it is loaded, the compiled code is instrumented, or <i>woven</i>: rewritten to count its calls and loop iterations, and to
-/// check the depth of its stack. This lets the simulation stop an endless loop or recursion.</para>
-/// <para>A lab may build on a <i>lower</i> lab, as a key/value service builds on Raft. The service doesn't reference the student's Raft,
-/// but gets its Raft object from the tests. So either part can be swapped for its reference solution. Raft can also be swapped for a fake
-/// that the tests provide, which is called its <i>model</i>.</para>
+/// <para>A lab's tests know only the lab's interfaces, the <i>contracts</i>. So the same tests run on a student's code, on the reference
+/// solution, and on solutions with planted bugs. The code takes three steps to reach a test:</para>
+/// <para>1. <c>Weave</c> rewrites the compiled assemblies, so that the simulation can stop an endless loop or recursion, and report source
+/// lines. Doing this in advance is optional.</para>
+/// <para>2. <see cref="Load"/> weaves what isn't woven yet, and loads the assemblies in isolation from other submissions.</para>
+/// <para>3. A test calls <c>Create&lt;IServer&gt;(node)</c>, and gets an object of the student's class that implements
+/// <c>IServer</c>.</para>
+/// <para>Two special instances skip the first two steps, and have no assemblies: <see cref="None"/>, and the one for code that runs in real
+/// processes.</para>
+/// <para>One instance serves many trials, so no trial may leave state in it that affects another. Objects created for different nodes must
+/// share nothing through which they could bypass the simulated network. Check a change with <c>SubjectTests</c>.</para>
 /// </remarks>
 public sealed class Subject
 {
@@ -33,10 +33,13 @@ public sealed class Subject
     internal static Subject None { get; } = new(Array.Empty<Assembly>());
 
     /// <summary>The simple name of the submission's assembly, as in <c>Labs.Raft</c>.</summary>
+    /// <remarks>It throws if no assemblies are loaded, as for <see cref="None"/>.</remarks>
     public string Name => _assemblies[0].GetName().Name ?? "";
 
-    /// <summary>The names of the lower labs, such as <c>raft</c>, for which the tests must use a model instead of the student's
-    /// classes.</summary>
+    /// <summary>The names of the labs, such as <c>raft</c>, for which the tests must use their own fake (a <i>model</i>) instead of the
+    /// student's classes.</summary>
+    /// <remarks>A lab may build on a lower lab, as a key/value service builds on Raft. The service gets its Raft object from the tests, so
+    /// they can pass the student's Raft, the reference solution or a model.</remarks>
     public IReadOnlyList<string> Models { get; private init; } = [];
 
     /// <summary>The assemblies that the student has written, without the reference solutions of lower labs.</summary>
@@ -46,7 +49,7 @@ public sealed class Subject
     internal IStandIns? StandIns { get; }
 
     /// <summary>Loads a submission of several assemblies, such as a service and the student's Raft that it uses.</summary>
-    /// <param name="images">The assemblies, which find each other by name. The lab's assembly comes first.</param>
+    /// <param name="images">The bytes and symbols of the assemblies, which find each other by name. The lab's assembly comes first.</param>
     /// <param name="weave">Whether to add the checks that stop endless loops and recursions. Debuggers need the original code.</param>
     /// <exception cref="SubjectException">An assembly is invalid, or symbols don't match their assembly.</exception>
     public static Subject Load(IReadOnlyList<SubmissionAssembly> images, bool weave = true)
@@ -55,6 +58,7 @@ public sealed class Subject
         ArgumentOutOfRangeException.ThrowIfZero(images.Count, nameof(images));
         // Each submission gets its own load context, which also does any weaving that is still needed.
         var assemblies = new SubjectLoadContext(images, weave).LoadAll();
+        // IsReference marks a lower lab's reference solution. It has nothing to do with assembly references.
         return new Subject(assemblies) { OwnAssemblies = [.. assemblies.Where((_, i) => !images[i].IsReference)] };
     }
 
@@ -64,7 +68,8 @@ public sealed class Subject
     public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references) =>
         Weave(images, references, libraries: []);
 
-    /// <summary>Weaves a submission in advance, in a process that can't open all of its references.</summary>
+    /// <summary>Weaves a submission in advance, in a process that can't open all of its dependencies as files.</summary>
+    /// <remarks>Weaving looks up the types that the code uses. So pass each dependency either as a path or as bytes.</remarks>
     /// <param name="references">The paths of the referenced assemblies that this process can open.</param>
     /// <param name="libraries">The bytes of the remaining referenced assemblies, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
@@ -77,6 +82,7 @@ public sealed class Subject
     }
 
     /// <summary>Adds to each woven assembly a copy that the runtime doesn't optimize, so that its stack traces are exact.</summary>
+    /// <remarks>The grader does this right after weaving. The method is hidden from completion because lab authors don't need it.</remarks>
     /// <inheritdoc cref="Weave(IReadOnlyList{SubmissionAssembly}, IEnumerable{string}, IEnumerable{byte[]})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static IReadOnlyList<SubmissionAssembly> AddUnoptimized(
@@ -107,7 +113,8 @@ public sealed class Subject
         var implementation =
             _classesByContract.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
         var constructor = SubjectClass.FindConstructor(implementation, typeof(TContract), arguments);
-        // Each object gets its own copy of an array. Nodes that shared an array could use it to communicate outside the network.
+        // Each object gets its own copy of an array. Nodes that shared an array could use it to communicate outside the network. The copy
+        // is shallow, so the caller must not put shared mutable objects into the array.
         object[] ownArguments = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
         object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, ownArguments, culture: null);
         // The simulator on this thread has a FieldRecorder only if the run records the fields of the student's objects for a report.

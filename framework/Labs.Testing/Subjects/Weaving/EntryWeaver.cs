@@ -8,21 +8,25 @@ namespace Labs.Testing;
 /// <summary>Instruments the methods through which the tests call a submission, so that a trace shows each call with its
 /// arguments.</summary>
 /// <remarks>
-/// <para>A lab's <i>contract</i> is the set of types in its <c>*.Api</c> assembly. A method that implements a method of a contract is an
-/// <i>entry</i>, and an inserted call to <see cref="SourceMarks"/> is a <i>mark</i>. In the assembly <c>Kv</c>, the entry
-/// <c>Task Put(string key)</c> is rewritten to begin like this:</para>
+/// <para>When a test calls the student's <c>Put("a")</c>, the trace should show <c>Put(key: "a")</c>, and later the result. The test calls
+/// the student's object directly, so the method has to announce itself. Such a method is an <i>entry</i>: it implements a method of a
+/// <i>contract</i>, a type in a lab's <c>*.Api</c> assembly. This class adds calls to <see cref="SourceMarks"/>, the <i>marks</i>, in three
+/// passes. In the assembly <c>Kv</c>, the result is:</para>
 /// <code>
-/// if (SourceMarks.BeginsStep(this, "Put"))             // MarkFieldStep: attributes changes of fields to this call
-///     SourceMarks.StepArgument(key);
-/// bool isEvent = SourceMarks.BeginsEntry("Kv:Put");    // MarkEntry: records the trace event Put(key: "a")
-/// if (isEvent)
+/// Task Put(string key)
 /// {
-///     SourceMarks.Argument("key", key);
-///     SourceMarks.EndsEntry();
+///     if (BeginsStep(this, "Put")) StepArgument(key);           // pass 2: later changes of fields are credited to this call
+///     bool isCallTraced = BeginsEntry("Kv:Put");                // pass 1: the event Put(key: "a")
+///     if (isCallTraced) { Argument("key", key); EndsEntry(); }
+///     ...the original body, with Exits(result, ...) before each return, also from pass 1...
 /// }
+///
+/// CallsContract("Put"); Put("b");                               // pass 3: wherever the student's own code calls Put
 /// </code>
-/// <para>The submission's own calls of <c>Put</c> should stay out of the trace, but a method can't see who calls it. So each such call is
-/// preceded by <c>SourceMarks.CallsContract("Put")</c>, which makes the following <c>BeginsEntry</c> return false.</para>
+/// <para>Pass 3 keeps the submission's own calls out of the trace. A method can't see who calls it, so the caller leaves a note that makes
+/// the next <c>BeginsEntry</c> return false.</para>
+/// <para>The compiler doesn't check the inserted IL against the marks' parameters, so run <c>WeavingTests</c> and <c>SourceLineTests</c>
+/// after a change. This class leaves branches in their long form, and <see cref="Weaver"/> shortens them later.</para>
 /// </remarks>
 internal sealed class EntryWeaver(ModuleDefinition module)
 {
@@ -83,7 +87,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     }
 
     // Matches only by name and number of parameters, whatever class declares the method. In IL, an instance method that implements an
-    // interface is virtual.
+    // interface is virtual. A getter only reads state, so its calls aren't shown as events.
     private bool IsEntry(MethodDefinition? method) =>
         method is { IsVirtual: true, IsGetter: false } && _contractSignatures.Contains(SignatureOf(method));
 
@@ -105,19 +109,18 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             // A short branch might not reach across the inserted code, so make all branches long.
             body.SimplifyMacros();
             var callee = (MethodReference)call.Operand;
-            // The callee may be in another lab's solution, as when Raft calls a state machine. Such a call is worth an event only if it
-            // delivers something (returns void) or executes a command (returns ReadOnlyMemory<byte>). The form of the name decides:
-            // - "Kv:Put" hides the call only if the callee is in this assembly, Kv.
-            // - "Put" hides the call wherever the callee is.
-            bool isShownAcrossLabs = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
-            var name = isShownAcrossLabs ? LoadNameWithAssembly(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
+            // Calls within this assembly are hidden. A call into another lab's solution, as when Raft calls a state machine, is still worth
+            // an event if it delivers something (returns void) or executes a command (returns bytes). The note says which case applies:
+            // "Kv:Put" hides the call only if the callee is in the assembly Kv, whereas a plain "Put" always hides it.
+            bool isShownIfInOtherLab = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
+            var name = isShownIfInOtherLab ? LoadNameWithAssembly(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
             // InsertBefore also makes branches to the call go through the mark.
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
 
-    // For a report, a traced run can divide a node's execution into steps, and compare the student's fields before and after each step. A
-    // call of an entry usually starts a step, and BeginsStep returns whether it did.
+    // To show what a call changed, a report compares the student's fields before and after it. The stretch between two such snapshots is a
+    // step. BeginsStep starts one, and returns false if it can't, as in a run that records no fields.
     private void MarkFieldStep(MethodDefinition method)
     {
         var originalStart = method.Body.Instructions[0];
@@ -140,12 +143,12 @@ internal sealed class EntryWeaver(ModuleDefinition module)
 
     private void MarkEntry(MethodDefinition method)
     {
-        var isEvent = method.Body.AddVariable(module.TypeSystem.Boolean);
+        var isCallTraced = method.Body.AddVariable(module.TypeSystem.Boolean);
         var returnType = method.ReturnType;
-        // MarkExits adds a mark before each return, so that the trace also shows the result. The mark for a value runs only if isEvent is
-        // true, whereas the mark for a task always runs.
+        // MarkExits makes the trace show the result. A plain value is shown only if the call is traced. A task's result is shown even if
+        // the submission itself made the call, because no other event says why that call ended.
         if (ReturnWeaver.IsTask(returnType) || (returnType.MetadataType != MetadataType.Void && IsPlainData(returnType)))
-            new ReturnWeaver(module).MarkExits(method, NameOf(method), isEvent);
+            new ReturnWeaver(module).MarkExits(method, NameOf(method), isCallTraced);
 
         var originalStart = method.Body.Instructions[0];
         List<Instruction> marks =
@@ -153,7 +156,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             LoadNameWithAssembly(method),
             Call(nameof(SourceMarks.BeginsEntry)),
             Instruction.Create(OpCodes.Dup),
-            Instruction.Create(OpCodes.Stloc, isEvent),
+            Instruction.Create(OpCodes.Stloc, isCallTraced),
             Instruction.Create(OpCodes.Brfalse, originalStart),
         ];
         foreach (var parameter in method.Parameters.Where(parameter => IsPlainData(parameter.ParameterType)))

@@ -9,13 +9,21 @@ namespace Labs.Testing;
 /// <summary>Instruments a submission's accesses to fields and collections, so that a failure report can say which values the code read, and
 /// which line changed them.</summary>
 /// <remarks>
-/// <para>A tracked access gets a <i>mark</i>, which is a call to <see cref="FieldMarks"/>, just before it. For example, <c>_term = 5</c> is
-/// preceded by <c>FieldMarks.Writes(this, "_term", file, line)</c>, and <c>_log[i]</c> by <c>FieldMarks.ReadsItem(_log, i)</c>.</para>
-/// <para>The marks only feed reports: an access without a mark still works, but isn't reported. A mark must leave the stack as the original
-/// instruction expects it. Earlier passes make the code count its calls and loop iterations, to stop endless loops. This pass must not
-/// change that count, so it runs after them and adds no branches.</para>
-/// <para>A student's assembly gets the marks even for grading, where they do nothing. Keeping a second, unmarked assembly wouldn't work:
-/// the student's own tests can reference the types of only one of the two.</para>
+/// <para>Comparing an object's fields before and after shows what changed, but not which line did it, or what the code read. So each access
+/// is preceded by a <i>mark</i>, a call to <see cref="FieldMarks"/>. For each method, <see cref="AccessAt"/> first finds the accesses, and
+/// <see cref="BuildMarkCode"/> then makes the IL to insert. For <c>_term = 5</c>:</para>
+/// <code>
+/// ldarg.0; ldc.i4.5                                    original: the object and the value
+/// stloc temp                                           inserted: uncover the object,
+/// dup; ldstr "_term"; ldstr file; ldc.i4 line; call    call FieldMarks.Writes with a copy of it,
+/// ldloc temp                                           and restore the stack
+/// stfld _term                                          original
+/// </code>
+/// <para>A missing mark is harmless: the access works, but isn't reported. A mark that upsets the stack, or a local of the wrong type,
+/// breaks the student's code. That includes grading, where the marks run but record nothing.</para>
+/// <para><see cref="Weaver"/> runs this pass after the one that makes the code count its calls and loop iterations. This pass must not
+/// change that count, so it adds no branches. After a change, run <c>WeavingTests</c> for valid IL, and <c>FieldUseTests</c> for what is
+/// recorded.</para>
 /// </remarks>
 internal sealed class FieldWeaver(ModuleDefinition module)
 {
@@ -43,7 +51,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     public void Weave()
     {
         // Constructors are skipped, because they only fill a new object, which has no recorded state yet.
-        foreach (var method in module.MethodsWithBody().Where(method => !method.IsConstructor && !IsGenerated(method)))
+        foreach (var method in module.MethodsWithBody().Where(method => !method.IsConstructor && !HasNoSourceCode(method)))
         {
             if (method.Body.Instructions.Count <= InstructionsMax)
                 Weave(method);
@@ -53,28 +61,29 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     private void Weave(MethodDefinition method)
     {
         var body = method.Body;
-        List<(Instruction Instruction, Site Site, SequencePoint Line)> sites = [];
-        foreach (var (instruction, line) in WithLines(method))
+        List<(Instruction Instruction, Access Access, SequencePoint Line)> accesses = [];
+        foreach (var (instruction, line) in RenumberAndPairWithLines(method))
         {
-            if (SiteAt(instruction) is { } site)
-                sites.Add((instruction, site, line));
+            if (AccessAt(instruction) is { } access)
+                accesses.Add((instruction, access, line));
         }
 
-        if (sites.Count == 0)
+        if (accesses.Count == 0)
             return;
-        // A short branch might not reach across the inserted code, so all branches are long while it is added. InsertBefore keeps branches
-        // and exception handlers valid by overwriting the Instruction object. That is why all sites were collected first.
+        // A short branch might not reach across the inserted code, so all branches are long while it is added.
         body.SimplifyMacros();
-        foreach (var (instruction, site, line) in sites)
-            body.InsertBefore(instruction, BuildMarkCode(body, site, line));
+        // InsertBefore moves the original instruction to a new object further down. A search that ran at the same time would find it again,
+        // which is why all accesses were collected first.
+        foreach (var (instruction, access, line) in accesses)
+            body.InsertBefore(instruction, BuildMarkCode(body, access, line));
         body.OptimizeMacros();
     }
 
     // Pairs each instruction with the last visible sequence point (source position) at or before it.
-    private static IEnumerable<(Instruction Instruction, SequencePoint Line)> WithLines(MethodDefinition method)
+    private static IEnumerable<(Instruction Instruction, SequencePoint Line)> RenumberAndPairWithLines(MethodDefinition method)
     {
-        // Cecil matches sequence points to instructions by offset, but the instructions that earlier passes added have no offsets. Any
-        // distinct, ascending numbers will do, because a sequence point reads its offset from its instruction.
+        // GetSequencePointMapping matches by offset, but an inserted instruction starts with offset 0. Any distinct, ascending numbers will
+        // do. The sequence points stay in step, because each one refers to its Instruction object and reports that object's offset.
         foreach (var (index, instruction) in method.Body.Instructions.Index())
             instruction.Offset = index;
         var points = method.DebugInformation.GetSequencePointMapping();
@@ -88,36 +97,38 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         }
     }
 
-    // Returns the access that an instruction makes; null if the instruction needs no mark.
-    private Site? SiteAt(Instruction instruction)
+    // Returns the access that an instruction makes; null if it needs no mark. A mark names an object and something in it that can change,
+    // so static fields and an array's length get none.
+    private Access? AccessAt(Instruction instruction)
     {
         // A constrained call has an address on the stack instead of an object.
         if (instruction.Previous?.OpCode.Code == Code.Constrained)
             return null;
         return (instruction.OpCode.Code, instruction.Operand) switch
         {
+            // Taking a field's address counts only as a read. So a write through that address, as with an out argument, has no line.
             (Code.Ldfld or Code.Ldflda, FieldReference field) when IsTracked(field) =>
-                new Site([], UseKind.ReadsField) { Field = field.Name },
+                new Access([], UseKind.ReadsField) { Field = field.Name },
             (Code.Stfld, FieldReference field) when IsTracked(field) =>
-                new Site([WithTypeArguments(field.FieldType, field)], UseKind.WritesField) { Field = field.Name },
-            (Code.Call or Code.Callvirt, MethodReference called) => PropertySite(called) ?? CollectionSite(called, instruction.OpCode),
-            _ => ArraySite(instruction),
+                new Access([WithTypeArguments(field.FieldType, field)], UseKind.WritesField) { Field = field.Name },
+            (Code.Call or Code.Callvirt, MethodReference called) => PropertyAccess(called) ?? CollectionAccess(called, instruction.OpCode),
+            _ => ArrayAccess(instruction),
         };
     }
 
-    // An auto-property is marked at its call sites, as an access to its backing field. Marks inside the accessors would have no useful
+    // An auto-property is marked at its call accesses, as an access to its backing field. Marks inside the accessors would have no useful
     // line, and would also fire when the serializer calls them.
-    private static Site? PropertySite(MethodReference called)
+    private static Access? PropertyAccess(MethodReference called)
     {
-        if (OwnClassOf(called) is not { } owner || called.Resolve() is not { HasThis: true } accessor || !IsGenerated(accessor))
+        if (OwnClassOf(called) is not { } owner || called.Resolve() is not { HasThis: true } accessor || !HasNoSourceCode(accessor))
             return null;
         string backingField = $"<{accessor.Name.Split('_', 2)[^1]}>k__BackingField";
         if (owner.Fields.FirstOrDefault(field => field.Name == backingField) is not { } field || !IsTracked(field))
             return null;
-        return new Site(ArgumentsOf(called), accessor.IsGetter ? UseKind.ReadsField : UseKind.WritesField) { Field = backingField };
+        return new Access(ArgumentsOf(called), accessor.IsGetter ? UseKind.ReadsField : UseKind.WritesField) { Field = backingField };
     }
 
-    private static Site? CollectionSite(MethodReference called, OpCode opCode)
+    private static Access? CollectionAccess(MethodReference called, OpCode opCode)
     {
         // Only the types of System.Collections.Generic are tracked. A submission references them through these two assemblies.
         var type = called.DeclaringType.GetElementType();
@@ -126,8 +137,8 @@ internal sealed class FieldWeaver(ModuleDefinition module)
             return null;
         // GetValueOrDefault is an extension method, so its first parameter is the collection itself.
         if (!called.HasThis && called.Name == nameof(CollectionExtensions.GetValueOrDefault))
-            return new Site(ArgumentsOf(called)[1..], UseKind.ReadsItem);
-        // This skips the methods of structs, such as enumerators, which are not called virtually.
+            return new Access(ArgumentsOf(called)[1..], UseKind.ReadsItem);
+        // C# calls a class's methods with callvirt, and a struct's with call. So this skips structs, such as enumerators.
         if (opCode != OpCodes.Callvirt)
             return null;
 
@@ -139,46 +150,47 @@ internal sealed class FieldWeaver(ModuleDefinition module)
             uses.Add(UseKind.ReadsItem);
         if (MutatingPrefixes.Any(prefix => called.Name.StartsWith(prefix, StringComparison.Ordinal)))
             uses.Add(UseKind.WritesItems);
-        return uses.Count == 0 ? null : new Site(ArgumentsOf(called), [.. uses]);
+        return uses.Count == 0 ? null : new Access(ArgumentsOf(called), [.. uses]);
     }
 
-    // Elements of rarer types, such as short, char and double, are loaded and stored by other opcodes, which get no marks.
-    private Site? ArraySite(Instruction instruction)
+    // Only the opcodes for common element types are covered. To track short, char or double, add their opcodes here.
+    private Access? ArrayAccess(Instruction instruction)
     {
         var types = module.TypeSystem;
+        // In IL, an index is an int32 or a native int. A local of the type IntPtr can hold either.
         var index = types.IntPtr;
         return instruction.OpCode.Code switch
         {
             Code.Ldelem_U1 or Code.Ldelem_I4 or Code.Ldelem_I8 or Code.Ldelem_Ref or Code.Ldelem_Any =>
-                new Site([index], UseKind.ReadsItem),
+                new Access([index], UseKind.ReadsItem),
             // The address of an element may be used to read it or to write it, as in counts[i]++.
-            Code.Ldelema => new Site([index], UseKind.ReadsItem, UseKind.WritesItems),
-            Code.Stelem_I1 or Code.Stelem_I4 => new Site([index, types.Int32], UseKind.WritesItems),
-            Code.Stelem_I8 => new Site([index, types.Int64], UseKind.WritesItems),
-            Code.Stelem_Ref => new Site([index, types.Object], UseKind.WritesItems),
-            Code.Stelem_Any => new Site([index, (TypeReference)instruction.Operand], UseKind.WritesItems),
+            Code.Ldelema => new Access([index], UseKind.ReadsItem, UseKind.WritesItems),
+            Code.Stelem_I1 or Code.Stelem_I4 => new Access([index, types.Int32], UseKind.WritesItems),
+            Code.Stelem_I8 => new Access([index, types.Int64], UseKind.WritesItems),
+            Code.Stelem_Ref => new Access([index, types.Object], UseKind.WritesItems),
+            Code.Stelem_Any => new Access([index, (TypeReference)instruction.Operand], UseKind.WritesItems),
             _ => null,
         };
     }
 
     // A mark needs the accessed object, but the instruction's other operands are above it on the stack. So spill the operands into locals,
     // duplicate the object for each mark, and reload the operands.
-    private Instruction[] BuildMarkCode(MethodBody body, Site site, SequencePoint line)
+    private Instruction[] BuildMarkCode(MethodBody body, Access access, SequencePoint line)
     {
-        var operands = Array.ConvertAll(site.Operands, body.AddVariable);
+        var operands = Array.ConvertAll(access.Operands, body.AddVariable);
         return
         [
             .. operands.Reverse().Select(operand => Instruction.Create(OpCodes.Stloc, operand)),
-            .. site.Uses.SelectMany(use => BuildMarkCall(use, site, operands, line).Prepend(Instruction.Create(OpCodes.Dup))),
+            .. access.Uses.SelectMany(use => BuildMarkCall(use, access, operands, line).Prepend(Instruction.Create(OpCodes.Dup))),
             .. operands.Select(operand => Instruction.Create(OpCodes.Ldloc, operand)),
         ];
     }
 
     // Returns IL that pushes a mark's remaining arguments and calls it. The first argument, the object, is already on the stack.
-    private Instruction[] BuildMarkCall(UseKind use, Site site, VariableDefinition[] operands, SequencePoint line)
+    private Instruction[] BuildMarkCall(UseKind use, Access access, VariableDefinition[] operands, SequencePoint line)
     {
         // NameInSource turns "<Term>k__BackingField" into "Term".
-        var name = Instruction.Create(OpCodes.Ldstr, InstanceField.NameInSource(site.Field));
+        var name = Instruction.Create(OpCodes.Ldstr, InstanceField.NameInSource(access.Field));
         Instruction[] place = [Instruction.Create(OpCodes.Ldstr, line.Document.Url), Instruction.Create(OpCodes.Ldc_I4, line.StartLine)];
         return use switch
         {
@@ -216,8 +228,9 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     private static TypeDefinition? OwnClassOf(MemberReference member) =>
         !member.DeclaringType.IsArray && member.DeclaringType.GetElementType() is TypeDefinition { IsValueType: false } own ? own : null;
 
-    // Lambdas and local functions may be marked [CompilerGenerated] too, but the student wrote them. Their names start with "<".
-    private static bool IsGenerated(MethodDefinition method) => !method.Name.StartsWith('<')
+    // True for methods such as the accessors of an auto-property. Lambdas and local functions may be marked [CompilerGenerated] too, but
+    // the student wrote them. Their names start with "<".
+    private static bool HasNoSourceCode(MethodDefinition method) => !method.Name.StartsWith('<')
         && method.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "CompilerGeneratedAttribute");
 
     private static TypeReference[] ArgumentsOf(MethodReference called) =>
@@ -244,7 +257,8 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     /// <summary>Describes how an instruction accesses an object's field, or a collection.</summary>
     /// <param name="Operands">The types of the values above that object on the stack, from bottom to top. For a lookup, the first is the
     /// key or index.</param>
-    private sealed record Site(TypeReference[] Operands, params UseKind[] Uses)
+    /// <param name="Uses">One item for each mark. For example, a dictionary's <c>TryAdd</c> both looks up a key and writes.</param>
+    private sealed record Access(TypeReference[] Operands, params UseKind[] Uses)
     {
         /// <summary>The field's name in metadata, such as <c>&lt;Term&gt;k__BackingField</c>; empty for a collection.</summary>
         public string Field { get; init; } = "";

@@ -7,11 +7,19 @@ namespace Labs.Testing;
 
 /// <summary>Instruments the ends of a submission's methods, so that a report can name the line that returned a result.</summary>
 /// <remarks>
-/// <para>The instrumentation consists of <i>marks</i>, which are calls to <see cref="SourceMarks"/>. The compiler often merges all returns
-/// of a method into one exit, so the position of the mark doesn't tell which return statement ran. Instead, every statement stores its line
-/// number in a new local variable, and the mark reads that variable. The JIT compiler removes nearly all of these stores.</para>
-/// <para><c>InsertBefore</c> makes branches to an instruction go through the inserted code too. To do so, it overwrites the <see
-/// cref="Instruction"/> object with the first inserted instruction, and moves the original to another object.</para>
+/// <para>The compiler often merges all return statements of a method into one exit, so the exit alone doesn't tell which of them ran.
+/// Therefore each statement stores its line in a new local variable. At the exit, a call to <see cref="SourceMarks"/>, a <i>mark</i>,
+/// reports that variable. The JIT compiler removes nearly all of the stores. In effect:</para>
+/// <code>
+/// line = 11; if (isLeader) { line = 12; result = 1; goto exit; }    // was: return 1;
+/// line = 13; result = 0;                                            // was: return 0;
+/// exit: SourceMarks.Exits(result, ..., line, ...); return result;
+/// </code>
+/// <para>An async method returns at its first wait, long before it has a result. So <see cref="MarkAsyncMethods"/> marks where it completes
+/// its task, whereas <see cref="MarkExits"/> marks real returns. Both leave branches in their long form, and <see cref="Weaver"/> shortens
+/// them later.</para>
+/// <para>Beware that <c>InsertBefore</c> overwrites the given <see cref="Instruction"/> object, and moves the original to another object.
+/// That makes branches go through the inserted code. Check a change with <c>WeavingTests</c> and <c>SourceLineTests</c>.</para>
 /// </remarks>
 internal sealed class ReturnWeaver(ModuleDefinition module)
 {
@@ -22,8 +30,9 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     public static bool IsBytes(TypeReference type) => type.FullName == "System.ReadOnlyMemory`1<System.Byte>";
 
     /// <summary>Marks the place at which each async method completes its task.</summary>
-    /// <remarks>In C#: <c>SourceMarks.Completes(file, line, ""); builder.SetResult(result); SourceMarks.Completed();</c> The empty method
-    /// name means that the report doesn't also name the line that called the method.</remarks>
+    /// <remarks>In C#: <c>SourceMarks.Completes(file, line, ""); builder.SetResult(result); SourceMarks.Completed();</c> The two marks form
+    /// a bracket: a task that finishes between them is credited to the line. The empty method name means that the report doesn't also name
+    /// the line that called the method.</remarks>
     public void MarkAsyncMethods()
     {
         // Only a state machine's MoveNext has a kickoff method, which is the method that the student wrote.
@@ -33,7 +42,8 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             if (!body.Instructions.Any(CompletesTask))
                 continue;
             var line = TrackLine(method);
-            // Look for the call only now, because TrackLine's insertions can move an opcode to another Instruction object.
+            // The compiler emits one SetResult, at the end of MoveNext, for all return statements. Look for it only now, because
+            // TrackLine's insertions can move it to another Instruction object.
             var end = body.Instructions.Last(CompletesTask);
             body.InsertAfter(end, [Call(nameof(SourceMarks.Completed))]);
             var noMethodName = Instruction.Create(OpCodes.Ldstr, "");
@@ -42,14 +52,14 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     }
 
     /// <summary>Marks each return of a method that implements one of a lab's interfaces.</summary>
-    /// <remarks>In C#, <c>return result;</c> is preceded by <c>if (isEvent) SourceMarks.Exits(result, hasResult, file, line, name);</c>.
-    /// For a task, there is no <c>if</c>. <c>hasResult</c> is false only for a plain <c>Task</c>. The result is on top of the stack, so
-    /// each mark duplicates it.</remarks>
+    /// <remarks>In C#, <c>return result;</c> is preceded by <c>if (isCallTraced) SourceMarks.Exits(result, hasResult, file, line,
+    /// name);</c>. For a task, there is no <c>if</c>. <c>hasResult</c> is false only for a plain <c>Task</c>. The result is on top of the
+    /// stack, so each mark duplicates it.</remarks>
     /// <param name="method">The method, which must return a value or a task.</param>
     /// <param name="name">The method's name in trace events.</param>
-    /// <param name="isEvent">The local variable that says whether the current call is shown in the trace. That is usually false if the
+    /// <param name="isCallTraced">The local variable that says whether the current call is shown in the trace. That is usually false if the
     /// submission itself is the caller.</param>
-    public void MarkExits(MethodDefinition method, string name, VariableDefinition isEvent)
+    public void MarkExits(MethodDefinition method, string name, VariableDefinition isCallTraced)
     {
         var line = TrackLine(method);
         var type = method.ReturnType;
@@ -58,7 +68,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             var skipTarget = Instruction.Create(OpCodes.Nop);
             // A task's result is traced even if the submission itself made the call, because no other event shows why that call ended.
             Instruction[] guard =
-                IsTask(type) ? [] : [Instruction.Create(OpCodes.Ldloc, isEvent), Instruction.Create(OpCodes.Brfalse, skipTarget)];
+                IsTask(type) ? [] : [Instruction.Create(OpCodes.Ldloc, isCallTraced), Instruction.Create(OpCodes.Brfalse, skipTarget)];
             bool hasResult = !IsTask(type) || type.IsGenericInstance;
             method.Body.InsertBefore(end,
             [
@@ -88,8 +98,8 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     // replace the line of the return statement.
     private static bool IsBrace(SequencePoint point) => point.StartLine == point.EndLine && point.EndColumn == point.StartColumn + 1;
 
-    // A finally block runs after the return statement, and must not overwrite its line. The offsets are those of the compiler's output. An
-    // instruction that an earlier pass added has offset 0.
+    // A finally block runs after the return statement, and must not overwrite its line. This check compares offsets, and a newly inserted
+    // instruction has offset 0. So TrackLine lists all statements before it inserts anything.
     private static bool IsInFinally(MethodBody body, Instruction instruction) => body.ExceptionHandlers.Any(handler =>
         handler.HandlerType == ExceptionHandlerType.Finally
         && instruction.Offset >= handler.HandlerStart.Offset && instruction.Offset < (handler.HandlerEnd?.Offset ?? int.MaxValue));

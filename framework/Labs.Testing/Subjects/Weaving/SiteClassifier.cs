@@ -4,13 +4,22 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Testing;
 
-/// <summary>Recognizes the instructions of a submission that cause something visible in a trace, such as a message, a save or a reply, so
-/// that <see cref="SourceMarkWeaver"/> can make them report their source lines.</summary>
+/// <summary>Decides which instructions of a student's code cause something that a trace shows, such as a message or a save.</summary>
 /// <remarks>
-/// <para>A <i>site</i> is a call, a <c>new</c>, or a read of a static field. A <i>contract</i> is a type from a lab's API assembly, through
-/// which the submission talks to the tests or to another lab's solution. A <i>reply</i> is an object that a request handler returns. It is
-/// sent only after the handler has returned, so a trace shows the line that created it.</para>
-/// <para>The rules are heuristics over names and types. They only decide which lines a report can show, and never change a run.</para>
+/// <para>A trace names the source line behind each event, but making every call report its line would be wasteful. So this class examines
+/// each call, <c>new</c> and read of a static field (a <i>site</i>), and <see cref="SourceMarkWeaver"/> instruments it accordingly:</para>
+/// <code>
+/// Site                      Effect         The line is reported
+/// node.Log(text)            Acts           before the call, for the event that follows
+/// store.GetAsync(key)       AsksContract   before the call, and again afterwards for its result
+/// source.SetResult(value)   CompletesTask  around the call, for the task that finishes
+/// new VoteReply(term)       MakesReply     with the object, because a reply is sent only after its handler has returned
+/// list.Add(item)            None
+/// </code>
+/// <para>Here, <c>store</c> is a <i>contract</i>: a type from a lab's API assembly, through which the submission talks to the tests or to
+/// another lab's solution.</para>
+/// <para>The rules are heuristics over names and types. They only decide which lines a report can show, and never change a run. If an event
+/// lacks its line, add its call to <see cref="CausesEvent"/>, and run <c>SourceLineTests</c>.</para>
 /// </remarks>
 /// <param name="sites">All sites of the module, before any instrumentation. They reveal which types are used as replies.</param>
 internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
@@ -27,7 +36,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     {
         if (MakesReply(site))
             return SiteEffect.MakesReply;
-        if (IsActing(site))
+        if (CausesEvent(site))
             return SiteEffect.Acts;
         if (CallsContractMethod(site))
             return SiteEffect.AsksContract;
@@ -35,6 +44,8 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     }
 
     /// <summary>Whether the site gets a task from another class of this assembly, or from an interface of a contract.</summary>
+    /// <remarks>Such a callee, for example a helper that retries requests, may send a request after an await. The caller is no longer on
+    /// the stack by then, so the weaver records the calling line in advance. This is independent of the site's effect.</remarks>
     public bool GetsTaskFromOtherClass(MarkSite site)
     {
         if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
@@ -49,7 +60,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     // class.
     private static string OutermostClassOf(TypeReference type) => type.GetElementType().FullName.Split('/')[0];
 
-    private bool IsActing(MarkSite site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
+    private bool CausesEvent(MarkSite site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
     {
         "System.Console" or "System.IO.TextWriter" => method.Name is "Write" or "WriteLine",
         "System.TimeProvider" => method.Name is nameof(TimeProvider.CreateTimer),
@@ -60,11 +71,12 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
             !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != nameof(IPersister.Load),
         // In some labs, a server reports to its application, for example a delivery, by invoking an Action.
         var type when type.StartsWith("System.Action", StringComparison.Ordinal) => method.Name == nameof(Action.Invoke),
-        _ => CallsVoidContractMethod(site, method),
+        _ => SendsCommandToContract(site, method),
     };
 
     // Only disposing of a timer is an effect, but the call names just IDisposable. So check whether the receiver was loaded from a timer
-    // field, skipping the instructions that '?.' puts between the load and the call.
+    // field. In '_timer?.Dispose()', the code for null lies between the load and the call, and is skipped. That code ends with a branch, or
+    // with 'ret' if the method has nothing left to do.
     private static bool IsCalledOnTimerField(Instruction call)
     {
         var earlier = call.Previous;
@@ -73,8 +85,8 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         return earlier?.Operand is FieldReference { FieldType.FullName: "System.Threading.ITimer" };
     }
 
-    // A contract's void method returns nothing, so a call of it is assumed to have an effect.
-    private bool CallsVoidContractMethod(MarkSite site, MethodReference method) =>
+    // A void method can only be called for its effect. Unlike CallsContractMethod, this also accepts a contract's classes.
+    private bool SendsCommandToContract(MarkSite site, MethodReference method) =>
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
         && method.DeclaringType.Scope != module && EntryWeaver.IsContractType(method.DeclaringType);
 

@@ -8,17 +8,21 @@ namespace Labs.Testing;
 /// <summary>Instruments a submission so that each trace event, such as a sent message, can name the source line that caused it.</summary>
 /// <remarks>
 /// <para>A stack trace would lack inlined methods, so the code reports its own lines through inserted calls to <see cref="SourceMarks"/>,
-/// called <i>marks</i>. For example, <c>node.Log(text)</c> in line 40 is preceded by <c>SourceMarks.Acts(file, 40, method)</c>.</para>
-/// <para>The candidates are the <i>sites</i>: calls, <c>new</c>s and reads of static fields. A site that <see cref="WaitMarks"/> handles,
-/// such as an await or a <c>Task.Delay</c>, gets only the marks from there. Any other site is marked if it:</para>
-/// <list type="bullet">
-/// <item>has an <i>effect</i>: it sends, saves, prints, sets a timer, creates a reply, completes a task, or calls a <i>contract</i> (one of
-/// the lab's interfaces);</item>
-/// <item>calls a helper that itself contains an effect (an event names only one caller, so deeper calls aren't followed); or</item>
-/// <item>gets a task from another class.</item>
-/// </list>
-/// <para>Marks must leave the stack as the original code expects it. A mark that needs the site's result takes a copy, made by
-/// <c>dup</c>.</para>
+/// the <i>marks</i>. Each call, <c>new</c> or read of a static field is a <i>site</i> that may get marks. For example:</para>
+/// <code>
+/// 10  Persist();                before it: Calls(file, 10, "Persist")    "Persist is being called from line 10"
+/// 50      disk.Save(state);     before it: Acts(file, 50, "Persist")     "the next event comes from line 50, in Persist"
+/// </code>
+/// <para>The event for the save then cites both lines. The first rule that applies to a site decides its marks:</para>
+/// <para>1. If it belongs to a wait, such as an await or a <c>Task.Delay</c>, <see cref="WaitMarks"/> supplies them.</para>
+/// <para>2. If <see cref="SiteClassifier"/> finds an <i>effect</i>, such as sending, saving or creating a reply, it gets that effect's
+/// marks.</para>
+/// <para>3. If it calls a helper that itself contains an effect, it gets <c>Calls</c>. An event names only one caller, so deeper calls
+/// aren't followed.</para>
+/// <para>Unless rule 1 applies, a call that gets a task from another class is also bracketed by <see cref="TaskCallMarks"/>. The callee may
+/// send a request after an await, when the caller is no longer on the stack, and that request should still cite the calling line.</para>
+/// <para>Marks must leave the stack as the original code expects it, so a mark that needs the site's result takes a copy. Check a change
+/// with <c>WeavingTests</c> and <c>SourceLineTests</c>.</para>
 /// </remarks>
 internal sealed class SourceMarkWeaver
 {
@@ -28,8 +32,8 @@ internal sealed class SourceMarkWeaver
     // The methods that directly contain a site with an effect. Like MarkSite.Callee, the names look like "Labs.Raft.Persist/0".
     private readonly HashSet<string> _methodsWithEffects;
 
-    // To keep branches to a site valid, inserting before the site overwrites its Instruction object with the first new instruction. So all
-    // analysis that spans several sites is done here, before the first mark is added.
+    // Marking a site replaces the instruction in its MarkSite, which then no longer says what was called. So whatever needs to look at
+    // other sites is computed here, before the first mark is added.
     private SourceMarkWeaver(ModuleDefinition module, MarkSite[] sites)
     {
         _classifier = new SiteClassifier(module, sites);
@@ -69,7 +73,8 @@ internal sealed class SourceMarkWeaver
     // be on the stack already.
     private (Instruction[] Before, Instruction[] After) EffectMarks(MarkSite site)
     {
-        // Both are empty for the effects MakesReply, Acts and CompletesTask, so those cases leave them out.
+        // A site that gets a task from another class never has the effect MakesReply, Acts or CompletesTask, so those cases below don't use
+        // these marks.
         var (beginCall, endCall) = _classifier.GetsTaskFromOtherClass(site) ? TaskCallMarks(site) : ([], []);
         return _classifier.EffectOf(site) switch
         {
@@ -78,7 +83,8 @@ internal sealed class SourceMarkWeaver
             SiteEffect.MakesReply => ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Makes), site.ContainingMethod)]),
             // SourceMarks.Acts leaves the line for the next effect, such as a send or a save, to pick up.
             SiteEffect.Acts => (site.MarkCallWithLine(nameof(SourceMarks.Acts), site.ContainingMethod), []),
-            // The site calls a contract for a result. The callee may be test code, which has no marks, so its effect gets this line.
+            // The site calls a contract (one of the lab's interfaces) for a result. The callee may be test code, which has no marks, so
+            // Acts supplies this line for the callee's event. AfterContractCallMark cleans up.
             SiteEffect.AsksContract =>
                 ([.. site.MarkCallWithLine(nameof(SourceMarks.Acts), site.ContainingMethod), .. beginCall],
                     [.. endCall, .. AfterContractCallMark(site)]),

@@ -7,12 +7,17 @@ namespace Labs.Testing;
 
 /// <summary>Chooses the instrumentation that lets a report say where a submission's code is waiting, and for what.</summary>
 /// <remarks>
-/// <para>The instrumentation consists of <i>marks</i>, which are calls to <see cref="SourceMarks"/>. For example, <c>await task</c> gets
-/// <c>SourceMarks.Awaits(task, file, line)</c> before its <c>GetAwaiter</c>, and <c>SourceMarks.Resumes(file, line)</c> before its
-/// <c>GetResult</c>. A task doesn't reveal what it stands for, so calls that create tasks, such as <c>Task.Delay</c>, are marked
-/// too.</para>
-/// <para>Marks must leave the stack as the original code expects it. So a mark that needs the value on top of the stack takes a copy, made
-/// by <see cref="Dup"/>. <see cref="MarkSite.MarkCallWithLine"/> then pushes the file and the line, and calls the mark.</para>
+/// <para>When a run gets stuck, a waiting async method has no stack to inspect, and a task doesn't reveal what it stands for. So the code
+/// announces its waits through inserted calls to <see cref="SourceMarks"/>, the <i>marks</i>. For example, <c>await Task.Delay(...)</c>
+/// compiles to three calls, which are marked like this:</para>
+/// <code>
+/// task = Task.Delay(...);  Delays(task);                        1. label the task as a delay
+/// Awaits(task, file, line);  awaiter = task.GetAwaiter();       2. the wait begins
+/// Resumes(file, line);  awaiter.GetResult();                    3. the wait ends
+/// </code>
+/// <para>Marks must leave the stack as the original code expects it, so a mark that needs the top value takes a copy with
+/// <see cref="Dup"/>. <see cref="MarkSite.MarkCall"/> then emits just the call, whereas <see cref="MarkSite.MarkCallWithLine"/> first
+/// pushes the file and the line. Check a change with <c>WeavingTests</c> and <c>StallTests</c>.</para>
 /// </remarks>
 internal static class WaitMarks
 {
@@ -26,7 +31,8 @@ internal static class WaitMarks
         .Where(wait => wait.Marks is not ([], []))
         .ToDictionary();
 
-    // Returns two empty arrays for a site that needs no marks.
+    // Matches the called method as (namespace, type, name), and returns two empty arrays if it needs no marks. Students may not use
+    // ConfigureAwait, so its awaiters have no cases.
     private static (Instruction[] Before, Instruction[] After) MarksFor(MarkSite site, MarkSite? previous)
     {
         if (site.Instruction.Operand is not MethodReference method)
@@ -38,27 +44,36 @@ internal static class WaitMarks
         {
             (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when hasNoPrefix =>
                 ([Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Awaits))], []),
+
             // In "await reader.ReadAsync()", the call just before GetAwaiter made the ValueTask. So the previous site tells what is
-            // awaited: an item of a channel, room in a full channel, or a timer's tick.
+            // awaited: an item of a channel, free space in a full channel, or a timer's tick. If the code stores the ValueTask and makes
+            // another call before awaiting it, the wait is missed or mislabeled.
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelReader`1") =>
                 (site.MarkCallWithLine(nameof(SourceMarks.AwaitsChannel)), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelWriter`1") =>
                 (site.MarkCallWithLine(nameof(SourceMarks.AwaitsRoom)), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when UsesPeriodicTimer(previous) =>
                 (site.MarkCallWithLine(nameof(SourceMarks.AwaitsTick)), []),
+
             (Tasks, nameof(Task), nameof(Task.Delay)) => ([], [Dup(), site.MarkCall(nameof(SourceMarks.Delays))]),
+
             // Lets a report point out an abandoned earlier read of the same channel, which would swallow the item.
             (Channels, "ChannelReader", "ReadAsync") when hasNoPrefix => (ChannelReadMark(site, method), []),
-            // The mark gets TryWrite's result, and records only failed writes.
+
+            // Lets a report point out an item that the channel refused. The mark gets TryWrite's result, and ignores successes.
             (Channels, "ChannelWriter", "TryWrite") when !IsSignal(method) =>
                 ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Wrote))]),
+
             // Unlike the other marks, Resumes matters in untraced runs too: it counts towards a limit that stops endless loops.
             ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
                 (site.MarkCallWithLine(nameof(SourceMarks.Resumes)), []),
+
             (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) =>
                 ([], CombinedTaskMark(site, isAll: method.Name == nameof(Task.WhenAll))),
-            // If a method returns this task without awaiting it, this line counts as the place of the wait.
+            // The code takes the task of a TaskCompletionSource (a promise). If it returns the task without awaiting it, this line counts
+            // as the place of the wait.
             (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Promises))]),
+
             // SourceMarks.Enters(lock, task, file, line) needs the lock after the call, so copy the lock beforehand. The mark returns the
             // task, which puts it back on the stack.
             (_, _, nameof(AsyncLock.EnterAsync)) when hasNoPrefix && type.FullName == typeof(AsyncLock).FullName =>

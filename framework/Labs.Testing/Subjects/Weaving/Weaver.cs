@@ -7,16 +7,17 @@ namespace Labs.Testing;
 
 /// <summary>Rewrites a submission's compiled assembly, so that the simulation can stop its endless loops and observe its code.</summary>
 /// <remarks>
-/// <para>This instrumentation is called <i>weaving</i>, and uses Mono.Cecil. <see cref="Rewrite"/> runs all passes. This class's own pass
-/// adds the <i>guards</i>:</para>
-/// <para>1. An endless computation must repeat backward branches or calls. So the woven code counts those as <i>steps</i> against
-/// <see cref="StepBudget"/>, and checks the depth of its stack. A trial must count the same steps on every machine, and whether or not it
-/// is the first trial in its process.</para>
-/// <para>2. Console output is redirected to the trial.</para>
-/// <para>3. Some generic calls into .NET get a run-time check, because the analyzers that ban nondeterministic APIs can't see which type is
-/// behind a type parameter.</para>
-/// <para>Code that stays within the limits must give the same run with and without weaving, because a debugger replays a trial on code that
-/// has only its line endings rewritten.</para>
+/// <para>The simulator runs a student's code on its own thread, so it can't interrupt <c>while (true) { }</c>, and a stack overflow would
+/// end the process. The code must therefore stop itself. Mono.Cecil inserts the necessary calls, which is called <i>weaving</i>:</para>
+/// <code>
+/// void Retry() { StepBudget.Enter(); while (!done) { Send(); StepBudget.Tick(); } }    // roughly; both throw at a limit
+/// </code>
+/// <para>Each call and each loop iteration counts as a <i>step</i>. <see cref="AddGuards"/> inserts this counting. It also redirects
+/// console output to the trial, and adds run-time checks where a type parameter could hide a nondeterministic API from the analyzers.
+/// <see cref="Rewrite"/> runs it together with the passes that collect source lines and fields for reports, so start reading there.</para>
+/// <para>A change must keep two rules. A trial must count the same steps on every machine, and whether or not it is the first trial in its
+/// process. And code that stays within the limits must give the same run with and without weaving, because a debugger replays a trial on
+/// code that has only been through <see cref="WeaveLineEnds"/>. Run <c>WeavingTests</c> and <c>EndlessLoopTests</c>.</para>
 /// </remarks>
 internal sealed class Weaver(ModuleDefinition target)
 {
@@ -33,9 +34,9 @@ internal sealed class Weaver(ModuleDefinition target)
     public static SubmissionAssembly Weave(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => Rewrite(module, image.IsReference) with { IsWoven = true });
 
-    /// <summary>Rewrites only the code whose line endings depend on the system. Returns the same image if there is no such code.</summary>
-    /// <remarks>A message's content helps to decide whether the message is lost or delayed, so <c>Environment.NewLine</c> would give a
-    /// different run on Windows. Banning it instead would reject existing solutions.</remarks>
+    /// <summary>Makes the code produce LF on every system, as for <c>Environment.NewLine</c>, and applies no other pass.</summary>
+    /// <remarks>A message's content helps to decide whether the message is lost or delayed, so CR LF would give a different run on Windows.
+    /// Banning such members instead would reject existing solutions. If the code uses none, the same image is returned.</remarks>
     /// <exception cref="SubjectException">The assembly can't be read.</exception>
     public static SubmissionAssembly WeaveLineEnds(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => new LineEndWeaver(module).Weave() ? Write(module) : image);
@@ -71,7 +72,8 @@ internal sealed class Weaver(ModuleDefinition target)
         // These two add calls that tell a failure report which line caused a trace event, and which line returned a result.
         SourceMarkWeaver.Weave(module);
         new ReturnWeaver(module).MarkAsyncMethods();
-        // Makes the tests' calls of the submission appear in the trace.
+        // Makes the tests' calls of the submission appear in the trace. This pass looks up lines too, for the returns. It leaves branches
+        // long, and AddGuards shortens them.
         new EntryWeaver(module).Weave();
         var weaver = new Weaver(module);
         foreach (var method in module.MethodsWithBody())
@@ -80,6 +82,7 @@ internal sealed class Weaver(ModuleDefinition target)
         // steps. Reports never show the fields of a reference solution, which stands in for the student's solution of an earlier lab.
         if (!isReference)
             new FieldWeaver(module).Weave();
+        // This pass looks up no lines and adds no steps, so it can come last.
         new LineEndWeaver(module).Weave();
         return Write(module);
     }
@@ -145,9 +148,10 @@ internal sealed class Weaver(ModuleDefinition target)
         _loops.Weave(body);
         CheckBeforeJson(body);
         CheckBeforeCreating(body);
-        // This comes last, so that CallEnter's call lies outside any try block or loop that starts at the first instruction.
-        // A static constructor's call is not counted: it runs once per process, so the first trial would count more steps than the others.
-        // Instead, its body is wrapped, to keep the constructor from carrying data from one trial to the next.
+        // This comes last, so that CallEnter's call lies outside any try block or loop that starts at the first instruction. A static
+        // constructor's call is not counted: it runs once per process, so the first trial would count more steps than the others. Instead,
+        // Guard catches its exceptions. The runtime rethrows the same exception object in every later trial, so that object must hold none
+        // of the student's objects.
         if (method is { IsConstructor: true, IsStatic: true })
             _statics.Guard(body);
         else
@@ -155,12 +159,13 @@ internal sealed class Weaver(ModuleDefinition target)
         body.OptimizeMacros();
     }
 
-    // Inserts StepBudget.Enter(), which counts a step and checks the stack's depth, at the start of a method. The call gets the line of the
-    // first statement. In optimized code, the runtime reports that statement at offset 0, so its exceptions would otherwise have no line.
+    // Inserts StepBudget.Enter(), which counts a step and checks the stack's depth, at the start of a method.
     private void CallEnter(MethodDefinition method)
     {
         var call = Instruction.Create(OpCodes.Call, _enter);
         method.Body.Instructions.Insert(0, call);
+        // Give the call the line of the first statement. In optimized code, the runtime attributes that statement's exceptions to IL offset
+        // 0, where the call now is. Without a line there, the stack trace would show none.
         if (method.DebugInformation.SequencePoints is not [{ IsHidden: false } first, ..] points)
             return;
         points.Insert(0, new SequencePoint(call, first.Document)
