@@ -2,40 +2,44 @@ using System.Collections;
 
 namespace Labs.Testing;
 
-/// <summary>Chooses the arguments with which to call a reading operation at the end of a trial, so that it reveals what earlier calls have
-/// stored.</summary>
+/// <summary>Chooses the arguments with which to read back what a test has stored in a service, such as the key for <c>get</c> after
+/// <c>put(key, value)</c>.</summary>
 /// <remarks>
-/// <para>Nothing declares which read belongs to which write. So each parameter (<i>word</i>) of the reader gets those earlier arguments and
-/// results that <i>fit</i> it, which means that they have its type, range and role (see <see cref="HaveSameRole"/>). Instead of trying all
-/// combinations of them, the class uses each argument at least once, and then adds the combinations of values that occurred together in one
-/// call.</para>
-/// <para>Say that <c>distance(from, to)</c> reads what <c>link(from, to)</c> writes, and that all four parameters are keys of one type.
-/// After <c>link(a, b)</c>, the inputs are (a, a) and (b, b), which cover each value, and then (a, b) and (b, a), the other combinations
-/// from that call.</para>
+/// <para>Nothing declares which read belongs to which write, so this class guesses. An earlier value <i>fits</i> a parameter of the read if
+/// it has the parameter's type, range and meaning (a key fits only a key). Trying all combinations of fitting values would take too many
+/// calls. Say that the test has called <c>link(a, b)</c> and <c>link(c, d)</c>, and that the read is <c>distance(from, to)</c>:</para>
+/// <list type="number">
+/// <item>The first pass uses each fitting argument once for each parameter: (a, a), (b, b), (c, c), (d, d).</item>
+/// <item>The second pass combines the values within each call: (a, b), (b, a), (c, d), (d, c). It never tries (a, c). Only this pass uses
+/// the calls' results too, such as an id that <c>submit()</c> has returned.</item>
+/// </list>
+/// <para>A poor guess can miss a lost write, but no result is judged here. Changing the inputs or their order changes the trials of stored
+/// seeds, so raise <see cref="Release.SameFinalReadsSince"/> and <see cref="Release.SameDeclaredPlansSince"/>. Check with
+/// <c>ServiceTests</c>.</para>
 /// </remarks>
 internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
 {
     /// <summary>Lists the inputs for an operation, without duplicates. Each input is an array with one argument per parameter.</summary>
     public List<object?[]> ListFor(ServiceOperation reader)
     {
-        // First cover each value of each parameter. An operation without parameters gets one empty input.
-        var valuesPerWord = reader.Words.Select(UsedValues).ToList();
-        int rowCount = valuesPerWord.Select(values => values.Count).DefaultIfEmpty(1).Max();
+        // First pass. Words are the operation's parameters. An operation without parameters gets one empty input.
+        var valuesPerParameter = reader.Words.Select(EarlierArguments).ToList();
+        int rowCount = valuesPerParameter.Select(values => values.Count).DefaultIfEmpty(1).Max();
         var inputs = Enumerable.Range(0, rowCount).Select(Row).ToList();
-        // Then add the combinations from each call that returned or wrote a value which the reader can take. Row(i) only fills the
-        // parameters for which the call has no value.
+        // Second pass. A call counts if it returned a fitting value, or wrote one. It may not have a value for every parameter, as when
+        // put(key) is read back by get(key, index). The missing arguments are then taken from Row(i).
         foreach (var (i, call) in earlier.Index())
         {
             bool isChange = call.Operation.Role != OperationRole.Read;
-            if (reader.Words.Any(word => FittingResults(call, word).Any() || (isChange && FittingInputs(call, word).Any())))
-                inputs.AddRange(Combinations(reader, call, Row(i)));
+            if (reader.Words.Any(parameter => FittingResults(call, parameter).Any() || (isChange && FittingInputs(call, parameter).Any())))
+                inputs.AddRange(Combinations(reader, call, fallbacks: Row(i)));
         }
 
         // Write formats an argument as text, so inputs are compared by their content.
-        return [.. inputs.DistinctBy(input => string.Join('\n', reader.Words.Zip(input, (word, value) => word.Write(value))))];
+        return [.. inputs.DistinctBy(input => string.Join('\n', reader.Words.Zip(input, (parameter, value) => parameter.Write(value))))];
 
         // The i-th value of each parameter. A parameter with fewer values wraps around.
-        object?[] Row(int i) => [.. valuesPerWord.Select(values => values[i % values.Count])];
+        object?[] Row(int i) => [.. valuesPerParameter.Select(values => values[i % values.Count])];
     }
 
     // The Cartesian product of the call's values that fit each parameter, because the reader may take its keys in another order than the
@@ -43,9 +47,10 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
     private static List<object?[]> Combinations(ServiceOperation reader, PastCall call, object?[] fallbacks)
     {
         List<object?[]> inputs = [[]];
-        foreach (var (word, fallback) in reader.Words.Zip(fallbacks))
+        foreach (var (parameter, fallback) in reader.Words.Zip(fallbacks))
         {
-            var values = FittingInputs(call, word).Concat(FittingResults(call, word)).DefaultIfEmpty(fallback).ToList();
+            var values = FittingInputs(call, parameter).Concat(FittingResults(call, parameter)).DefaultIfEmpty(fallback).ToList();
+            // Extend each partial input with each value: [a] and [b] become [a, a], [a, b], [b, a] and [b, b].
             inputs = [.. inputs.SelectMany(_ => values, object?[] (prefix, value) => [.. prefix, value])];
         }
 
@@ -54,40 +59,41 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
 
     // The call's arguments that fit a parameter of the reader. If the call took a list of keys and the parameter is a single key, each item
     // of the list is a candidate.
-    private static IEnumerable<object?> FittingInputs(PastCall call, IStepParameter word)
+    private static IEnumerable<object?> FittingInputs(PastCall call, IStepParameter parameter)
     {
-        foreach (var (value, callWord) in call.Input.Zip(call.Operation.Words))
+        foreach (var (value, callParameter) in call.Input.Zip(call.Operation.Words))
         {
-            if (!HaveSameRole(callWord, word))
+            if (!HaveSameMeaning(callParameter, parameter))
                 continue;
-            var values = callWord.Type != word.Type && value is IEnumerable list and not string ? list.Cast<object?>() : [value];
-            foreach (object? item in values.Where(item => Accepts(word, item)))
+            var values = callParameter.Type != parameter.Type && value is IEnumerable list and not string ? list.Cast<object?>() : [value];
+            foreach (object? item in values.Where(item => Accepts(parameter, item)))
                 yield return item;
         }
     }
 
-    // The value from the call's result that fits a parameter of the reader, if any. Usually the parameter has a Source, which declares that
-    // it takes the results of a certain operation, such as a receipt. Take extracts the value from such a result.
-    private static IEnumerable<object?> FittingResults(PastCall call, IStepParameter word)
+    // The value from the call's result that fits a parameter of the reader, if any.
+    private static IEnumerable<object?> FittingResults(PastCall call, IStepParameter parameter)
     {
-        if (word.Source is { } source)
+        // The lab's author may have declared where the values come from, as in "claim(id) takes the ids that submit() returns".
+        if (parameter.Source is { } source)
             return source.Operation == call.Operation.Name && source.Take(call.Result) is { } value ? [value] : [];
-        // Even without a Source, an update may return a value that lies in the parameter's range, such as a small number. Parameters that
-        // contain strings (HasTexts) are left out.
-        return call.Operation.Role == OperationRole.Update && !word.HasTexts && Accepts(word, call.Result) ? [call.Result] : [];
+        // Otherwise guess: the result of an update (a call that changes the state and answers) fits if it lies in the parameter's range,
+        // such as a small number. The guess skips parameters that contain strings (HasTexts), where a range tells too little.
+        return call.Operation.Role == OperationRole.Update && !parameter.HasTexts && Accepts(parameter, call.Result) ? [call.Result] : [];
     }
 
     // A key fits only a key, a client's number only a client's number, and an earlier result only a parameter with the same source.
-    private static bool HaveSameRole(IStepParameter first, IStepParameter second) =>
+    private static bool HaveSameMeaning(IStepParameter first, IStepParameter second) =>
         first.IsKey == second.IsKey && first.IsCaller == second.IsCaller && first.Source == second.Source;
 
-    // A word checks a value's range when it parses it, so print the value and parse it again. An earlier result needs only the right type.
-    private static bool Accepts(IStepParameter word, object? value) =>
-        word.Type.IsInstanceOfType(value) && (word.Source is not null || word.TryRead(word.Write(value), out _));
+    // A parameter checks a value's range when it parses it, so print the value and parse it again. With a Source, the type is enough.
+    private static bool Accepts(IStepParameter parameter, object? value) =>
+        parameter.Type.IsInstanceOfType(value) && (parameter.Source is not null || parameter.TryRead(parameter.Write(value), out _));
 
-    // Never empty: if no earlier argument fits the parameter, the list holds an example value.
-    private List<object?> UsedValues(IStepParameter word) =>
-        [.. earlier.SelectMany(call => FittingInputs(call, word)).DistinctBy(word.Write).DefaultIfEmpty(ExampleInput.ValueFor(word))];
+    // The distinct arguments of all earlier calls that fit the parameter. If none fits, the list holds one example value.
+    private List<object?> EarlierArguments(IStepParameter parameter) =>
+        [.. earlier.SelectMany(call => FittingInputs(call, parameter)).DistinctBy(parameter.Write)
+            .DefaultIfEmpty(ExampleInput.ValueFor(parameter))];
 }
 
 /// <summary>The operation, arguments and result of a call, from which the arguments of other calls are derived.</summary>

@@ -2,14 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Generates the workload of a service's random scenarios: which client calls which operation, and with which arguments.</summary>
+/// <summary>Generates the load for a randomized test of a service: which client calls which operation, and with which arguments.</summary>
 /// <remarks>
-/// <para>A trial records what it does as a <i>plan</i>, a list of steps that can be replayed and shrunk. The constructor defines one kind
-/// of step for each operation, such as <c>client 0 calls put(k, x)</c>. The <c>Draw</c> methods make the random choices, and then run such
-/// a step. A replay runs only the steps, so everything that affects the service must happen inside a step.</para>
-/// <para>The choices are biased towards calls that expose bugs, such as repeating an earlier call, or reading the key that was just
-/// written. Adding, removing or reordering a random choice changes the plan that a seed produces. Then raise
-/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>Independent random calls would rarely interact, so the choices are biased towards calls that expose bugs. For a store with
+/// versioned values, <see cref="DrawCall"/> might go like this:</para>
+/// <list type="number">
+/// <item>It picks an operation: <c>put</c>.</item>
+/// <item>It picks the arguments, sometimes by repeating a recent call: key k, value x, and "the newest version".</item>
+/// <item>The put needs a fresh version to succeed, so usually the step <c>client 0 calls get(k)</c> runs first.</item>
+/// <item>If the client is ready again, the step with the put runs.</item>
+/// </list>
+/// <para>The steps are recorded as the trial's <i>plan</i>. A replay runs only the plan, without the <c>Draw</c> methods. So everything
+/// that affects the service must happen inside a step, which the constructor defines.</para>
+/// <para>Adding, removing or reordering a random choice changes the plan that a seed produces. Then raise
+/// <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c> to check that known bugs are still found. For
+/// other changes, run <c>ServiceTests</c>.</para>
 /// </remarks>
 internal sealed class ServiceCallGenerator : ICallGenerator
 {
@@ -24,8 +31,9 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     // Runs an operation's step and records it in the plan. The array holds the client, followed by the arguments.
     private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
 
-    // The operations to choose from in order to inspect the state, and to change it. An observer is a read, or an operation such as pop()
-    // that has a result and takes only keys. So an observer may change the state too.
+    // The two pools from which most operations are drawn:
+    // - Observers reveal the state: get(key), but also pop(), which changes it as well.
+    // - Changers give the observers something to see: put(key, value) or push(x).
     private readonly List<ServiceOperation> _observers;
     private readonly List<ServiceOperation> _changers;
 
@@ -57,11 +65,13 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     {
         (_dice, _service, _history, Clients, _isReady) = (dice, service, service.History, clients, isReady);
         Inputs = new InputGenerator(dice, service.Timeout);
-        // A word describes one parameter of a step, and prints and parses its value. Each {} in a step's sentence stands for one word.
+        // A "word" describes one parameter of a step. Each {} in the step's sentence is filled by one word.
         var clientWord = StepWord.OneOf(clients);
         foreach (var operation in service.Operations)
         {
             string sentence = $"{{}} calls {operation.Name}({string.Join(", ", operation.Words.Select(_ => "{}"))})";
+            // PlanWords are the same parameters as Words, but in the form that a plan stores. They differ for an argument that must be an
+            // earlier result: the plan has a reference such as "the newest version", which Resolve turns into the real value below.
             _steps[operation] = search.Steps.Define(sentence, [clientWord, .. operation.PlanWords], values =>
             {
                 var client = (NodeHandle)values[0]!;
@@ -69,19 +79,18 @@ internal sealed class ServiceCallGenerator : ICallGenerator
                 // the log must ignore it too.
                 if (isReady(client))
                     search.Faults.FaultLog?.Add(FaultLogEntry.OfCall(client.Node, search.World.Now, values));
-                // A plan doesn't store an argument that must be an earlier result, such as a version, but a reference like "the newest
-                // result". Resolve looks up the real value. Begin makes the call, and records it for the check of linearizability.
+                // Begin makes the call, and records it for the check of linearizability.
                 operate(client, () => _history.Begin(client, operation, _history.Known.Resolve(client.Id, operation, values[1..])).Ended);
             });
         }
 
         Await = search.Time.DefineAwait(clientWord, isReady);
-        // Each list holds the operations that meet the first condition or, if there are none, the second. An update both has a result and
-        // may change the state.
-        _observers = Preferring(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
+        // Normally the first condition fills each pool. If no operation meets it, the second does. For example, a counter with only next()
+        // uses that operation in both pools. An Update both answers and may change the state, while a Read only answers.
+        _observers = Preferring(best: operation => operation.IsObserver, otherwise: operation => operation.Role == OperationRole.Update);
         _changersOfMix = _changers = Preferring(
-            operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
-            operation => operation.Role != OperationRole.Read);
+            best: operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
+            otherwise: operation => operation.Role != OperationRole.Read);
 
         List<ServiceOperation> Preferring(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
             [.. service.Operations.Where(service.Operations.Any(best) ? best : otherwise)];
@@ -146,14 +155,15 @@ internal sealed class ServiceCallGenerator : ICallGenerator
     /// <summary>Chooses a call and lets the client begin it. Does nothing if the client is null or not ready, or if the history is
     /// full.</summary>
     /// <remarks>With <see cref="KeepsClientFree"/>, a call that could block the last ready client is discarded. The next attempt ignores
-    /// <paramref name="isWrite"/> and the current subset of changing operations.</remarks>
-    /// <param name="isWrite">True for an operation that changes the state, false for an observer, and null for either.</param>
+    /// <paramref name="isWrite"/> and the current subset of changers.</remarks>
+    /// <param name="isWrite">True to draw from the changers, false to draw from the observers, and null for either.</param>
     /// <param name="within">How long to wait for the call to return. By default, the plan goes on without waiting.</param>
     public void DrawCall(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
     {
         for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
         {
             var operation = attempt == 0 ? DrawOperation(isWrite, _changersOfMix) : DrawOperation(isWrite: null, _changers);
+            // These values are drawn even if earlier ones replace them. Stored seeds depend on the random numbers that this consumes.
             object?[] newValues = Inputs.Draw(operation, _usesLastWrittenKey ? LastChange() : null);
             object?[]? earlierValues = DrawEarlierValues(operation);
             object?[] values = earlierValues ?? newValues;
@@ -210,7 +220,8 @@ internal sealed class ServiceCallGenerator : ICallGenerator
         return _history.JudgeBlocking(call) != BlockVerdict.OneMustReturn;
     }
 
-    // The latest call whose first key is the given one. A call without keys matches any key, and a null key matches any call.
+    // The latest call that concerns the given key. A call counts in any of three cases: its first key is that key, it has no keys (KeyOf is
+    // null) and so may touch everything, or the given key is null.
     private ServiceCall? LastCallAbout(string? key) =>
         _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
 

@@ -3,16 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Checks liveness at the end of a trial: pending calls must return, the stored data must be readable, and a new write must
-/// work.</summary>
+/// <summary>Checks at the end of a trial that the service still answers: pending calls must return, the stored data must be readable, and a
+/// new write must work.</summary>
 /// <remarks>
 /// <para>To <i>demand</i> an answer is to wait for it, and to fail the trial if it doesn't come within the time limit of a
-/// <see cref="TimeRule"/>. Whether the answers are correct is checked later, by <see cref="ServiceHistory"/>.</para>
-/// <para>The difficulty is that some calls are allowed to block, such as <c>take()</c> on an empty queue. So a call that doesn't return
-/// fails the trial only if the service's <i>model</i> (its sequential specification) says that one of the pending calls must return. The
-/// linearizability checker works that out from the history. If the checker reaches its limit first, the trial is inconclusive.</para>
+/// <see cref="TimeRule"/>. The difficulty is that a correct service may leave a call unanswered. Say that a client still waits for
+/// <c>take()</c> on a queue. While it waits, this class asks the linearizability checker whether the queue could be empty after the calls
+/// so far. The wait ends in one of four ways:</para>
+/// <list type="number">
+/// <item>The call returns, or its client crashes. Go on to the next pending call.</item>
+/// <item>The checker says that the queue could be empty. The call may block, so stop waiting.</item>
+/// <item>The time runs out, and the queue must hold an item. The trial fails.</item>
+/// <item>The time runs out, and the checker has given up. The trial is inconclusive, because a correct service must never fail.</item>
+/// </list>
+/// <para>Whether the answers are correct is checked later, by <see cref="ServiceHistory"/>. Changing which calls are made alters the trials
+/// of stored seeds, so raise <see cref="Release.SameFinalReadsSince"/> and <see cref="Release.SameDeclaredPlansSince"/>. Check with
+/// <c>ServiceTests</c> and <c>ServiceRuleTests</c>.</para>
 /// </remarks>
-/// <param name="mayBlock">Whether calls are expected to block. If so, the model is consulted early and repeatedly, and otherwise only just
+/// <param name="mayBlock">Whether calls are expected to block. If so, the checker is asked early and repeatedly, and otherwise only just
 /// before the time limit.</param>
 /// <param name="isReady">The caller's own condition for letting a client begin an operation.</param>
 internal sealed class ServiceFinalChecks(ServiceDeclaration service, bool mayBlock, Func<NodeHandle, bool> isReady)
@@ -22,8 +30,9 @@ internal sealed class ServiceFinalChecks(ServiceDeclaration service, bool mayBlo
     // The latest call for which the checker couldn't decide whether it may block. If this call times out, that proves no bug.
     private ServiceCall? _undecidedCall;
 
-    /// <summary>The result of <c>World.Announce</c>, which makes a failure report quote what the scenario is doing; or null.</summary>
-    /// <remarks><see cref="CheckServiceWorksAsync"/> disposes it, which ends the announced phase.</remarks>
+    /// <summary>The handle of the scenario's current phase, such as "all faults end", which a failure report quotes; or null.</summary>
+    /// <remarks>The phase must last as long as <see cref="CheckServiceWorksAsync"/>, so that method disposes the handle. The caller can
+    /// then return the method's task without awaiting it.</remarks>
     public IDisposable? Announcement { get; init; }
 
     /// <summary>A client that is free to begin an operation, or null if there is none, as when all clients are legitimately
@@ -47,35 +56,37 @@ internal sealed class ServiceFinalChecks(ServiceDeclaration service, bool mayBlo
     public async Task<ServiceCall?> CheckNewWriteAsync(TimeRule rule)
     {
         await AwaitPendingCallsAsync(rule);
-        // False sorts first, so this prefers an operation such as push(x) to one that mainly observes the state, such as pop().
-        // ExampleInput supplies fixed, valid arguments for its parameters (Words).
+        // Prefer an operation that stores something, such as push(x), to one that reveals the state (IsObserver), such as pop(). MinBy does
+        // that because false is less than true. The arguments are fixed examples.
         var change = service.Operations.Where(operation => operation.Role != OperationRole.Read).MinBy(operation => operation.IsObserver)!;
         return await CallAsync(rule, change, ExampleInput.For(change.Words));
     }
 
-    /// <summary>Waits until all pending calls have ended, or until the model allows all remaining ones to block.</summary>
+    /// <summary>Waits until all pending calls have ended, or until the checker finds that all remaining ones may block.</summary>
     /// <remarks>The calls are awaited one after the other, and each gets the rule's full time limit.</remarks>
     public async Task AwaitPendingCallsAsync(TimeRule rule)
     {
         while (_history.WaitingCalls.FirstOrDefault() is { } call)
         {
-            // Even a call that isn't expected to block might be allowed to. So consult the model in that case too, just before the time
-            // limit would fail the trial. service.Timeout is the time after which a typical solution gives up on another node.
+            // Even a call that isn't expected to block might be allowed to, so ask once, just before the time limit would fail the trial.
+            // Otherwise ask once per service.Timeout, the time after which a typical solution gives up on another node.
             var period = mayBlock ? service.Timeout : rule.Limit - 1.Milliseconds();
             var allMayBlock = UntilAllMayBlockAsync(call, period);
             try
             {
+                // Cases 1 and 2 of the class comment complete this wait. In cases 3 and 4, it throws a FailureException.
                 await WithinAsync(rule, call, Task.WhenAny(call.Ended, allMayBlock));
             }
             catch (FailureException) when (_undecidedCall == call)
             {
+                // Case 4. IsAtLimit says that a limit of ours prevented the verdict. A randomized test tolerates a few such trials.
                 string reason = $"{call}, and gets no answer; the checker could not decide whether the contract lets it wait";
                 throw new InconclusiveException(reason) { IsAtLimit = true };
             }
 
             if (!call.Ended.IsCompleted)
             {
-                // allMayBlock has finished, so normally all pending calls may block. Await it in case it has thrown instead.
+                // Case 2, unless asking the checker has thrown. The await passes such an exception on.
                 await allMayBlock;
                 return;
             }
@@ -106,8 +117,7 @@ internal sealed class ServiceFinalChecks(ServiceDeclaration service, bool mayBlo
     private Task WithinAsync(TimeRule rule, ServiceCall call, Task done) =>
         service.Cluster.WithinAsync(rule, "an operation to return", $"{call}", done);
 
-    // Asks the model once per period whether all pending calls may block. Completes when they may, or when the given call has ended, which
-    // means that it has returned or its client has crashed.
+    // Asks the checker once per period whether all pending calls may block. Completes when they may, or when the given call has ended.
     private async Task UntilAllMayBlockAsync(ServiceCall call, TimeSpan period)
     {
         var verdict = BlockVerdict.OneMustReturn;
@@ -121,7 +131,8 @@ internal sealed class ServiceFinalChecks(ServiceDeclaration service, bool mayBlo
 
         if (verdict == BlockVerdict.Undecided)
         {
-            // The call may still return in time, and then the verdict does not matter.
+            // Stop asking, but keep this task running, because its end would count as "all may block". The call may still return in time.
+            // If it doesn't, the catch in AwaitPendingCallsAsync sees this mark and makes the trial inconclusive.
             _undecidedCall = call;
             await call.Ended;
         }

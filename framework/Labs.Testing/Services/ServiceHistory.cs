@@ -4,13 +4,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Performs and records the clients' calls to a service during one trial, and checks at the end that they are
-/// linearizable.</summary>
+/// <summary>Performs and records the clients' calls to a service during one trial, and checks at the end that a single copy of the service
+/// could have given the same answers (linearizability).</summary>
 /// <remarks>
-/// <para>The check compares the calls with the <i>model</i>, the sequential specification in the service's declaration. It runs even after
-/// a timeout, so that a wrong answer can't hide behind a milder failure.</para>
-/// <para>A call is <i>open</i> until it returns, and <i>waiting</i> while it is open and its client hasn't crashed. After a crash, the call
-/// may or may not have taken effect, so it stays open forever.</para>
+/// <para>A call of <c>get(k)</c> goes through these stages:</para>
+/// <list type="number">
+/// <item><see cref="Begin"/> records its start time, and runs it on the client's node. The call is now <i>open</i>.</item>
+/// <item><see cref="PerformAsync"/> records the answer and the return time. If the client crashes first, the call may or may not have taken
+/// effect, so it stays open forever. An open call whose client hasn't crashed is <i>waiting</i>.</item>
+/// <item>When the trial ends, <see cref="Check"/> compares all calls with the <i>model</i>, the lab's sequential specification. It runs
+/// even after a timeout, so that a wrong answer can't hide behind a milder failure.</item>
+/// </list>
+/// <para>Each call must be recorded before it starts, and must never be removed. Otherwise a correct answer that shows its effect would
+/// look wrong. Check a change with <c>ServiceTests</c> and <c>ServiceVerdictTests</c>.</para>
 /// </remarks>
 internal sealed class ServiceHistory
 {
@@ -81,14 +87,17 @@ internal sealed class ServiceHistory
 
     /// <summary>Fails the trial if the calls are not linearizable.</summary>
     private void Check() =>
+        // If the check fails, "found" gets the evidence. That is the overload Note(Contradiction), which calls the other Note for each
+        // event.
         Expect.Linearizable(_world, _service.Model, _calls.Select(call => call.Entry), _service.Rules.Linearizable.Describe, found: Note);
 
     /// <summary>Decides whether all waiting calls may be legitimately blocked, like <c>take()</c> on an empty queue.</summary>
     /// <remarks>The real state of the service is unknown, so the question is put to the linearizability checker. The waiting calls are
-    /// replaced by an artificial read at the end of the history. That read is legal only in a state in which the model has no outcome for
-    /// any of them. If this history is linearizable, the service may be in such a state.</remarks>
-    /// <param name="more">A call that has not begun yet, but should be treated as waiting too; or null.</param>
-    public BlockVerdict JudgeBlocking(Operation? more = null)
+    /// replaced by an artificial read at the end of the history, which is legal only in a state that blocks them all. For <c>take()</c>,
+    /// that read means "the queue is empty". After a completed <c>push(x)</c> and nothing else, no order allows it, so the call must
+    /// return.</remarks>
+    /// <param name="plannedCall">A call that has not begun yet, but should be treated as waiting too; or null.</param>
+    public BlockVerdict JudgeBlocking(Operation? plannedCall = null)
     {
         var waiting = WaitingCalls.ToList();
         // Only updates, which have a result and may change the state, can block. The model always allows a plain read or write.
@@ -96,7 +105,8 @@ internal sealed class ServiceHistory
             return BlockVerdict.OneMustReturn;
         // A ModelCall is the model's view of a call. Its Outcomes function lists the allowed pairs of result and next state for a given
         // state. An empty list means that the call blocks there.
-        var modelCalls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.ModelCall!).ToList();
+        var modelCalls = waiting.Select(call => call.Entry).Append(plannedCall).OfType<Operation>()
+            .Select(entry => entry.ModelCall!).ToList();
         if (modelCalls is not [var first, ..])
             return BlockVerdict.AllMayWait;
         // Recorded times can be slightly ahead of the clock, and the artificial read must come after all of them.
@@ -116,7 +126,8 @@ internal sealed class ServiceHistory
         var relatedOperations =
             _service.Model.SearchModel!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), artificialRead]))
             .First(group => group.Any(entry => ReferenceEquals(entry, artificialRead)));
-        // Budget stops the workload at about OrdersMax states of the checker. The factor leaves room for calls that are added later.
+        // Budget stops the workload when a check costs about OrdersMax states, but the final checks add more calls. The factor is a
+        // heuristic: a larger one gives fewer Undecided verdicts, but each question can take longer.
         var limit = new CheckLimit { StatesMax = 100 * HistoryBudget.OrdersMax };
         var verdict = new LinearizabilityChecker(_service.Model).Check(new History(relatedOperations), limit).Verdict;
         return verdict switch
@@ -212,6 +223,7 @@ internal sealed class ServiceCall(NodeHandle client, ServiceOperation operation,
 {
     public NodeHandle Client => client;
 
+    /// <summary>What was called, such as <c>get</c>. The type named <c>Operation</c> is something else: see <see cref="Entry"/>.</summary>
     public ServiceOperation Operation => operation;
 
     public object?[] Input => input;

@@ -1,20 +1,25 @@
 namespace Labs.Testing;
 
-/// <summary>Builds the rules that a student's service must obey, from the <i>declaration</i> in which the lab's author describes that
-/// service.</summary>
+/// <summary>Writes the requirements that a student's service must meet, as sentences for the lab's README and for failure
+/// reports.</summary>
 /// <remarks>
-/// <para>A <see cref="Rule"/> is a sentence for the lab's README, with hints for a student who breaks it. There is one safety rule,
-/// linearizability. The others are time limits for an operation under different conditions. The hints are shared by all services, so they
-/// must not assume a particular protocol.</para>
-/// <para>This class only states the rules, and the generated scenarios (<see cref="ServiceSearch"/>) enforce them. Each sentence is a
-/// promise to students, so it must match what is really tested. After you change a sentence, update the READMEs with <c>labs rules
-/// --write</c>. Keep the ids, such as <c>bad-links</c>, because a course's <c>lab.json</c> can refer to them.</para>
+/// <para>A lab's author only gives settings, such as "3 servers, of which 1 may be unavailable, and 15 s for an operation". From these,
+/// this class makes a <see cref="Rule"/> such as "An operation also returns within 15 s if up to 1 of 3 servers stay away, whichever they
+/// are." One rule demands correct answers (linearizability). The other four are time limits under different conditions.</para>
+/// <para>This class only states the rules, and <see cref="ServiceSearch"/> tests them. When you change a rule:</para>
+/// <list type="bullet">
+/// <item>Its sentence is a promise to students, so it must match what is really tested.</item>
+/// <item>Its hints are shared by all services, so they must not assume a particular protocol.</item>
+/// <item>Keep its id, such as <c>bad-links</c>, because a course's <c>lab.json</c> can refer to it.</item>
+/// <item>Update the READMEs with <c>labs rules --write</c>, and run <c>ServiceRuleTests</c> and <c>ServiceTests</c>.</item>
+/// </list>
 /// </remarks>
 internal sealed class ServiceRules
 {
     // The name of the table in the README that lists these rules.
     private const string Table = "service";
 
+    // "Clerk" is the labs' word for the client library that the student writes.
     private const string WrongAnswerHints = """
         No order of the operations explains all answers. The picture shows the longest legal order, and the answer that doesn't fit.
 
@@ -31,6 +36,7 @@ internal sealed class ServiceRules
         </details>
         """;
 
+    // The "10 s" must match Peer.DefaultTimeout. It is the same in all labs, and doesn't depend on service.Timeout.
     private const string NoAnswerHints = """
         An operation did not return in time, although the service had all that it needs.
 
@@ -49,13 +55,16 @@ internal sealed class ServiceRules
     {
         // ProgressLimit is the author's time limit for one operation.
         var limit = service.ProgressLimit;
-        // A rule records the source file that defines it. Path makes that the author's file, instead of this one.
+        // Each rule records the source file that defines it. Pass service.Path, so that it names the lab's declaration and not this file.
         Linearizable = WithWrongAnswerHints(Rule.Safety(
             id: "linearizable",
             Table,
             "Under any faults, each operation takes effect once, at an instant between its call and its return, and has the result that "
             + "the contract states.",
             path: service.Path));
+
+        // Within replaces "{}" with the time limit; an interpolated string must spell it "{{}}". The second sentence tells students how
+        // large a stress test can get. A "text" is a string argument, and 100,000 must match LargeSteps.LettersMax.
         AnswerWithoutFaults = Within(
             "answer",
             "While nothing is wrong, an operation returns within {}, unless the contract lets it wait. "
@@ -66,8 +75,8 @@ internal sealed class ServiceRules
         AfterFaults = Within(
             "after-faults", $"{FaultText.Describe(service)}Once all faults have ended, an operation returns within {{}}.", limit);
 
-        // A server is "away" while it is crashed, paused or cut off. GroupSizes has the numbers of servers that are tested, and MayBeAway
-        // says how many of them the service must be able to do without. The phrases look like "1 of 3".
+        // A server is "away" while it is crashed, paused or cut off. MayBeAway(size) is a count: how many servers the service must be able
+        // to do without. Each tested number of servers for which it is positive gets a phrase such as "1 of 3".
         var awayPhrases = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{MostAway(service, size)} of {size}").ToList();
         ServersAway = Within(
@@ -77,6 +86,8 @@ internal sealed class ServiceRules
 
         // Timeout is the time after which a typical solution gives up on a call. A round trip over a slow link must stay well below it.
         SlowMessageDelay = service.Timeout / 10;
+        // "Half" must match SearchEndings.LossPercentMax. The factor 4 is a heuristic: a larger one leaves more time for retries, but lets
+        // slower solutions pass.
         BadLinks = Within(
             "bad-links",
             $"An operation returns within {{}}, even if the messages of one server keep taking {TraceText.Seconds(SlowMessageDelay)}, or up to half of them are lost.",
@@ -95,7 +106,7 @@ internal sealed class ServiceRules
         ];
         All = [.. rules.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];
 
-        // Rule.Within replaces "{}" in the sentence with the time. All time limits share one section of hints, with the anchor "no-answer".
+        // All time limits share one section of hints, with the anchor "no-answer".
         TimeRule Within(string id, string sentence, TimeSpan time) =>
             Rule.Within(id, Table, sentence, time, hints: "no-answer", service.Path) with { GeneralHints = NoAnswerHints };
 
@@ -117,7 +128,8 @@ internal sealed class ServiceRules
     /// points.</summary>
     public TimeRule BadLinks { get; }
 
-    /// <summary>Whether <see cref="BadLinks"/> applies: the messages of both servers and clients may be lost and delayed.</summary>
+    /// <summary>Whether the rule <see cref="BadLinks"/> applies to this service, which it does if the messages of both servers and clients
+    /// may be lost and delayed.</summary>
     public bool HasBadLinks { get; }
 
     /// <summary>The longest time that a message takes over a slow link.</summary>
@@ -126,9 +138,9 @@ internal sealed class ServiceRules
     /// <summary>The rules that apply to this service.</summary>
     public IReadOnlyList<Rule> All { get; }
 
-    // The largest number of servers that the scenarios really keep away at once, which can be less than MayBeAway. The declaration's
-    // Recovery lets a server crash only after a time without any fault, so two crashes never overlap. If a crash is then the only allowed
-    // outage (the others are pauses and partitions), at most one server is away.
+    // The largest number of servers that the tests really keep away at once. Usually this is MayBeAway(size). The exception needs both:
+    // - Recovery is set, so a server may crash only after a time without any fault. Two servers are then never down together.
+    // - Servers can't be paused or cut off, so there is no other way to take a second server away.
     private static int MostAway(ServiceDeclaration service, int size)
     {
         bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.OutageFaults) == Harm.Crash;
@@ -136,8 +148,9 @@ internal sealed class ServiceRules
         return service.Recovery is not null && canOnlyCrash ? Math.Min(1, away) : away;
     }
 
-    // The sentences that restrict the rule ServersAway; an empty string if there are none. With either Recovery or CatchUp, the servers get
-    // that much time without faults before some are taken away. Only Recovery also limits crashes.
+    // The sentences that restrict the rule ServersAway; an empty string if there are none. The author sets at most one of two times:
+    // - CatchUp: the servers get this time without faults before a test keeps some of them away.
+    // - Recovery: the same, but they also get it before each crash. So of several servers that are away, at most one has crashed.
     private static string ConditionsOfAbsence(ServiceDeclaration service)
     {
         if ((service.Recovery ?? service.CatchUp) is not { } faultFreeTime)

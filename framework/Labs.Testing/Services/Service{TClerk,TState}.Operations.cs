@@ -5,6 +5,12 @@ namespace Labs.Testing;
 
 // Read, Write and Update each have four overloads, for zero to three inputs, so that a lab's author can write typed lambdas. An overload
 // only converts between its typed inputs and an object array. All of them end in Add, at the bottom of this file, which has the logic.
+//
+// The two lambdas of the example below don't run when they are declared, but later:
+// 1. During a trial, a test picks a client and a key. The first lambda runs on that client's node, and its result is recorded.
+// 2. After the trial, the checker looks for an order of the calls that explains all results. It runs the second lambda on many states.
+//
+// Existing labs compile against these signatures, which PublicSurfaceTests guards. Check Add with ServiceTests and ServiceVerdictTests.
 
 /// <content>The methods with which a lab's author declares the operations of a service. Each declaration pairs a call of the student's
 /// client library (the <i>clerk</i>) with a <i>model</i>, a pure function that says what a single copy of the service would do. Labs
@@ -252,17 +258,21 @@ public abstract partial class Service<TClerk, TState>
             // Pending creates the checker's record of a call that has not returned yet.
             CreateEntry = (client, input, time) => modelOperation.Pending(client, new Arguments(input), time),
             CallAsync = async (clerk, input) => Answer(await SimulatedNode.RequireTask(CallClerk(clerk, input))),
+            // This is for predictions outside the checker, such as what an empty service would answer. It calls the model directly, so an
+            // exception lacks the note that RunModelForChecker adds.
             Outcomes = (state, input) =>
                 [.. model((TState)state!, input).Select(outcome => (Answer(outcome.Result), (object?)outcome.Next))],
         };
         _declared.Add(operation);
 
-        // This function makes the call and adds it to the checked history. It fails the trial if the call exceeds Patience, the cluster's
-        // time limit for an operation.
+        // The function for hand-written scenarios. It makes the call and adds it to the checked history. It fails the trial if the call
+        // exceeds Patience, the cluster's time limit for an operation.
         return async (client, input) => (TResult)(await _declared.History.CallWithPatienceAsync(client, operation, input)).Value!;
 
-        // CallSubmission runs the author's lambda on the clerk. If the lambda throws, the trial is rerun to see whether the clerk gave it a
-        // bad value, such as null. The first two arguments only name the lambda in messages.
+        // CallSubmission normally just runs the author's lambda. It also helps to assign the blame if the lambda throws:
+        // 1. The student's clerk returns null, and the lambda dereferences it. The stack trace shows only the author's code.
+        // 2. Labs therefore runs the whole trial again. This time, CallSubmission records what the clerk returns, which reveals the null.
+        // The first two arguments only name the lambda in messages.
         Task<TResult> CallClerk(object clerk, object?[] input) =>
             CallSubmission("operation", name, clerk, (TClerk typedClerk) => call(typedClerk, input));
 

@@ -11,6 +11,8 @@ namespace Labs.Testing;
 // A change must keep this rule: a correct solution never loses points because its history was too hard to check. If no result reveals the
 // order of concurrent operations, as in a long queue, the linearizability checker has a huge number of orders to try. So the generated
 // scenarios stop adding operations before that happens (see HistoryBudget).
+//
+// Existing labs derive from this class, so a public or protected member is never removed. Run PublicSurfaceTests and ServiceTests.
 
 /// <summary>The base class with which a lab's author describes a client/server service, so that Labs can generate the lab's
 /// tests.</summary>
@@ -18,8 +20,9 @@ namespace Labs.Testing;
 /// <para>A test suite derives one class from it, with a public constructor that takes a <see cref="Trial"/>. The constructor declares the
 /// nodes, the faults that they can suffer, and the operations. Each operation comes with its <i>model</i>, a function that says what a
 /// single copy of the service would answer. The history of the clients' calls must be linearizable with respect to that model.</para>
-/// <para>From the class, Labs generates the <i>ladder</i> (scenarios that go from no faults to all), a <i>search</i> (a scenario with
-/// random steps and all faults), the rules in the lab's README, and the processes of <c>labs run</c>.</para>
+/// <para>From the class, Labs generates a <i>ladder</i> of scenarios, which goes from no faults to all. It also generates a <i>search</i>,
+/// a scenario with random steps and all faults. The rules in the lab's README and the processes of <c>labs run</c> come from the class
+/// too.</para>
 /// <para>Each trial creates a new instance, which is also the trial's cluster. So the constructor can add invariants to
 /// <see cref="Cluster.World"/>, and a <i>staged</i> scenario, whose steps are written by hand, takes the instance as its parameter.</para>
 /// </remarks>
@@ -33,6 +36,7 @@ namespace Labs.Testing;
 ///         AddServers(Harm.All, node =&gt; Subject.Create&lt;ICounterServer&gt;(node));
 ///         AddClients(Harm.All, node =&gt; Subject.Create&lt;ICounterClerk&gt;(node, ServerAddresses));
 ///         MayBeAway = servers =&gt; (servers - 1) / 2;
+///         // The model lists the allowed pairs of (result, next state). Here there is one: return the new count, and store it.
 ///         Update("next", clerk =&gt; clerk.NextAsync(), count =&gt; [(count + 1, count + 1)]);
 ///     }
 /// }
@@ -86,17 +90,18 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// this, about as long, and longer. The default is 500 ms.</summary>
     protected TimeSpan Timeout { get => _declared.Timeout; init => _declared.Timeout = value; }
 
-    /// <summary>The fault-free time that must pass before a server may crash. By default, servers may crash at any time, even all at
-    /// once.</summary>
-    /// <remarks>Set it for a primary and backups without disks, which need time to copy the data. Don't set it for a quorum protocol: no
-    /// server would be behind at a crash, so the protocol's recovery would go untested. Limit the crashes of such a service in
-    /// <see cref="DefineSteps"/> instead.</remarks>
+    /// <summary>The fault-free time that must pass before each crash of a server, and before a test keeps servers away.</summary>
+    /// <remarks>
+    /// <para>By default, servers may crash at any time, even all at once. Set this for a primary and backups without disks, which would
+    /// lose the data if a second crash came before it was copied. It includes <see cref="CatchUp"/>, so don't set both.</para>
+    /// <para>Don't set it for a quorum protocol: no server would be behind at a crash, so the protocol's recovery would go untested. Limit
+    /// the crashes of such a service in <see cref="DefineSteps"/> instead.</para>
+    /// </remarks>
     protected TimeSpan? Recovery { get => _declared.Recovery; init => _declared.Recovery = value; }
 
-    /// <summary>The fault-free time that the servers get before a test takes some of them away and requires the rest to answer. By default,
-    /// they get none.</summary>
-    /// <remarks>Set it if only a server that has caught up can take over. Unlike <see cref="Recovery"/>, it doesn't restrict when servers
-    /// crash.</remarks>
+    /// <summary>The fault-free time that must pass before a test keeps servers away and requires the rest to answer.</summary>
+    /// <remarks>By default, there is none. Set this if a crash at any time is safe, but only a server that has caught up can take over.
+    /// Unlike <see cref="Recovery"/>, it doesn't restrict when servers crash.</remarks>
     protected TimeSpan? CatchUp { get => _declared.CatchUp; init => _declared.CatchUp = value; }
 
     /// <summary>The parts of the assignment to which the generated scenarios belong, depending on their faults. The default is A, B and
@@ -110,13 +115,13 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
         // Announce names this phase for a failure report. Line 0 means that there is no line of the scenario to point to.
         var announcement = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
         EndFaults();
-        // The check also makes one more change and reads it back. mayBlock makes it ask the model early whether a pending call may
-        // wait, as take() does on an empty queue.
+        // mayBlock: a pending call might be allowed to wait, like take() on an empty queue. Find that out early, not at the time limit.
+        // isReady: any client may be used, because EndFaults has recovered them all. The checks themselves skip a busy client.
         return new ServiceFinalChecks(_declared, mayBlock: true, isReady: _ => true) { Announcement = announcement }
             .CheckServiceWorksAsync(AfterFaults);
     }
 
-    // This override only calls its base. It stays because it was released, and a public member is never removed.
+    // This override only calls its base. It stays because it is part of the released API.
     /// <inheritdoc/>
     public override void EndFaults() => base.EndFaults();
 
@@ -137,7 +142,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <param name="start">Creates the student's clerk on its node, at the start and after each crash.</param>
     protected void AddClients(Harm faults, Func<INode, TClerk> start) => _declared.AddClients(faults, start);
 
-    /// <summary>Declares one more node, such as a master whose code the lab provides.</summary>
+    /// <summary>Declares a node that is neither server nor client, such as a master whose code is given to the students.</summary>
     /// <param name="name">The node's name, in lower-case letters.</param>
     /// <param name="faults">The faults that it can suffer. The service need not answer while this node is away.</param>
     /// <param name="start">Creates its program: a class of the lab, or one of the student's.</param>
@@ -168,16 +173,15 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
         // Only a generated scenario sets Operate.
         (_declared.Operate ?? throw new InvalidOperationException("Begin works only inside a step of DefineSteps"))(client, operations);
 
-    /// <summary>Always false: <see cref="MayBeAway"/> says how many servers the service can do without, and the remaining servers need not
-    /// be a majority.</summary>
-    /// <remarks>If this were true, a timeout without a connected majority would make the trial inconclusive instead of failing
-    /// it.</remarks>
+    /// <summary>Always false, so that a missed time limit fails the trial even if no majority of the servers is up and connected.</summary>
+    /// <remarks>The base class would call such a trial inconclusive, which suits Raft. But here <see cref="MayBeAway"/> says how many
+    /// servers must suffice. A primary with two backups may have to answer with one server left.</remarks>
     protected override bool NeedsMajority => false;
 
     // The nodes that EndFaults recovers besides the servers. The default, only the clients, would miss the nodes from AddGiven.
     private protected override IEnumerable<SimulatedNode> OtherNodes => World.Nodes;
 
-    // This override only calls its base. It stays because it was released, and a public member is never removed.
+    // This override only calls its base. It stays because it is part of the released API.
     /// <inheritdoc/>
     protected override Exception TimedOut(TimeRule rule, string what) => base.TimedOut(rule, what);
 }

@@ -5,62 +5,72 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Saves the trials that reports have shown in the repository's folder <c>.labs</c>, so that a debugger, which is started later in
-/// another process, runs the very trial that the student has just read about.</summary>
+/// <summary>Saves reported trials in the repository's folder <c>.labs</c>, so that a debugger, which starts later in another process, runs
+/// the very trial that the student has just read about.</summary>
 /// <remarks>
-/// <para>Each scenario has up to two files: the trial that was shown last, and a <i>shrunk</i> run of that trial, which has only the faults
-/// that the failure needs. A debugger prefers the shrunk run. One more file, <c>start-here.json</c>, points to the most recent failure in
-/// any lab.</para>
-/// <para>The files are only a convenience. A file that can't be read or written counts as missing, and must never prevent a report.</para>
+/// <para>A typical session:</para>
+/// <list type="number">
+/// <item>A test fails. <see cref="Save"/> writes <c>LAB/SCENARIO.trial.json</c>. <see cref="MarkAsLatest"/> writes <c>start-here.json</c>,
+/// which only points to that file, for commands that are given no scenario.</item>
+/// <item>The student <i>shrinks</i> the trial to the faults that its failure needs. That goes into
+/// <c>SCENARIO.shrunk.trial.json</c>.</item>
+/// <item>The student debugs the scenario. <see cref="FindTrialToDebug"/> prefers the shrunk trial.</item>
+/// <item>The scenario later fails in another trial. Saving that one replaces the first file, and deletes the stale shrunk file.</item>
+/// </list>
+/// <para>The files are only a convenience. A file that can't be read or written counts as missing, and must never prevent a report. Check a
+/// change with <c>DebugTests</c>, and with <c>StoredStudentFilesTests</c>, which reads the files of earlier releases.</para>
 /// </remarks>
 internal sealed partial class ShownTrialStore(string root)
 {
+    // A file with any other schema counts as missing. Files of earlier releases must stay readable, so add an optional property instead of
+    // raising a version.
     private const string TrialSchema = "labs-trial/1";
     private const string StartSchema = "labs-start/1";
 
     private readonly string _startPath = Path.Combine(root, ".labs", "start-here.json");
 
     /// <summary>Saves a trial for its scenario, so that a debugger can run it.</summary>
-    /// <remarks>A saved shrunk run survives as long as reports show that run, or the run from which it was shrunk. Any other trial makes it
-    /// stale, so it is deleted.</remarks>
-    /// <returns>The record that is now saved. Usually this is the given trial. But a trial without a picture (HTML diagram) doesn't replace
-    /// a saved record of the same run that has one, and that record is returned instead.</returns>
+    /// <remarks>This leaves <c>start-here.json</c> alone. If that points to the replaced file, it now means the new trial, with the old
+    /// event to stop at. If it points to a deleted file, <see cref="Last"/> returns null. <see cref="MarkAsLatest"/> mends both.</remarks>
+    /// <returns>The given trial, or the equal trial that was kept in its place.</returns>
     public ShownTrial Save(ShownTrial trial)
     {
         var savedShrunk = Find(trial.Lab, trial.Scenario, isShrunk: true);
         bool isShrunk = trial.ShrunkFrom is not null;
-        if (!isShrunk && savedShrunk is not null && !BelongsTo(savedShrunk, trial))
+        // Delete a shrunk trial that has nothing to do with the new trial, because a debugger would prefer it.
+        if (!isShrunk && savedShrunk is not null && !IsOriginalOrReplay(savedShrunk, trial))
             IgnoreFileErrors(() => File.Delete(PathOf(trial.Lab, trial.Scenario, isShrunk: true)));
-        if (!isShrunk && trial.Picture is null && SameRunWithPicture(trial, savedShrunk) is { } withPicture)
+        // Picture is the path of the trial's HTML diagram. If the same trial is already saved with that path, don't lose it.
+        if (!isShrunk && trial.Picture is null && FindSameRunWithPicture(trial, savedShrunk) is { } withPicture)
             return withPicture;
         Write(PathOf(trial.Lab, trial.Scenario, isShrunk), StoredTrial.Of(trial), Json.Default.StoredTrial);
         return trial;
     }
 
-    /// <summary>Marks a trial that <see cref="Save"/> has saved as the most recent failure in any lab.</summary>
+    /// <summary>Marks a trial that <see cref="Save"/> has saved as the latest one of all labs.</summary>
     /// <param name="stop">The number of the event before which a debugger stops; 0 for none.</param>
     public void MarkAsLatest(ShownTrial trial, int stop = 0)
     {
         Write(_startPath, new Start(StartSchema, trial.Lab, trial.Scenario, trial.ShrunkFrom is not null, stop), Json.Default.Start);
     }
 
-    /// <summary>Returns the trial that was shown last, in any lab; null if there is none.</summary>
+    /// <summary>Returns the trial that was marked as the latest; null if there is none.</summary>
     public ShownTrial? Last() => ReadStart() is { } start ? Find(start.Lab, start.Scenario, start.IsShrunk) : null;
 
     /// <summary>Chooses the trial that a debugger runs for a scenario.</summary>
     /// <returns>The trial, and the number of the event before which to stop, or 0. Null if no trial was shown.</returns>
     public (ShownTrial Trial, int Stop)? FindTrialToDebug(string lab, string scenario)
     {
-        // If the student has chosen an event to stop at, use the run that was shown last, even if there is a shrunk one. The event's number
-        // means nothing in another run.
+        // If the student has chosen an event to stop at, use the marked trial, even if there is a shrunk one. The event's number means
+        // nothing in another trial.
         if (ReadStart() is { Stop: > 0 } start && (start.Lab, start.Scenario) == (lab, scenario) && Last() is { } last)
             return (last, start.Stop);
         return (Find(lab, scenario, isShrunk: true) ?? Find(lab, scenario, isShrunk: false)) is { } trial ? (trial, 0) : null;
     }
 
-    // Whether "trial" is the run from which "shrunk" was made, or a replay of the shrunk run itself. A trace hash identifies a run, and
-    // ShrunkFrom is the original's hash. UsesSameCodeAs compares which submission and which versions of earlier labs ran, not the sources.
-    private static bool BelongsTo(ShownTrial shrunk, ShownTrial trial) =>
+    // Whether "trial" is the original from which "shrunk" was made, or a replay of "shrunk" itself. A trace hash identifies a trial. Both
+    // must also have used the same submission folder and the same stand-ins for earlier labs; edits to the sources are not detected.
+    private static bool IsOriginalOrReplay(ShownTrial shrunk, ShownTrial trial) =>
         shrunk.UsesSameCodeAs(trial) && (shrunk.ShrunkFrom == trial.TraceHash || shrunk.TraceHash == trial.TraceHash);
 
     private static void Write<T>(string path, T value, JsonTypeInfo<T> type) =>
@@ -78,7 +88,7 @@ internal sealed partial class ShownTrialStore(string root)
         }
     }
 
-    private ShownTrial? SameRunWithPicture(ShownTrial trial, ShownTrial? shrunk)
+    private ShownTrial? FindSameRunWithPicture(ShownTrial trial, ShownTrial? shrunk)
     {
         ShownTrial?[] saved = [shrunk, Find(trial.Lab, trial.Scenario, isShrunk: false)];
         return saved.FirstOrDefault(known =>
@@ -110,32 +120,35 @@ internal sealed partial class ShownTrialStore(string root)
     // These records define the JSON files, so renaming a property changes the format. A constructor parameter without a default value is
     // required, so give a new one a default, or existing files count as missing.
 
-    // The content of start-here.json.
+    // The content of start-here.json. Stop is the number of the event that the student has chosen to stop at, or 0.
     private sealed record Start(string Schema, string Lab, string Scenario, bool IsShrunk, int Stop);
 
     // Where a debugger stops for an event: the iteration of the event loop, the node (null for any), and the virtual time.
     private sealed record StoredStop(int Event, long Iteration, string? Node, long Ticks);
 
-    // A ShownTrial without its lab and scenario, which are in the file's path. Seeds and hashes are hexadecimal strings. Most properties
-    // are named as in ShownTrial, except these:
-    // - Deviations lists the faults, delays and steps that may happen in the run; null allows all of them.
-    // - Variation reseeds the nodes' random numbers; 0 keeps those of the seed.
-    // - SlowSince is ShownTrial.LoadCutoff.
+    // A ShownTrial without its lab and scenario, which are in the file's path. Seeds and hashes are hexadecimal strings.
     private sealed record StoredTrial(
         string Schema,
+        // Whether the scenario is one of the student's own tests.
         bool IsMine,
         string Seed,
         int Servers,
+        // Reseeds the nodes' random numbers; 0 keeps those of the seed.
         int Variation,
+        // The faults, delays and generated steps that may happen (Schedule.Keys); null allows all of them.
         IReadOnlyList<string>? Deviations,
         string TraceHash,
         string? ShrunkFrom,
         string? Picture,
+        // The highest event number, and where a debugger would stop for each event.
         int LastEvent,
         IReadOnlyList<StoredStop> Stops,
+        // The earlier labs that a fake replaced. It is always written, if only as an empty list, so it needs no JsonIgnore.
         IReadOnlyList<string>? Models = null,
+        // The number of events after which a stress test stopped adding load for a slow submission (ShownTrial.LoadCutoff).
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? SlowSince = null,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Submission = null,
+        // The earlier labs that our reference solution replaced.
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? References = null)
     {
         public static StoredTrial Of(ShownTrial trial) => new(
