@@ -3,12 +3,16 @@ using System.Text.Json;
 namespace Labs.Testing;
 
 /// <content>
-/// <para>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and which of their parts are due. A
-/// <i>part</i> is one stage of a lab, named by a letter. All keys are optional. An example:</para>
+/// <para>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and how they are graded. All keys are
+/// optional. This example hands out two labs, and grades only the stages (<i>parts</i>) A and B of the first:</para>
 /// <code>{ "labs": ["raft", "kv-raft"], "dueParts": { "raft": ["A", "B"] } }</code>
-/// <para>Names of labs and parts are checked against the lab folders beside the file, so parsing also reads the disk.</para>
+/// <para>Names of labs and parts are checked against the lab folders beside the file. But students get a copy of the file, and may delete a
+/// folder. So there are two entry points: <see cref="ReadCourse"/> validates everything, and <see cref="ReadDueParts"/> reads only what
+/// grading needs.</para>
 /// <para>The first mistake throws a <see cref="LabException"/>. A parameter <c>at</c> is a JSON path for its message, such as
 /// <c>dueParts.raft</c>, and is empty for the root.</para>
+/// <para>Add a new key to <see cref="CourseKeys"/>, to <see cref="Course"/> and to the table in <c>grader/recipes/course.md</c>. Then
+/// run <c>DuePartsTests</c> and <c>HandoutSlipTests</c>.</para>
 /// </content>
 internal sealed partial class LabFile
 {
@@ -18,7 +22,8 @@ internal sealed partial class LabFile
 
     private string KnownLabsHint => $"the labs are {string.Join(", ", LabNames())}";
 
-    public static CourseSettings ReadCourse(string path) => Read(ReadText(path, "a course.json"), path, (file, root) => file.Course(root));
+    public static CourseSettings ReadCourse(string path) =>
+        Read(ReadText(path, "a course.json"), path, (file, root) => file.Course(root));
 
     /// <summary>Reads only <see cref="CourseSettings.DueParts"/>, without validating the values of the other keys.</summary>
     /// <remarks>Grading must still work after a student has deleted a lab's folder, which <see cref="ReadCourse"/> may reject.</remarks>
@@ -40,8 +45,11 @@ internal sealed partial class LabFile
         return new CourseSettings
         {
             Labs = labs,
+            // Whether the students' copies of the labs' pages keep their hints.
             Hints = Flag(root, "hints") ?? true,
+            // The trials per scenario when a student pushes to GitHub; null for as many as in a full grade.
             TrialsOnPush = Has(root, "trialsOnPush") ? Number(root, at: "", "trialsOnPush", min: 1, max: TrialsMax) : null,
+            // Whether Gradescope withholds the results of the instructor's secret scenarios until the grades are published.
             WithholdHidden = Flag(root, "withholdHidden") ?? false,
             DueParts = DueParts(root),
         };
@@ -54,13 +62,15 @@ internal sealed partial class LabFile
             return null;
         if (dueParts.ValueKind != JsonValueKind.Object)
             throw Wrong(dueParts, "dueParts", $"is {DescribeKind(dueParts)}", "write an object, such as { \"LAB\": [\"A\", \"B\"] }");
-        return Members(dueParts, "dueParts").Where(lab => !IsDeleted(root, lab.Name))
+        return Members(dueParts, "dueParts").Where(lab => !IsListedButDeleted(root, lab.Name))
             .ToDictionary(lab => lab.Name, lab => DuePartsOf(dueParts, lab));
     }
 
-    // Whether "labs" lists the lab but its folder is gone. A student may have deleted the folder, so this is not reported as a typo. The
-    // value of "labs" may not have been validated, hence the checks of its types.
-    private bool IsDeleted(JsonElement root, string lab)
+    // Tells a deleted lab from a typo in "dueParts". If "labs" lists the name but the folder is gone, a student has probably deleted it,
+    // and its entry is skipped. Without "labs", the two can't be told apart, so an unknown name is an error.
+    // This is true only under ReadDueParts, because ReadCourse has already rejected a listed lab without a folder. ReadDueParts doesn't
+    // validate "labs", hence the checks of its types.
+    private bool IsListedButDeleted(JsonElement root, string lab)
     {
         if (!root.TryGetProperty("labs", out var listed) || listed.ValueKind != JsonValueKind.Array)
             return false;

@@ -5,15 +5,18 @@ namespace Labs.Testing;
 
 /// <summary>Parses and validates a lab's settings file, <c>lab.json</c>, into a <see cref="Testing.Lab"/>.</summary>
 /// <remarks>
-/// <para>The file lists the lab's <i>parts</i> (the stages of the assignment, named by letters) and its scenarios with their points.
-/// <i>Hidden</i> scenarios are graded, but are normally left out of the <i>handout</i>, the repository that students get.</para>
-/// <para>Instructors edit this file by hand, so missing, unknown and duplicate keys are errors, and each error names the line and the fix:
-/// <c>lab.json, line 9: scenarios[2].points is missing; add it.</c> This class throws a <see cref="LabException"/> at the first mistake. An
-/// instance parses one file.</para>
-/// <para>The parameter <c>at</c> is a JSON path for error messages, such as <c>scenarios[2]</c>, and is empty for the root. A method that
-/// also takes a key's <c>name</c> is given the enclosing object and that object's path.</para>
-/// <para>A new key must be added to the <see cref="Check"/> call of its object, and to <c>grader/reference/lab-json.md</c>, which
-/// documents all keys.</para>
+/// <para>The file lists the stages of the assignment (<i>parts</i>, named by letters), and the scenarios with their points:</para>
+/// <code>
+/// { "name": "cache", "title": "A cache", "assembly": "Labs.Cache", "parts": [{ "name": "A", "title": "Leases" }],
+///   "scenarios": [{ "name": "A_lease_expires", "points": 60, "trials": 20 }] }
+/// </code>
+/// <para>Instructors edit the file by hand, so the first mistake throws a <see cref="LabException"/> that names the line and the fix:
+/// <c>lab.json, line 9: scenarios[2].points is missing; add it.</c> To that end, the parser walks down the JSON itself. For each object, it
+/// calls <see cref="Check"/> to reject missing, unknown and duplicate keys, and then reads the values.</para>
+/// <para>The parameter <c>at</c> is the JSON path so far, such as <c>scenarios[2]</c>, and is empty for the root. A method that also takes
+/// a key's <c>name</c> is given the enclosing object and that object's path.</para>
+/// <para>Add a new key to the <see cref="Check"/> call of its object, and to <c>grader/reference/lab-json.md</c>. Make it optional, because
+/// instructors keep their files when they upgrade. Then run <c>LabTests</c> and <c>EarlierLabFileTests</c>.</para>
 /// </remarks>
 internal sealed partial class LabFile
 {
@@ -29,7 +32,7 @@ internal sealed partial class LabFile
     // The parsed JSON, which also knows each value's line. Comments and trailing commas are allowed.
     private readonly JsonSource _source;
 
-    // The current, former and retired names seen so far. Any of them can select a scenario, so all must be distinct.
+    // The names of the scenarios seen so far, including their old names. Any of them can select a scenario, so all must be distinct.
     private readonly HashSet<string> _scenarioNames = [];
 
     // The first retired name that maps to no scenario, as an error message. See WithRetiredNames.
@@ -82,6 +85,7 @@ internal sealed partial class LabFile
 
     public static Lab Read(string json, string path) => Read(json, path, (file, root) => file.Lab(root));
 
+    // Parses one file with a new instance. It is generic because LabFile.Course.cs reads course.json with the same helpers and errors.
     private static T Read<T>(string json, string path, Func<LabFile, JsonElement, T> read)
     {
         try
@@ -97,6 +101,7 @@ internal sealed partial class LabFile
         }
     }
 
+    // This method and those below it, such as Part, Version and Boolean, are named after what they parse.
     private Lab Lab(JsonElement root)
     {
         Check(
@@ -116,23 +121,26 @@ internal sealed partial class LabFile
             Text(root, "", "name"),
             Text(root, "", "title"),
             Text(root, "", "assembly"),
+            // Patterns for the files that students write, relative to the lab's folder.
             Has(root, "owns") ? OwnedPatterns(root) : [OwnedByDefault],
             buildsOn,
             Items(root, "", "parts", (item, at) => Part(item, at, partNames, buildsOn)),
             WithRetiredNames(root, Items(root, "", "scenarios", Scenario)))
         {
-            // A model is a fake in this lab's tests that can replace an earlier lab. "withModel" selects those that the course uses.
+            // The tests may contain a fake (a "model") of an earlier lab, so that students can do kv-raft without having solved raft.
+            // "models" lists the labs that have such a fake, and "withModel" those whose fake this course uses.
             Models = SubsetOf(root, "models", "buildsOn"),
             WithModel = SubsetOf(root, "withModel", "models"),
             TrialCost = Has(root, "trialMilliseconds")
                 ? TimeSpan.FromMilliseconds(Number(root, "", "trialMilliseconds", 1, TrialMillisecondsMax))
                 : null,
-            // The lab's rules that cost points in this course, although by default breaking them only gives a warning.
+            // Breaking some of a lab's requirements only gives a warning. The instructor lists here those that should cost points.
             Demands = Items(root, "", "demands", TextOf),
             // The release of Labs in which the author last changed the lab's randomized scenarios.
             SearchesSince = root.TryGetProperty("searchesSince", out var since) ? Version(since, "searchesSince") : null,
             ReportsHidden = releaseHidden is not null,
             HandsOutHidden = releaseHidden == "all",
+            // If true, students get this lab only if the course asks for it.
             IsOptIn = Flag(root, "optIn") ?? false,
             RetiredNameError = _retiredNameError,
         };
@@ -142,7 +150,8 @@ internal sealed partial class LabFile
         ? patterns
         : throw Wrong(root.GetProperty("owns"), "owns", "is an empty list", $"write a pattern such as \"{OwnedByDefault}\", or remove it");
 
-    // "reports" shows hidden scenarios in students' reports. "all" also puts them into handouts.
+    // Hidden scenarios are graded, but students normally don't see them. "reports" shows them in students' reports. "all" also puts their
+    // code into the repository that students get.
     private string ReleaseHiddenValue(JsonElement value) =>
         value.ValueKind == JsonValueKind.String && value.GetString() is ("reports" or "all") and var text
             ? text
@@ -163,7 +172,7 @@ internal sealed partial class LabFile
         return new LabPart(name, Text(item, at, "title"))
         {
             Needs = Has(item, "needs") ? Items(item, at, "needs", (need, needAt) => Need(need, needAt, buildsOn)) : null,
-            // The total points of the hidden scenarios that a handout's copy omits. As a sum, it may be far above PointsMax.
+            // In the students' copy of the file, the total points of the omitted hidden scenarios. As a sum, it may exceed PointsMax.
             HiddenPoints = Has(item, "hiddenPoints") ? Number(item, at, "hiddenPoints", 0, PointsMax * PointsMax) : 0,
         };
     }
@@ -179,6 +188,7 @@ internal sealed partial class LabFile
     private LabScenario Scenario(JsonElement item, string at)
     {
         Check(item, at, required: ["name", "points", "trials"], optional: ["tolerance", "formerNames", "hidden"]);
+        // The share of trials that may exceed a limit on time, messages or bytes before the scenario's points are lost.
         var tolerance = Tolerance.Default;
         if (item.TryGetProperty("tolerance", out var given)
             && !(given.ValueKind == JsonValueKind.String && Tolerance.TryParse(given.GetString() ?? "", out tolerance)))
@@ -207,8 +217,10 @@ internal sealed partial class LabFile
         return _scenarioNames.Add(name) ? name : throw Wrong(value, "scenarios", $"has \"{name}\" twice", "keep one");
     }
 
-    // Parses "retiredNames", which has the form { "1.0.0": { "Old_name": "Current_name" } }, and attaches each old name to its scenario.
-    // Both retired and former names still select a scenario. But only a former name can decide the scenario's seeds.
+    // Parses "retiredNames", such as { "1.0.0": { "Old_name": "Current_name" } }, and attaches each old name to its scenario.
+    // A scenario can have two kinds of old names, and commands accept both:
+    // - "formerNames" are for a mere renaming. Seeds are derived from the oldest of these names, so the trials stay the same.
+    // - "retiredNames" are from a release whose trials differed anyway, so they don't affect the seeds.
     private LabScenario[] WithRetiredNames(JsonElement root, LabScenario[] scenarios)
     {
         if (!root.TryGetProperty("retiredNames", out var releases))

@@ -5,17 +5,24 @@ namespace Labs.Testing;
 
 /// <summary>One test of a lab, ready to run with any seed.</summary>
 /// <remarks>
-/// <para>A scenario joins the test's code, which is usually a method with a <see cref="ScenarioAttribute"/>, with its entry in the lab's
-/// <c>lab.json</c>, which gives its points and its number of trials. The lab's scenarios together are its <i>suite</i>.</para>
-/// <para>Scenarios differ in three ways:</para>
-/// <para>1. The kind of code (<see cref="ScenarioCode"/>). In a <i>staged</i> scenario, the author has written the steps. A <i>search</i>
-/// generates a random list of steps, called a <i>plan</i>. And Labs itself generates scenarios from a <i>declaration</i>, a class that
-/// describes the lab's service or protocol.</para>
-/// <para>2. The <see cref="Owner"/>: the lab, the instructor (a <i>hidden</i> scenario), or the student ("mine").</para>
-/// <para>3. Whether a saved <see cref="Plan"/> fixes the steps. Such a regression test runs a search's code, in a single trial.</para>
-/// <para>A change must keep this rule: a stored seed gives the same trial as before. So <see cref="SeedName"/> and <see cref="ServersOf"/>
-/// must keep their results, and no <c>await</c> may be added around the test's code, because every <c>await</c> that suspends adds an event
-/// to the simulation.</para>
+/// <para>For example, the method <c>A_lease_expires</c> has a <see cref="ScenarioAttribute"/>, and the lab's <c>lab.json</c> gives it 60
+/// points and 20 trials. <see cref="From"/> joins the two into a scenario. For each trial, <see cref="ServersOf"/> then picks the number of
+/// servers, and <see cref="RunAsync"/> calls the method.</para>
+/// <para>In such a <i>staged</i> scenario, the author has written the steps. A <i>search</i> instead generates a random list of steps in
+/// each trial. That list, a <i>plan</i>, can be saved in a file as a regression test (<see cref="ForSavedPlan"/>). Finally, Labs can
+/// generate scenarios from a <i>declaration</i>, a class that describes the lab's service or protocol. The properties tell these
+/// apart:</para>
+/// <code>
+///                            IsSearch  HasRandomPlans  IsDeclared
+/// staged method              no        no              no
+/// method named Search_...    yes       yes             no
+/// generated scenario         yes       yes             yes
+/// student's saved plan       yes       no              no
+/// instructor's saved plan    no        no              no
+/// </code>
+/// <para>A stored seed must keep giving the same trial, which <c>RecordedTrialTests</c> checks. So <see cref="SeedName"/> and
+/// <see cref="ServersOf"/> must keep their results. Don't add an <c>await</c> around the test's code either, because every <c>await</c>
+/// that suspends adds an event to the simulation.</para>
 /// </remarks>
 public sealed class Scenario
 {
@@ -69,8 +76,7 @@ public sealed class Scenario
     /// <summary>Whether the scenario or plan is in <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
     public bool IsHidden => Owner == ScenarioOwner.Instructor;
 
-    /// <summary>Whose test this is. Like <see cref="DrawnSince"/> and <see cref="AdviceRules"/>, it is set while the suite is
-    /// loaded.</summary>
+    /// <summary>Whose test this is: the lab's, the instructor's or the student's. It is set while the lab's tests are loaded.</summary>
     internal ScenarioOwner Owner { get; set; }
 
     /// <summary>The file of the saved plan that is the scenario's only trial; null for a scenario that runs with any seed.</summary>
@@ -89,9 +95,8 @@ public sealed class Scenario
     /// <summary>The largest number of servers that a saved plan of this search may have.</summary>
     internal int PlanServersMax => _declaredServerCounts?.Max() ?? Servers;
 
-    /// <summary>Whether the scenario takes its number of servers from the lab's declaration, and that number differs from
-    /// <see cref="ScenarioAttribute.UsualServers"/>.</summary>
-    /// <remarks>Early releases of Labs gave such a scenario the usual number, so their seeds give different trials today.</remarks>
+    /// <summary>Whether the lab's declaration gives the scenario a number of servers other than the default of three.</summary>
+    /// <remarks>Early releases of Labs gave such a scenario three servers, so their seeds give different trials today.</remarks>
     internal bool IsResizedByDeclaration => Plan is null && _declaredServerCounts is [not ScenarioAttribute.UsualServers, ..];
 
     /// <summary>The longest virtual time of a run, in seconds.</summary>
@@ -107,15 +112,18 @@ public sealed class Scenario
     public Tolerance Tolerance { get; }
 
     /// <summary>Whether the scenario is a search: its name begins with <c>Search_</c>, or a declaration has generated it.</summary>
-    /// <remarks>A hidden plan is not a search, because its steps are fixed. A student's saved plan does count as one.</remarks>
-    public bool IsSearch => RunsPlans && (Plan is null || IsMine);
+    /// <remarks>Commands use this to choose scenarios for which they can read and write plans. A student's saved plan counts as a search,
+    /// like the scenario from which it came. A hidden plan doesn't: it is graded as a test with fixed steps.</remarks>
+    public bool IsSearch => IsPlanDriven && (Plan is null || IsMine);
 
     /// <summary>Whether each trial generates its own random plan.</summary>
     /// <remarks>Grading then tolerates a few trials that hit a limit before they have passed or failed.</remarks>
-    internal bool HasRandomPlans => RunsPlans && Plan is null;
+    internal bool HasRandomPlans => IsPlanDriven && Plan is null;
 
-    /// <summary>The release of Labs in which the scenario's trials last changed, or null for a staged scenario that has never changed. A
-    /// seed from an earlier release may give a different trial.</summary>
+    /// <summary>The release of Labs in which the scenario's trials last changed, or null for a staged scenario that has never
+    /// changed.</summary>
+    /// <remarks>Read the name as "trials have been drawn from seeds in today's way since". A seed from an earlier release may give a
+    /// different trial. The value is set while the lab's tests are loaded.</remarks>
     public string? DrawnSince { get; internal set; }
 
     /// <summary>The ids of the lab's rules (the requirements in its README) that cost no points if they are broken.</summary>
@@ -133,10 +141,12 @@ public sealed class Scenario
     internal bool ShowsAnnouncements => !IsHidden && _code == ScenarioCode.Staged;
 
     /// <summary>The first of the scenario's possible numbers of servers.</summary>
-    /// <remarks>An exhaustive search, which tries all short plans instead of random ones, uses this number.</remarks>
+    /// <remarks>An exhaustive search, which tries all short plans instead of random ones, uses this number. It need not equal the constant
+    /// <see cref="ScenarioAttribute.UsualServers"/>, which is only the default for all labs.</remarks>
     public int UsualServers => _serverCounts[0];
 
-    private bool RunsPlans => _code is ScenarioCode.Search or ScenarioCode.Declared;
+    // Whether the code executes a plan, be it a random or a saved one. It is false only for a staged method.
+    private bool IsPlanDriven => _code is ScenarioCode.Search or ScenarioCode.Declared;
 
     /// <summary>Returns the number of servers in the trial with a seed.</summary>
     public int ServersOf(ulong seed) => _serverCounts[DeterministicRandom.Mix(seed) % (ulong)_serverCounts.Length];
@@ -183,7 +193,11 @@ public sealed class Scenario
     }
 
     /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
-    /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
+    /// <remarks>
+    /// <para><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</para>
+    /// <para><see cref="DrawnSince"/> is not copied, because a change in how the search draws its steps doesn't affect saved steps. A
+    /// hidden plan gets its own value from the loader afterwards.</para>
+    /// </remarks>
     internal Scenario ForSavedPlan(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
         new(_attribute, listed ?? new LabScenario(plan.Name, Points: 0, Trials: 1, Tolerance.None), _run, _code, _declaredServerCounts)
         {
@@ -209,7 +223,7 @@ public sealed class Scenario
     {
         trial = trial with { Part = Part };
         // Some plans give all nodes the same clock. That must be arranged before the scenario starts its nodes.
-        if (RunsPlans)
+        if (IsPlanDriven)
             EqualClocks.Prepare(trial.World);
         return IsMine && Plan is null ? RunMineAsync(trial) : _run(trial);
     }

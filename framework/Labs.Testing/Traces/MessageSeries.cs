@@ -4,14 +4,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Summarizes a series of similar messages as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>, so that a failure report
-/// needs only one row for a retry loop.</summary>
+/// <summary>Summarizes a series of similar messages as one, so that a failure report needs only one row for a retry loop.</summary>
 /// <remarks>
-/// <para>A caller first groups messages by <see cref="SeriesKeyOf"/>, and then passes each group to <see cref="Summarize"/>.</para>
-/// <para>The trace has only the messages' texts, so these are split into members and compared member by member. A member that varies
-/// becomes <c>&lt;1 or 4&gt;</c>, <c>&lt;0 to 47&gt;</c> or <c>&lt;varies&gt;</c>.</para>
-/// <para>The trace may have <i>cut</i> (truncated) a long text, as in <c>Put(Value="ab...", ...)</c>, so equal values don't always look
-/// equal.</para>
+/// <para>Suppose that a node sends 48 messages, from <c>Push { Number = 7, Round = 0 }</c> to <c>Push { Number = 7, Round = 47 }</c>. They
+/// have the same <see cref="SeriesKeyOf"/>, so the caller puts them into one group. <see cref="Summarize"/> then splits their texts into
+/// members, and merges the values of each member: <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>. Other results for a member are <c>&lt;1 or
+/// 4&gt;</c> and <c>&lt;varies&gt;</c>.</para>
+/// <para>Only the messages' texts are available, and the trace may have <i>cut</i> (truncated) a long one, as in <c>Put(Value="ab...",
+/// ...)</c>. So equal values don't always look equal, and messages of one type may show different numbers of members.</para>
+/// <para>A summary must never hide a different outcome, such as one refusal among granted votes; the key keeps those messages apart. After
+/// a change, run <c>ReportTextTests</c> and <c>KindTextTests</c>.</para>
 /// </remarks>
 internal static partial class MessageSeries
 {
@@ -20,7 +22,8 @@ internal static partial class MessageSeries
     // The most characters that each value in "<1 or 4>" may have.
     private const int AlternativeLengthMax = 8;
 
-    // How many of a message's first member names go into its series key.
+    // How many of a message's first member names go into its series key. This is a heuristic: more names tell more commands apart, but long
+    // messages are cut at different places, so their later names could split a series.
     private const int NamesInKeyMax = 3;
 
     /// <summary>Merges one or more messages or results, in the order of the trace, into a short text. If their structures differ, it shows
@@ -60,11 +63,11 @@ internal static partial class MessageSeries
         return records[0].JoinMembers(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Ellipsis) : members);
     }
 
-    // Returns the labels, such as "Term=", that the records share. Returns null if they differ, or if the values are really collections.
+    // Returns the labels, such as "Term=", that the records share; null if they differ. It also returns null for lists and dictionaries,
+    // such as [1, 2] and [1, 3]. Parse splits those too, but they shouldn't be merged position by position.
     private static List<string>? CommonLabels(List<ValueParts> records)
     {
-        // The trace cuts long values, each at its own place. Then only the members that all records still have can be compared.
-        // KeptMembers leaves out the "..." that stands for the lost members.
+        // Of Put(A=1, B=2, ...) and Put(A=1, ...), only A can be compared. Members counts the final "..." as a member; KeptMembers doesn't.
         int keptByAll = records.Min(record => record.KeptMembers.Count);
         bool isCut = records.Exists(record => record.IsCut);
         var labels = LabelsOf(records[0]);
@@ -90,6 +93,7 @@ internal static partial class MessageSeries
         string known = BeforeCut(shortest);
         return known != shortest && values.TrueForAll(value => value.StartsWith(known, StringComparison.Ordinal)) ? shortest : null;
 
+        // Strips the three dots and the closing quote or bracket from a cut value: [1, 2...] becomes [1, 2. Other values stay whole.
         static string BeforeCut(string value) => value is [.. var known, '.', '.', '.', '"' or ']' or '}'] ? known : value;
     }
 
@@ -107,7 +111,8 @@ internal static partial class MessageSeries
         return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : null;
     }
 
-    // Matches a member's name as in Key=, including a null value as in Key=null, or JSON's type tag as in $type="Put".
+    // Matches a member's name as in Key=, or JSON's type tag as in $type="Put". A null value is part of the match, so that Value=null
+    // (nothing was found, say) and Value="a" get different keys.
     [GeneratedRegex("""\$type="[^"]*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex MemberName();
 }

@@ -3,29 +3,33 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A view of the student's fields on one node at one moment of a run, which can compare their values and format them for a failure
-/// report.</summary>
+/// <summary>Shows what the student's fields held on one node at one moment of a run, so that a failure report can print and compare
+/// them.</summary>
 /// <remarks>
-/// <para>A run records the changes of the student's fields in <i>steps</i>, one for each uninterrupted stretch of a node's code. This view
-/// copies nothing, but looks each value up in that <see cref="FieldHistory"/>.</para>
-/// <para>A <i>path</i> identifies one value, such as <c>Store._table["k"]</c>. It is passed as an index into <c>History.Paths</c>. Paths
-/// form a tree, in which the <i>parts</i> of a path are an object's fields or a collection's items.</para>
-/// <para>All lengths are in characters, and are goals rather than hard limits.</para>
+/// <para>The fields form a tree: <c>Store._table</c> contains <c>Store._table["k"]</c>, which contains <c>Store._table["k"].Version</c>.
+/// Each such place is a <i>path</i>, and is passed as an index into <c>History.Paths</c>. Its children, which are an object's fields or a
+/// collection's items, are its <i>parts</i>. This view copies nothing, but looks each path up in the run's
+/// <see cref="FieldHistory"/>.</para>
+/// <para>For <c>_table</c>, <see cref="TextOf"/> returns only the recorded size. <see cref="Describe"/> walks down the tree, and returns
+/// <c>{["k"]=(Value="a", Version=2)}</c>. If another node has version 3, <see cref="Differences"/> returns the path of that version.</para>
+/// <para>Lengths are in characters, and are goals rather than hard limits. The constants and fractions are heuristics that trade detail for
+/// short rows. After a change, run <c>FieldRecordingTests</c>.</para>
 /// </remarks>
-/// <param name="StepIndex">The view shows the fields just after this step, which may belong to any node; -1 for the time before all
+/// <param name="StepIndex">The moment: just after this <i>step</i>, an uninterrupted stretch of any node's code; -1 for the time before all
 /// steps.</param>
 internal sealed record NodeState(FieldHistory History, string Node, int StepIndex)
 {
     private const int UsualLength = 64;
 
-    // With less room than this, an object shows only its type. A simple value always gets at least this much room.
-    private const int LengthMin = 24;
+    // The least room in which content is still readable. Given less, an object shows only its type, and a simple value takes this much
+    // anyway.
+    private const int ReadableLengthMin = 24;
 
     // A collection of numbers gets more room, because the code usually bases its decisions on a number per server, such as a match index.
     private const int NumbersLength = 90;
 
     // A text that is too long by at most this many characters is not worth shortening.
-    private const int Tolerance = 16;
+    private const int ExcessLengthMax = 16;
 
     public bool Has(int path) => TextOf(path) is not null;
 
@@ -65,8 +69,9 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
             return "absent";
         var parts = PartsOf(path);
         if (parts.Count == 0)
-            return DescribeLeaf(text, Math.Max(length, LengthMin));
-        // IsItem tells a collection's items from an object's fields. Here, text is the collection's size or the object's type.
+            return DescribeLeaf(text, Math.Max(length, ReadableLengthMin));
+        // The last part decides, because a student's subclass of a collection has fields first, and then items.
+        // Here, text is the collection's size or the object's type.
         return History.IsItem(parts[^1]) ? DescribeItems(parts, length) ?? text : DescribeObject(text, parts, length);
     }
 
@@ -98,7 +103,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         // A text that ends in a digit is taken for a number.
         bool areNumbers = items.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']);
         int room = areNumbers ? Math.Max(length, NumbersLength) : length;
-        // Take avoids formatting all of a huge collection. If it drops any items, the text is too long anyway, and is rejected below.
+        // Each item takes at least one character, so more than 'room' items can never fit. Take avoids formatting the rest of them.
         string text = $"{{{string.Join(", ", items.Take(room).Select(item => DescribeItem(item, room)))}}}";
         return text.Length <= room && !items.Exists(item => History.Paths[item].IsCut) ? text : null;
     }
@@ -107,7 +112,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
     // depth, until an object is reduced to Entry(...).
     private string DescribeObject(string type, List<int> fields, int length)
     {
-        if (length < LengthMin)
+        if (length < ReadableLengthMin)
             return $"{type}(...)";
         int room = fields.Count == 1 ? length : length / 3 * 2;
         var texts = fields.Select(part => $"{History.Paths[part].Name}={Describe(part, room)}");
@@ -115,14 +120,15 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         return $"{FieldText.SubtypeNameIn(type)}({string.Join(", ", texts)})";
     }
 
-    // Formats a value without parts, which may be JSON. A long value loses its middle. Its end stays, because that is where appends go.
+    // Formats a value without parts, which may be JSON. A long value loses its middle. It keeps a third of the length from its start, and
+    // half from its end, because that is where appends go. The remaining sixth leaves room for the dots.
     private static string DescribeLeaf(string value, int length)
     {
         // InReportNotation turns {"k":1} into {k=1}.
         string text = value is ['{' or '[', ..] ? ShortText.InReportNotation(value) : value;
         return text switch
         {
-            _ when text.Length <= length + Tolerance => text,
+            _ when text.Length <= length + ExcessLengthMax => text,
             // InMiddle keeps the brackets balanced.
             ['{', .., '}'] or ['[', .., ']'] => Shortening.InMiddle(text, length / 3, length / 2),
             _ => $"{text[..(length / 3)]}...{text[^(length / 2)..]}",

@@ -2,12 +2,16 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>One run of a trial: it creates a simulated world, runs the scenario in it, and turns the run's end into a result.</summary>
+/// <summary>Runs one scenario once, on one submission with one seed, and says whether the submission passed.</summary>
 /// <remarks>
-/// <para>This class never repeats a run; its callers do. <see cref="TrialOutcome"/> decides the verdict of a run that ends normally. If
-/// the <i>suite</i>, which is the lab's test code, throws an exception, this class builds the result itself.</para>
-/// <para>A change must keep this rule: runs share no state, so that the same arguments always give the same run. So each object has a new
-/// world, and is executed only once.</para>
+/// <para>The constructor creates the simulated world. <see cref="Execute"/> then builds the outcome in layers:</para>
+/// <para>1. The world runs the scenario. It notes why the run stopped (a <c>RunEnd</c>), and returns its statistics and its trace (a
+/// <see cref="RunResult"/>).</para>
+/// <para>2. <see cref="TrialOutcome"/> derives the verdict from the two, which gives a <see cref="TrialResult"/>. If the lab's test code
+/// (the <i>suite</i>) has thrown an exception instead, <see cref="ResultOfSuiteError"/> builds that result.</para>
+/// <para>3. An <see cref="EndedRun"/> wraps the result, so that the caller can decide whether to run again with other options.</para>
+/// <para>Runs must share no state, so that the same arguments always give the same run. So execute each object only once. After a change,
+/// run <c>TrialRunnerTests</c> and <c>SuiteExceptionTests</c>.</para>
 /// </remarks>
 internal sealed class SingleRun
 {
@@ -38,8 +42,8 @@ internal sealed class SingleRun
         var suiteError = (kernel.Judge.End as RunEnd.Aborted)?.Error;
         var ended = new EndedRun(result, suiteError, kernel.Thread.HasStoppedEndlessLoop);
 
-        // The simulation stops an endless loop by blocking ("parking") its thread. A parked thread may run more student code while it
-        // ends, and so change the world. That is why the result is read first.
+        // To get out of a student's endless loop, the simulation may have blocked ("parked") the looping thread. Ending such a thread runs
+        // the student's finally blocks, which can still change the world. So this must come after the result has been read.
         kernel.Thread.EndParkedThreads();
         return ended;
     }
@@ -64,7 +68,8 @@ internal sealed class SingleRun
                 // This receives what student code prints. It is set only for the current thread, and each run has its own thread.
                 StudentConsole.Current = console;
 
-                // A submission can also run as real processes. StandIns are then the simulated objects that forward calls to them.
+                // StandIns is null in an ordinary simulation. If the student's servers run as real processes, this starts what the scenario
+                // needs to forward its calls to them.
                 _trial.Subject.StandIns?.Begin(world);
                 return _scenario.RunAsync(_trial);
             });
@@ -134,7 +139,7 @@ internal sealed class SingleRun
             Seed = seed,
             KeepTrace = options.KeepTrace,
             RecordedAssemblies = recordsFields ? submission.OwnAssemblies : [],
-            // A probed run reads the state that the student's servers expose, in order to explain a failure.
+            // Turns on extra checks that read ("probe") the servers' state, to find the cause of a failure. They don't change the verdict.
             Explains = options.IsProbed,
             // Restricts which of the seed's faults may happen.
             Schedule = options.Schedule,
@@ -145,8 +150,9 @@ internal sealed class SingleRun
             AdviceRules = scenario.AdviceRules,
             // Lets a stress test stop before it runs out of real time or memory.
             IsNearHostLimit = options.IsNearHostLimit,
-            // These two decide whether long steps are cut short to keep the trial cheap.
+            // A stress test stops adding load once a trial gets expensive. A rerun is told at which event the original run did so.
             LoadCutoff = options.LoadCutoff,
+            // If true, each step runs in full, without the limits that keep random trials cheap.
             IsFullSize = options.IsFullSize,
             // Checks that each random step could be read back from a saved file.
             ChecksSteps = options.ChecksSteps,
