@@ -2,18 +2,16 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>Part C: a client that moves between servers still sees its own puts, and never a state older than one it has seen.</summary>
 /// <remarks>
-/// <para>Each client has a <i>session</i>, which keeps track of the puts that the client has made or read. A server that lacks any of them
-/// must answer <c>Behind</c> instead of serving the request. Among the puts of a key, the one with the highest <i>stamp</i> wins.</para>
-/// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, which may be refused. <c>GetsAsync</c> and <c>PutsAsync</c>
-/// retry until they succeed, and fail the trial after 5 s (30 s on a lossy network). <c>AgreeOnKeysAsync</c> fails it unless all servers
-/// show the winning puts within 5 s.</para>
-/// <para>Every get and put is recorded, even if its result is ignored here, and <c>History.Check</c> verifies the session guarantees. That
-/// check also demands <c>least</c> successful gets of keys that their session had already seen, so that a submission can't pass by refusing
-/// requests. Every correct submission must reach that number.</para>
-/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers, but clients still reach every server.
-/// <c>Network.Heal</c> restores the links. <c>EndFaults</c> also makes the network reliable, and restarts crashed servers.</para>
-/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
-/// trials.</para>
+/// <para>For example, a client puts x = 2 on server 0, and then gets x from server 1, which still has x = 1. The client's <i>session</i>
+/// keeps track of what the client has seen, so server 1 can tell that it lacks a put. It must answer <c>Behind</c> until it has caught
+/// up.</para>
+/// <para>A scenario stages such moves, and mostly ignores the results. The cluster records every get and put, and <c>History.Check</c>
+/// judges them all at the end. Refusing every request would be safe too, so that check also demands <c>least</c> successful gets of keys
+/// that their session had already seen. Count only the gets that every correct submission must answer.</para>
+/// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, so use them where a server may be behind. <c>GetsAsync</c> and
+/// <c>PutsAsync</c> retry until they succeed, and fail the trial after 5 s (30 s on a lossy network).</para>
+/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different trials. Then
+/// run <c>./lab soak eventual</c>, which checks that the reference solution passes with many seeds.</para>
 /// </remarks>
 public sealed class SessionScenarios
 {
@@ -53,15 +51,17 @@ public sealed class SessionScenarios
         }
 
         await RestartAfterLosingPutAsync(cluster, clients[0], clients[1]);
+        // The check covers all phases, so clear the name of the phase, which a failure report would quote.
         cluster.World.Announce("");
+        // In each of the ten rounds, the client has read the key of its own put on all three servers.
         cluster.History.Check(least: 30);
     }
 
     /// <summary>While servers can't reach each other, a client that changes servers never sees an older value, and a client that stays with
     /// its server is always served.</summary>
     /// <remarks>
-    /// <para>In each round, servers[0] gets a put while the links are cut. Clients that have seen the put then move to servers[1], which
-    /// may lack it. Usual bugs:</para>
+    /// <para>In each round, the key "first" gets an old value while the servers are connected. Then the links between the servers are cut,
+    /// servers[0] gets a new value, and clients that have seen the new value move to servers[1], which may lack it. Usual bugs:</para>
     /// <list type="bullet">
     /// <item>A session forgets what it has seen when it changes servers, or after some time.</item>
     /// <item>A session remembers only its last key, or only its puts.</item>
@@ -74,10 +74,11 @@ public sealed class SessionScenarios
     public async Task A_session_that_moves_sees_nothing_older(EventualCluster cluster)
     {
         var clients = cluster.StartClients(5);
-        // mover:    makes the put on servers[0], and then moves to servers[1].
-        // viewer:   makes the same move, but has only read the put.
-        // stayer:   uses only servers[1] during the round.
-        // reader:   looks on servers[1] for mover's later put, which must not be visible without the earlier put.
+        // Each client tests one thing:
+        // mover:    puts the new value, and must not get the old value after its move.
+        // viewer:   only reads the new value, and must not get the old value after its move either.
+        // stayer:   stays with servers[1], which must always serve it.
+        // reader:   must not find mover's later put, "second", beside the old value on servers[1].
         // newcomer: has seen nothing, so no server may refuse it.
         var (mover, stayer, reader, newcomer, viewer) = (clients[0], clients[1], clients[2], clients[3], clients[4]);
         Split[] splits = [Split.ForMinutes, Split.OneWay, Split.Brief, Split.OneWay, Split.Brief, Split.OneWay];
@@ -86,10 +87,11 @@ public sealed class SessionScenarios
             using var phase = cluster.World.Announce("all servers are connected; a client puts a key, and another reads it elsewhere");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             await mover.PutsAsync(servers[0], "first", $"{round}, whole");
-            // Repeat the get until servers[1] shows this value. It is the older value that the moving clients must not see later.
+            // Repeat the get until servers[1] shows this value, the old one.
             await stayer.GetsAsync(servers[1], "first", answer => answer.Value == $"{round}, whole");
 
             cluster.World.Announce(DescribeSplit(split));
+            // With no arguments, this cuts all links between the servers. Clients still reach every server.
             cluster.ConnectOnly();
             // A call to an unreachable server takes up to several seconds to fail.
             cluster.Profile = cluster.Reliable.WithLongDelays();
@@ -114,7 +116,7 @@ public sealed class SessionScenarios
                 await CheckIsServedAsync(newcomer, servers[0], "new");
             }
 
-            // Give servers[1] a put that servers[0] lacks. Then mover tries servers[1], which must refuse unless it has mover's put.
+            // Give servers[1] a put that servers[0] lacks. Then mover moves to servers[1], which must refuse unless it has mover's put.
             await stayer.PutsAsync(servers[1], "third", $"{round}");
             var get = await mover.GetAsync(servers[1], "first");
             var put = await mover.PutAsync(servers[1], "second", $"{round}");
@@ -122,7 +124,7 @@ public sealed class SessionScenarios
             // session has seen, and must serve it.
             if (get.Status == AnswerStatus.Behind && put.Status == AnswerStatus.Behind)
                 await CheckIsServedAsync(mover, servers[0], $"returned {round}");
-            // The history check fails if viewer gets the older value, or if reader finds "second" beside the older value of "first".
+            // The history check fails if viewer gets the old value, or if reader finds "second" and then the old value.
             await viewer.GetAsync(servers[1], "first");
             await reader.GetAsync(servers[1], "second");
             await reader.GetAsync(servers[1], "first");
@@ -136,6 +138,8 @@ public sealed class SessionScenarios
             await reader.GetsAsync(servers[2], "first");
         }
 
+        // At least 22 gets count: mover's last get and stayer's check in all six rounds, and stayer's first and reader's last get from the
+        // second round on.
         cluster.History.Check(least: 20);
     }
 
@@ -167,6 +171,7 @@ public sealed class SessionScenarios
         }
 
         cluster.World.Announce("");
+        // The last get of each round counts, because whoever has read an answer has indirectly seen its question.
         cluster.History.Check(least: 10);
 
         static bool IsThere(Answer answer) => answer.Value is not null;
@@ -208,6 +213,7 @@ public sealed class SessionScenarios
         await cluster.PassAsync(3.Seconds());
         for (var round = 0; round < 10; round++)
             await reader.GetsAsync(cluster.Servers[0], $"key {round}");
+        // These last ten gets count, because the reader has read each key before.
         cluster.History.Check(least: 10);
     }
 
@@ -272,15 +278,18 @@ public sealed class SessionScenarios
         await cluster.AgreeOnKeysAsync();
     }
 
-    // Checks that a server saves having seen a put that changes none of its values. The other client's put loses to a newer put of the same
-    // key on Servers[1]. If that server forgets the losing put in a crash, it answers Behind to a session that has stayed with it.
+    // Checks that a server saves having seen a put, even if that put changes none of its values:
+    // 1. While the servers are apart, "other" puts a key on Servers[0], and "client" puts the same key on Servers[1].
+    // 2. The servers reconnect. The put with the highest stamp wins, so Servers[1] should keep its value when it learns of the other put.
+    // 3. "client" reads from Servers[1], so its session may now depend on both puts.
+    // 4. Servers[1] restarts, cut off. If it has forgotten the losing put, it wrongly answers Behind to "client".
     private static async Task RestartAfterLosingPutAsync(EventualCluster cluster, SessionClient client, SessionClient other)
     {
         await cluster.PassAsync(1.Seconds());
         using var phase = cluster.World.Announce("two clients put the same key on servers that can't reach each other");
         cluster.ConnectOnly();
         await other.PutsAsync(cluster.Servers[0], "apart", "older");
-        // Servers[2] can't receive that put, however long the session waits. So the trial fails if this get returns a result.
+        // Servers[2] is cut off, so it lacks this session's put and must not serve the get. The history check catches it if it does.
         await other.GetAsync(cluster.Servers[2], "apart");
         var server = cluster.Servers[1];
         // Two puts, so that this server's stamp should be higher than that of the other server's single put.

@@ -2,16 +2,15 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>Part B: a replicated key/value store in which the last put wins.</summary>
 /// <remarks>
-/// <para>A server gives each put a number, its <i>stamp</i>, and all servers must settle on the put with the highest stamp. A put of
-/// <c>null</c> deletes the key. The servers also keep the set (<c>AddAsync</c>) and the total (<c>CountAsync</c>) of part A.</para>
-/// <para>Most checks are in the cluster, which calls the servers directly and records every change. A change on a server that is down, or
-/// that crashes during the call, may or may not count. The <c>AgreeOn...</c> methods fail the trial unless the servers agree with each
-/// other and with that record within 5 s. <c>AgreeOnKeysAsync</c> also checks that each put got a new stamp, higher than the stamp that the
-/// key had on that server just before.</para>
-/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts
-/// crashed servers. There are three servers by default.</para>
-/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
-/// trials.</para>
+/// <para>Each server accepts puts on its own, and gives each put a number, its <i>stamp</i>. For example, two servers that can't reach each
+/// other put x = a with stamp 7 and x = b with stamp 9. Once they are connected, both must show b. A put of <c>null</c> deletes the key.
+/// The servers also keep the set (<c>AddAsync</c>) and the total (<c>CountAsync</c>) of part A.</para>
+/// <para>A scenario makes changes during faults, ends the faults, and calls an <c>AgreeOn...</c> method. It needs no expected values,
+/// because the cluster records every change. The trial fails unless the servers agree with each other and with that record within 5 s. A
+/// change on a server that is down, or that crashes during the call, may or may not count. <c>AgreeOnKeysAsync</c> also checks that each
+/// put got a new stamp, higher than the stamp that the key had on that server just before.</para>
+/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different trials. Then
+/// run <c>./lab soak eventual</c>, which checks that the reference solution passes with many seeds.</para>
 /// </remarks>
 public sealed class StoreScenarios
 {
@@ -49,8 +48,8 @@ public sealed class StoreScenarios
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
-            // Each server puts both keys without hearing of the others. They all start from the same state and make similar numbers of
-            // puts, so stamps that come from a plain counter collide.
+            // Cut all links between the servers, so that each puts both keys without hearing of the others. They all start from the same
+            // state and make similar numbers of puts, so stamps that come from a plain counter collide.
             cluster.ConnectOnly();
             foreach (var server in cluster.Shuffled(random))
             {
@@ -154,10 +153,12 @@ public sealed class StoreScenarios
     }
 
     /// <summary>A server that starts late, with an empty disk, catches up with the others, and then its own puts win.</summary>
-    /// <remarks>The scenario also checks the byte budgets of a store with large values and many deletions. Usual bugs:
+    /// <remarks>The second half of the scenario checks that the servers don't resend data that all of them have: first while short values
+    /// are put, and then while nothing changes. Usual bugs:
     /// <list type="bullet">
     /// <item>Servers send only new changes.</item>
-    /// <item>A message carries only some of the missing changes, but its version vector claims that it has them all.</item>
+    /// <item>A message carries only some of the missing changes, but its version vector (the number of changes that it covers from each
+    /// server) claims that it has them all.</item>
     /// <item>A new server makes low stamps, so its puts lose to old puts.</item>
     /// <item>Servers send all values if anything differs.</item>
     /// </list>
@@ -185,8 +186,10 @@ public sealed class StoreScenarios
         late.Restart();
         await cluster.AgreeOnKeysAsync();
         await cluster.AgreeOnSetAsync();
+
         cluster.World.Announce("the server that started late puts long values in ten keys");
-        // These puts must win over the old values. They are long, so that resending them breaks the budgets below.
+        // These puts must win over the old values. They also prepare the first byte count: the values total 20,000 bytes, about twice what
+        // the servers may send for each short put. So servers that resend them even once for each put exceed the budget.
         for (var key = 0; key < 10; key++)
             await cluster.PutAsync(late, $"key {key}", $"late{new string('.', 2000)}");
         await cluster.AgreeOnKeysAsync();
@@ -194,6 +197,7 @@ public sealed class StoreScenarios
         await PutShortValuesAsync(cluster, late);
 
         cluster.World.Announce("one server deletes fifty keys with long names");
+        // Prepare the second byte count. These keys total about 5,500 bytes, and idle servers may send 60,000 bytes a second (QuietBytes).
         for (var key = 0; key < 50; key++)
             await cluster.PutAsync(late, $"deleted {key}{new string('.', 100)}", null);
         await cluster.AgreeOnKeysAsync();
@@ -245,19 +249,22 @@ public sealed class StoreScenarios
         for (var put = 0; put < Puts; put++)
         {
             await cluster.PutAsync(server, "short", $"{put}");
+            // The pause is a heuristic. With shorter pauses, more puts share one exchange. With longer pauses, the budget grows.
             await cluster.PassAsync(cluster.RandomFor(put).Between(110.Milliseconds(), 190.Milliseconds()));
         }
 
         await cluster.AgreeOnKeysAsync();
-        // The budget is an allowance for each put, plus the allowance for idle traffic for each second, rounded up.
+        // The budget is 1,000 bytes for each put, plus 60,000 bytes of idle traffic for each second, rounded up. At one put every 150 ms,
+        // that makes about 10,000 bytes for each put.
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
         Rules.BytesPerPut.Times(Puts).Plus(seconds * Limits.QuietBytes).Check(
             cluster.World, cluster.Network.Bytes - bytesBefore, "bytes while 20 short values were put");
     }
 
-    // Checks that stamps learned from other servers survive a crash. Another server puts the key several times, so that its stamp is
-    // clearly higher than any of this server's own. This server merges those puts, and restarts while it is cut off, so it can't learn them
-    // again. Its next put must still get a higher stamp.
+    // Checks that stamps learned from other servers survive a crash:
+    // 1. Another server puts the key several times, so that its stamp is clearly higher than any of this server's own.
+    // 2. This server merges those puts, and restarts while it is cut off, so it can't learn them again.
+    // 3. This server puts the key, and must still give it a higher stamp.
     private static async Task PutAfterMergeAndRestartAsync(EventualCluster cluster, Server server)
     {
         for (var put = 0; put < 3; put++)
@@ -268,7 +275,8 @@ public sealed class StoreScenarios
         server.Crash();
         server.Restart();
         var stamp = await cluster.PutAsync(server, "key", "newest");
-        // Labs simplifies a failed trial by rerunning it without some puts. Such a put returns null, which makes the comparison false.
+        // The stamp is null if Labs has skipped the put, in a rerun that simplifies a failed trial. "<=" with null is false, so the check
+        // then passes.
         if (stamp <= stampBeforeCrash)
             throw Rules.Stamps.Fail(
                 cluster.World,

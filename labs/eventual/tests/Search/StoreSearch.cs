@@ -1,17 +1,25 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The randomized test of parts B and C: puts and deletes keys during faults, to check that the servers converge on the put with
-/// the highest stamp, and that sessions keep their guarantees.</summary>
+/// <summary>Tests the replicated key/value store with random puts, deletions and faults, and checks that all servers end up with the
+/// winning put of each key.</summary>
 /// <remarks>
-/// <para>A <i>stamp</i> is the number that orders the puts of a key. With no clients (part B), the operations are made directly on the
-/// servers. With clients (part C), they go through the clients' <i>sessions</i>. A session moves between the servers, but must never go
-/// back to older data, so a server that lacks something the session has seen answers <c>Behind</c>.</para>
-/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. They must act
-/// only through <i>steps</i>, such as <c>Time.Wait</c>, <c>Faults.Crash</c>, and the delegates from <c>Steps.Define</c>. A trial's steps
-/// form its <i>plan</i>, which is saved as text and replayed without the <c>Draw</c> methods, so don't reword a step.</para>
+/// <para>In part B, there are no clients, and the test calls the servers directly. In part C, clients move between the servers, and the
+/// test also checks that no client ever goes back to older data. A trial runs in this order:</para>
+/// <list type="number">
+/// <item>The constructor defines the possible actions, called <i>steps</i>. Each has a sentence, such as "{} deletes {}".</item>
+/// <item>The base class calls <see cref="DrawOperation"/> repeatedly, with faults and waits in between. Each step runs as soon as it is
+/// chosen, and is recorded. For example: a client puts a key on server 0, server 0 crashes, and the client gets the key from server
+/// 1.</item>
+/// <item><see cref="FinishAsync"/> ends the faults, and checks the outcome.</item>
+/// </list>
+/// <para>The recorded steps are the trial's <i>plan</i>. A failed plan is saved as text, and replayed without the <c>Draw</c> methods. So
+/// those methods must act only through steps, and a released step must keep its sentence and effect. <c>SavedPlanTests</c> replays old
+/// plans to check that.</para>
 /// </remarks>
 internal sealed class StoreSearch : ReplicaSearch
 {
+    // Heuristic chances for the mix of operations. They are tried in this order, and each applies only to what the previous one leaves. So
+    // a session's operations are 55 % gets, 13.5 % deletions (30 % of the rest) and 31.5 % puts.
     private const int DirectAddPercent = 10;
     private const int DirectDeletePercent = 25;
     private const int SessionGetPercent = 55;
@@ -62,7 +70,8 @@ internal sealed class StoreSearch : ReplicaSearch
             Sometimes("a session meets a server that is behind", _ => _hasSeenBehind);
         // Some trials get extra final checks, such as agreement over bad links.
         new StoreEndings(cluster, () => Operations, hasPuts: true).Define(Endings);
-        // Some trials are stress tests, with much data, many losses or a long duration. This call must come after the clients have started.
+        // Some trials are stress tests, with much data, many losses or a long duration. Keep this call last: it defines steps that can name
+        // only the nodes that exist by now, and they must include the clients.
         Scale.Allow(Dimensions.All, ReplicaOdds.LargeTrialPercent);
     }
 
@@ -85,10 +94,10 @@ internal sealed class StoreSearch : ReplicaSearch
         }
 
         var client = Dice.Pick(_clients);
-        // Wait for the client's previous operation. A slow session would otherwise be busy for most of the plan, and begin hardly any
-        // operation during the faults.
+        // If the client is still busy, let the whole time limit of an operation pass, even if its operation ends sooner. A slow session
+        // would otherwise be busy for most of the plan, and begin hardly any operation during the faults.
         if (!IsReady(client))
-            Time.Wait(Rules.Answer.Limit); // The longest that an operation may take.
+            Time.Wait(Rules.Answer.Limit);
         // A burst of operations in one session makes a put depend on earlier gets and puts, which the guarantees are about.
         for (int left = Dice.OneOf(1, 2, 2, 3); left > 0 && IsReady(client); left--)
         {
@@ -114,15 +123,17 @@ internal sealed class StoreSearch : ReplicaSearch
             await _cluster.PutAsync(server, $"last of {server}", "done");
         await _cluster.AgreeOnKeysAsync();
         await _cluster.AgreeOnSetAsync();
-        // The servers agree, so every session must be able to get a result again, for any key. GetsAsync retries until it does, and fails
-        // the trial if that takes too long.
+        // The servers agree, so no server may refuse a session any longer. Unlike GetAsync, which makes one attempt, GetsAsync retries
+        // until it has a result, and fails the trial if that takes too long.
         foreach (var client in _clients)
             await client.GetsAsync(_cluster.Servers[client.Id % _cluster.Servers.Count], _cluster.History.Keys[0]);
-        // Check the session guarantees. A random plan may contain no get that could show a violation, so demand no minimum of such gets.
+        // Check the session guarantees. Scripted scenarios also demand a minimum number of gets that could have shown a violation. A random
+        // plan may contain no such get, so the minimum is 0 here.
         if (_clients.Count > 0)
             _cluster.History.Check(least: 0);
     }
 
+    // Starts a session's operation in the background, and notes for the coverage goal whether the server refused it as Behind.
     private void Ask(SessionClient client, Func<Task<Answer>> operation) => Operate(client, async () =>
     {
         var status = (await operation()).Status;

@@ -5,11 +5,18 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Runs the student's Raft in a real server process (<c>lab run</c>), and lets <see cref="GroupOperator"/> transfer the leadership
 /// or change the members from outside.</summary>
 /// <remarks>
-/// <para>The student's service knows nothing of those operations, so this class handles the operator's requests itself. Transfers
-/// (<see cref="IRaftTransfer"/>), membership changes (<see cref="IRaftMembership"/>) and reads that bypass the log
-/// (<see cref="IRaftReads"/>) are optional parts of the raft lab, so the student's Raft may lack those interfaces.</para>
-/// <para><see cref="IRaft"/> doesn't expose the commit index. To tell whether a change is committed, this class acts as Raft's <i>host</i>,
-/// the object to which Raft delivers committed entries. It notes the position of each entry, and then forwards it to the service.</para>
+/// <para>The student's service knows nothing of those operations, so this class handles the operator's requests itself. For example, when
+/// the user types <c>add 3</c>:</para>
+/// <list type="number">
+/// <item>The operator sends an empty <see cref="GroupRequest"/> to every server, to find the leader and its term.</item>
+/// <item>It sends the new members to the leader, where <see cref="Answer"/> passes them to Raft and notes the change's log index.</item>
+/// <item>It polls until the leader reports that it has applied that index, which proves that the change is committed.</item>
+/// </list>
+/// <para><see cref="IRaft"/> doesn't expose the applied index. So applied entries pass through this class on their way to the service:
+/// Raft, this class, <see cref="ProposeGuard"/>, service.</para>
+/// <para>Even in a real process, a node is one logical thread, so this class needs no locks. Transfers, membership changes and reads that
+/// bypass the log are optional parts of the raft lab, so the student's Raft may lack their interfaces. After a change, run
+/// <c>RunLabTests</c>.</para>
 /// </remarks>
 public sealed class DeployedRaft : IRaftHost
 {
@@ -21,12 +28,13 @@ public sealed class DeployedRaft : IRaftHost
     private Proposal? _lastChange;
 
     /// <summary>Starts Raft with the user's options, and registers the handler for the operator's requests.</summary>
+    /// <param name="subject">The loaded submission, which has the student's Raft class.</param>
     /// <param name="service">The student's service, which gets the committed entries.</param>
     /// <param name="options">The settings from the command line of <c>lab run</c>.</param>
     public DeployedRaft(Subject subject, INode node, IRaftHost service, ServiceOptions options)
     {
-        // The guard wraps both sides. It defers any entry that Raft delivers from inside Propose, because the service can't wait for an
-        // index before Propose has returned it.
+        // Raft may apply an entry from inside Propose, before the service knows which index to wait for. The guard prevents that with two
+        // wrappers: guard.ForService notices that Propose is running, and guard.ForRaft defers the entries until it has returned.
         var guard = new ProposeGuard(node);
         _node = node;
         _service = guard.ForRaft(service);
@@ -37,6 +45,7 @@ public sealed class DeployedRaft : IRaftHost
         // The nodes beyond options.Servers are spares, which become members only when the operator adds them.
         if (node.GroupSize > options.Servers)
             (Raft as IRaftMembership)?.SetFirstMembers(Enumerable.Range(0, options.Servers).ToHashSet());
+        // With "--reads index" or "--reads lease", let the service answer gets without the log.
         ForService = guard.ForService(Raft, offersReads: options.Reads is KvDeployment.Index or KvDeployment.LeaseReadMode);
         node.Handle((GroupRequest request) => Answer(request));
     }
@@ -47,7 +56,8 @@ public sealed class DeployedRaft : IRaftHost
 
     private IRaft Raft { get; }
 
-    // In ascending order. If the student's Raft doesn't support membership changes, every node is a member.
+    // In ascending order. If the student's Raft doesn't support membership changes, every node is a member. The operator needs the list
+    // even then, because it transfers the leadership only to a member.
     private int[] Members => [.. Raft is IRaftMembership group ? group.Members.Order() : Enumerable.Range(0, _node.GroupSize)];
 
     public void Apply(ApplyMessage message)
@@ -73,6 +83,7 @@ public sealed class DeployedRaft : IRaftHost
     {
         var (term, isLeader) = Raft.Status;
         var role = isLeader ? "leads" : "follows";
+        // If Raft doesn't support membership changes, the members are always all nodes, so don't show them to the user.
         return new ServerStatus($"{role} in term {term}", isLeader, term) { Members = Raft is IRaftMembership ? Members : [] };
     }
 
@@ -89,8 +100,9 @@ public sealed class DeployedRaft : IRaftHost
                 _lastChange = ((IRaftMembership)Raft).ChangeMembers(wanted.ToHashSet()) ?? _lastChange;
         }
 
-        // Once a leader has applied an entry of its own term, all changes from earlier terms are committed. So HasCommitted and IsPending
-        // together tell whether the reported members are committed.
+        // Raft reports new members before their change is committed. The reply covers both kinds of uncommitted change:
+        // 1. A change from an earlier term. It is committed once the leader has applied an entry of its own term (HasCommitted).
+        // 2. A change from this term. It is pending until the leader has applied its index (IsPending).
         var (term, isLeader) = Raft.Status;
         var isPending = _lastChange is { } last && last.Term == term && last.Index > _lastApplied.Index;
         return new GroupReply(_node.Id, isLeader, term, Members, HasCommitted: _lastApplied.Term == term, isPending);

@@ -4,12 +4,17 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Runs the student's key/value servers and their clients, for the scenarios that test the whole service.</summary>
 /// <remarks>
-/// <para>A scenario begins with <see cref="StartAsync"/>, injects faults while the clients work, and ends with <see cref="ConcludeAsync"/>.
-/// Each client runs the student's client library, the <i>clerk</i>. The <see cref="History"/> records every operation, and checks each
-/// result as it arrives. The check of linearizability, which needs all operations together, comes at the end.</para>
-/// <para>Two inherited setters, which overwrite each other, control the time limit for operations that begin afterwards:
-/// <c>PatienceRule</c> takes the limit from a rule, and <c>Patience = null</c> lifts it, for phases in which faults may prevent all
-/// progress. <c>WithinAsync</c> awaits a task, and fails the trial if a rule's time runs out.</para>
+/// <para>The service must behave like a single copy of the data, whatever fails. A typical scenario tests that in three stages:</para>
+/// <list type="number">
+/// <item><see cref="StartAsync"/> starts the clients, each with the student's client library (the <i>clerk</i>), and checks that the
+/// service works. From then on, each operation must return within 1 s.</item>
+/// <item>The scenario injects faults while the clients work. It first sets <c>Patience = null</c> to lift that time limit, or
+/// <c>PatienceRule</c> to take another limit from a rule. The last of these assignments applies to operations that begin afterwards.</item>
+/// <item><see cref="ConcludeAsync"/> ends the faults, and checks the whole <see cref="History"/> for linearizability. Simpler mistakes fail
+/// the trial earlier, as soon as the result arrives.</item>
+/// </list>
+/// <para>Many scenarios share these methods, so adding or moving an await changes the trials of their stored seeds.
+/// <c>RecordedTrialTests</c> detects that.</para>
 /// </remarks>
 public sealed class KvCluster : ServiceCluster
 {
@@ -34,6 +39,7 @@ public sealed class KvCluster : ServiceCluster
 
     /// <summary>If not <see langword="null"/>, each clerk that starts or restarts from now on appends the destination address of every
     /// request to this list.</summary>
+    /// <remarks>This lets a scenario check in which order a clerk tries the servers.</remarks>
     internal List<string>? Asked { get; set; }
 
     // Called at each start and restart of a server. The student's constructor calls startRaft to get its Raft.
@@ -58,28 +64,30 @@ public sealed class KvCluster : ServiceCluster
         return _clients;
     }
 
-    /// <summary>Waits for operations that were still pending when the faults ended. Call it only after all faults have ended.</summary>
-    /// <remarks><paramref name="of"/> says whose operations they are, such as "all clients", for the message of a timeout.</remarks>
-    internal Task ReturnAsync(string of, Task operations) =>
-        WithinAsync(Rules.AfterFaults, "the pending operations after the end of all faults", of, operations);
+    /// <summary>Waits for the operations that were still pending when the faults ended to return, and fails the trial if they are
+    /// late.</summary>
+    /// <remarks>Call it only after all faults have ended. <paramref name="whose"/> names the callers, such as "all clients", for the
+    /// message of a timeout.</remarks>
+    internal Task ReturnAsync(string whose, Task operations) =>
+        WithinAsync(Rules.AfterFaults, "the pending operations after the end of all faults", whose, operations);
 
     /// <summary>Waits for operations of clients that were cut off and are connected again.</summary>
-    internal Task RejoinAsync(string of, Task operations) => WithinAsync(Rules.Rejoined, RejoinedOperations, of, operations);
+    internal Task RejoinAsync(string whose, Task operations) => WithinAsync(Rules.Rejoined, RejoinedOperations, whose, operations);
 
     /// <summary>Waits for operations of clients that were cut off together with a leader, and are connected again.</summary>
     /// <remarks>A leader without a majority may step down and start elections, which raise its term. On its return, it then deposes its
     /// successor. So if the old leader has stepped down, the limit includes the time for an election.</remarks>
-    internal Task RejoinAsync(string of, Task operations, Server oldLeader)
+    internal Task RejoinAsync(string whose, Task operations, Server oldLeader)
     {
         var rule = oldLeader.Leads ? Rules.Rejoined : Rules.Rejoined.Plus(Rules.Election.Limit);
-        return WithinAsync(rule, RejoinedOperations, of, operations);
+        return WithinAsync(rule, RejoinedOperations, whose, operations);
     }
 
     /// <summary>Whether a stress run that began at <paramref name="start"/> still has time to complete its required number of
     /// operations.</summary>
-    /// <remarks>It has <see cref="Limits.Faults"/>, plus extra time after failed elections. <c>IsPastLimit</c> adds that extra time, but
-    /// needs a time rule. So this passes a copy of <see cref="Rules.AfterFaults"/> whose limit is raised to
-    /// <see cref="Limits.Faults"/>.</remarks>
+    /// <remarks>The run has 60 s (<see cref="Limits.Faults"/>), and that time starts again when an election fails. <c>IsPastLimit</c> takes
+    /// care of the elections, but accepts only a rule. So this borrows <see cref="Rules.AfterFaults"/>, which allows for elections, and
+    /// adds the difference between the two limits: 10 s + (60 s - 10 s).</remarks>
     internal bool HasStressTimeLeft(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
 
     /// <summary>Lets a client put values until some server has created a snapshot. Fails the trial if a log grows too long first.</summary>
@@ -92,12 +100,13 @@ public sealed class KvCluster : ServiceCluster
     /// <summary>Ends a scenario: ends all faults, checks that no acknowledged write is lost, and checks the history for
     /// linearizability.</summary>
     /// <remarks>A write might exist only on the server that acknowledged it. So this crashes the leader and reads every key from its
-    /// successor, twice.</remarks>
+    /// successor. A second round does the same to the next leader. Two rounds are a heuristic: each round checks the data after one more
+    /// election, but lengthens the trial.</remarks>
     /// <param name="load">The running workload, which is stopped and awaited first; null if there is none.</param>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {
-        // Announce names the phase for failure reports; line: 0 makes them point to the scenario instead of this method. Disposing restores
-        // the scenario's own phase, which also ends the second phase below.
+        // Name the phase for failure reports; line: 0 makes them point to the scenario instead of this method. The second Announce below
+        // replaces this phase. When the method ends, "using" restores the scenario's own phase, whichever of the two is current.
         using var phase = World.Announce("all faults end, and the pending operations must return", line: 0);
         EndFaults();
         Patience = null;

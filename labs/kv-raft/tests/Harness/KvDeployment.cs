@@ -5,14 +5,23 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Tells <c>lab run</c> how to run the key/value service as real processes, with real connections and disks.</summary>
 /// <remarks>
 /// <para>The user can work with the service at a prompt, put it under load with faults, or run the listed <see cref="Scenarios"/> against
-/// it. Each server runs the student's service on the student's Raft, which <see cref="DeployedRaft"/> starts.</para>
-/// <para>Each process has its own instance of this class, and calls the <c>Start...</c> methods for the nodes that it runs. Their
-/// <c>subject</c> is the loaded submission: <c>subject.Create&lt;T&gt;</c> constructs the student's class that implements <c>T</c>.</para>
+/// it. The properties say what the lab offers. Each process has its own instance of this class, and calls the <c>Start...</c> methods for
+/// the nodes that it runs. For example, with <c>./lab run kv-raft</c>:</para>
+/// <list type="number">
+/// <item>Each server process calls <c>StartServer</c>, which runs the student's service on the student's Raft. Both classes come from
+/// <c>subject</c>, the loaded submission.</item>
+/// <item>The user types <c>put x 1</c>. The function from <see cref="StartClient"/> hands that to the student's client library.</item>
+/// <item>The user types <c>transfer 1</c>. The function from <see cref="StartCommands"/> sends that to the leader's
+/// <see cref="DeployedRaft"/>, bypassing the service.</item>
+/// </list>
+/// <para>If a new command or read mode needs an optional interface, add it to <see cref="FindMissing"/>, because <see cref="DeployedRaft"/>
+/// casts Raft to a command's interface without a check. After a change, run <c>RunLabTests</c>.</para>
 /// </remarks>
 public sealed class KvDeployment : Deployment
 {
-    // Values of --reads for gets that bypass the log. With Index, the leader asks a majority to confirm that it still leads (Raft's read
-    // index). With LeaseReadMode, it relies on its clock instead.
+    // The option --reads chooses how the leader answers a get. With "log", the default, the get goes through Raft's log like a put. That
+    // needs no special code, and so has no constant. With "index", the leader only asks a majority to confirm that it still leads (Raft's
+    // read index). With "lease", it relies on its clock instead of asking.
     internal const string Index = "index";
     internal const string LeaseReadMode = "lease";
 
@@ -67,6 +76,7 @@ public sealed class KvDeployment : Deployment
     public override IReadOnlyDictionary<string, string> FindMissing(Subject subject)
     {
         var missing = new Dictionary<string, string>(StringComparer.Ordinal);
+        // The message reads "a transfer needs the optional part F of raft, and your class Raft doesn't implement IRaftTransfer".
         if (!subject.Implements(typeof(IRaftTransfer)))
             missing[CommandCall.Transfer] = Needs("a transfer", "F of raft", "Raft", nameof(IRaftTransfer));
         if (!subject.Implements(typeof(IRaftMembership)))
@@ -97,8 +107,11 @@ public sealed class KvDeployment : Deployment
     /// <summary>Starts the student's server, and returns a function that reports its current status.</summary>
     public override Func<ServerStatus> StartServer(Subject subject, INode node, ServiceOptions options)
     {
-        // The student's constructor is expected to call startRaft. Until it does, raft is null. The constructor also registers the server's
-        // handlers with the node, so nothing here needs the server object.
+        // The service starts its own Raft, so the lambda captures that Raft for the status function:
+        // 1. Create runs the student's constructor, which registers its handlers with the node. Nothing here needs the server object.
+        // 2. The constructor calls startRaft, and passes the object that wants the committed entries (host).
+        // 3. The lambda stores the new DeployedRaft in "raft", and returns the IRaft through which the service uses it (ForService).
+        // If the constructor never calls startRaft, "raft" stays null.
         DeployedRaft? raft = null;
         Func<IRaftHost, IRaft> startRaft = host => (raft = new DeployedRaft(subject, node, host, options)).ForService;
         _ = subject.Create<IKeyValueServer>(node, startRaft, LogLimit);
@@ -110,11 +123,14 @@ public sealed class KvDeployment : Deployment
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         var clerk = subject.Create<IClerk>(node, servers);
+        // This calls the clerk's get or put for each operation, and translates this lab's result types into those of the checker.
         return Contract.Answers.Client(clerk.GetAsync, clerk.PutAsync);
     }
 
     /// <summary>Returns the function that carries out the prompt commands <c>transfer</c>, <c>add</c> and <c>remove</c>.</summary>
-    /// <remarks><paramref name="perform"/> is the function that <see cref="StartClient"/> has returned for this node.</remarks>
+    /// <remarks><paramref name="perform"/> is the function that <see cref="StartClient"/> has returned for this node. A leader accepts a
+    /// change of the members only after it has committed an entry of its own term, so the operator uses this function to send an idle
+    /// leader a harmless put.</remarks>
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
         new GroupOperator(node, servers, perform).RunCommandAsync;

@@ -6,27 +6,35 @@ namespace Labs.KvRaftLab.Tests;
 /// directions.</summary>
 /// <remarks>
 /// <para>The service sees this object as its <see cref="IRaft"/>, and Raft sees it as its <see cref="IRaftHost"/>. Each start of a server
-/// (an <i>incarnation</i>) gets a new adapter.</para>
-/// <para>Whatever Raft applies is checked before the service gets it, so that a bug in Raft is not blamed on the service. If Raft applies
-/// an entry from inside <c>Propose</c>, a <see cref="ProposeGuard"/> defers the call, because the service doesn't know that entry's index
-/// until <c>Propose</c> returns.</para>
+/// (an <i>incarnation</i>) gets a new adapter. A command passes through it twice:</para>
+/// <list type="number">
+/// <item>The service calls <c>Propose</c>, which the adapter forwards to Raft.</item>
+/// <item>Raft commits the entry and calls <c>Apply</c>. The adapter has it checked first, so that a bug in Raft is not blamed on the
+/// service.</item>
+/// <item>If <c>Propose</c> is still running, as can happen in a group of one, the service doesn't know the entry's index yet. A
+/// <see cref="ProposeGuard"/> then defers the entry until <c>Propose</c> has returned.</item>
+/// <item><see cref="DeliverToService"/> hands the entry to the service.</item>
+/// </list>
+/// <para>Entries and snapshots must reach the service in Raft's order, so send every callback through <see cref="DeliverAfterPropose"/>.
+/// The virtual methods are for <see cref="ReadingAdapter"/>, which adds read indexes and can delay the last step.</para>
 /// </remarks>
 /// <param name="node">The node as the student's code sees it; <c>server.Node</c> is the simulator's view of the same node.</param>
 /// <param name="server">The scenario's handle on the server, which keeps the counters that outlive a crash.</param>
-/// <param name="watch">Fails the trial if Raft applies entries out of order, or other entries than the other servers did.</param>
-internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, IRaftHost
+/// <param name="raftChecker">Fails the trial if Raft applies entries out of order, or other entries than the other servers did.</param>
+internal class RaftAdapter(INode node, Server server, IRaftHost raftChecker) : IRaft, IRaftHost
 {
     private readonly int _incarnation = server.Node.Incarnation;
     private readonly ProposeGuard _guard = new(node);
     private IRaft? _raft;
     private IRaftHost? _service;
 
-    // When a snapshot became due, for failure reports: the first entry since the last snapshot that reached the service while Raft's saved
-    // state was at or above LogLimit. Bytes is the size of that state. Null if no snapshot is due.
+    // The service should create a snapshot when it gets an entry while Raft's saved state is at or above LogLimit. This records the first
+    // such entry and the size of that state, until a snapshot resets it to null. Only failure reports use it.
     private (TimeSpan At, int Index, long Bytes)? _snapshotDueSince;
 
     /// <summary>The <c>logLimit</c> that this incarnation's service was given: the size in bytes of Raft's saved state at which it should
     /// create a snapshot.</summary>
+    /// <remarks><see cref="ServiceCluster"/> copies its own limit here when the server starts. The adapter doesn't enforce it.</remarks>
     public long LogLimit { get; set; } = long.MaxValue;
 
     /// <summary>Raft's current status; <see langword="null"/> until the service has started Raft.</summary>
@@ -80,7 +88,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
 
     void IRaftHost.Apply(ApplyMessage message)
     {
-        watch.Apply(message);
+        raftChecker.Apply(message);
         LastApplied = message.Index;
         DeliverAfterPropose(() =>
         {
@@ -95,7 +103,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
 
     void IRaftHost.ApplySnapshot(SnapshotMessage message)
     {
-        watch.ApplySnapshot(message);
+        raftChecker.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
         _snapshotDueSince = null;
         DeliverAfterPropose(() =>

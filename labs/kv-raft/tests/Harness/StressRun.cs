@@ -1,13 +1,20 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The common body of the stress scenarios: clients get and put values while the chosen faults strike in rounds, as in most tests
-/// of MIT's course 6.5840. Then the faults end, every operation must return, and the history must be linearizable.</summary>
+/// <summary>Runs a stress test of the key/value service: clients get and put values during repeated faults, and their results must be
+/// linearizable.</summary>
 /// <remarks>
-/// <para>A run proves little unless the clients complete some operations during the faults. But how many they complete within
-/// <see cref="DurationMin"/> depends on luck: even a correct solution may have no leader for all that time. So the run goes into
-/// <i>overtime</i>, with ever longer rounds, until <see cref="Least"/> operations are done. The trial fails if that takes longer than
-/// <see cref="Limits.Faults"/>, which failed elections extend.</para>
-/// <para>Adding or reordering awaits, faults or random draws changes the trials of stored seeds, in all these scenarios.</para>
+/// <para>For example, <c>new StressRun(cluster) { HasPartitions = true, Least = 5 }.RunAsync()</c> does this:</para>
+/// <list type="number">
+/// <item>The clients start, and keep working in the background.</item>
+/// <item>For 5 s (<see cref="DurationMin"/>), the run injects faults in <i>rounds</i>: here, a new partition about every second.</item>
+/// <item>A run proves little if hardly any operation completes, but even a correct solution may be unlucky and have no leader for all that
+/// time. So the run goes into <i>overtime</i>, with ever longer rounds, until the clients have completed five operations.</item>
+/// <item>If they haven't done so 60 s after the start (<see cref="Limits.Faults"/>), the trial fails. Any election can fail by chance, so
+/// those 60 s start again when one does.</item>
+/// <item>The faults end, every operation must return, and the history is checked.</item>
+/// </list>
+/// <para>Adding or reordering awaits, faults or random draws changes the trials of stored seeds, in all scenarios that use this class.
+/// <c>RecordedTrialTests</c> detects that.</para>
 /// </remarks>
 internal sealed class StressRun(KvCluster cluster)
 {
@@ -36,13 +43,15 @@ internal sealed class StressRun(KvCluster cluster)
     /// produce.</summary>
     public Func<KvCluster, Task>? Opening { get; init; }
 
-    /// <summary>An optional extra fault, which is injected at the start of each round with that round's random numbers.</summary>
+    /// <summary>Injects the scenario's own fault, such as a crash of a client, at the start of each round; null if there is none.</summary>
+    /// <remarks>It runs after the round's partition. It gets the round's random numbers, so its draws shift the round's later
+    /// draws.</remarks>
     public Action<Random>? Strike { get; init; }
 
     /// <summary>What <see cref="Strike"/> does, for reports, as in "clients crash".</summary>
     public string? StrikeText { get; init; }
 
-    /// <summary>The range from which each round's duration is drawn.</summary>
+    /// <summary>The shortest and the longest duration of a round, before overtime lengthens it.</summary>
     public (TimeSpan Least, TimeSpan Most) Round { get; init; } = (1.Seconds(), 1200.Milliseconds());
 
     /// <summary>The minimum number of operations that all clients together must complete before the faults end.</summary>
@@ -69,8 +78,10 @@ internal sealed class StressRun(KvCluster cluster)
         for (var round = 1; ShouldContinue(load, start); round++)
             await RunRoundAsync(cluster.RandomFor(round), ExtraRoundTime(cluster.World.Now - start));
         string counted = hasFaults ? "operations completed during the faults" : "operations completed without faults";
-        // UnderFaults demands one operation, so Times(Least) demands Least. NoteMargin only records how much of the allowed time was used.
+        // The loop also ends when the time is up, and then this check fails the trial. UnderFaults demands one operation, so Times(Least)
+        // demands Least operations.
         Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, counted);
+        // Record for the statistics how much of the allowed time was used.
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
         // Ends the faults and the workload, reads all keys again after crashes of the leader, and checks linearizability.
         await cluster.ConcludeAsync(load);
