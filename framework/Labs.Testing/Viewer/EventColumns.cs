@@ -2,14 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Encodes the events of a run for the HTML page that draws them, as one array of numbers (a <i>column</i>) per
-/// property.</summary>
+/// <summary>Packs the events of a simulated run into arrays of numbers, so that the HTML page that draws the run stays small.</summary>
 /// <remarks>
-/// <para>A run can have very many events, and columns are smaller and faster to load than an object per event. Strings and source lines are
-/// stored once, in the tables <c>texts</c> and <c>excerpts</c>, and a column holds references to them. For example, event <c>i</c> happens
-/// at the node <c>texts[node[i]]</c>. Times and references to events are delta-encoded, because small numbers take less space.</para>
+/// <para>There is one array, a <i>column</i>, per property, and event <c>i</c> is at index <c>i</c> of each column. Strings and source
+/// lines are stored once, in <c>texts</c> and <c>excerpts</c>, and a column refers to them by number. Times and references to events are
+/// delta-encoded. For example, a request that is sent at tick 50 and arrives at tick 70 gives:</para>
+/// <code>
+/// at: [50, 20], node: [1, 2], peer: [2, 1], cause: [0, 1], arrives: [0, 1]
+/// </code>
+/// <para>Here <c>texts[1]</c> names the sender, and <c>texts[2]</c> the receiver. The arrival's cause is one event back.</para>
 /// <para>The page's scripts, beginning with <c>Scripts/run.js</c>, read the columns by name. They can also open an older page for
-/// comparison, so keep each column's name and meaning. <see cref="PageData"/> describes the rest of the format.</para>
+/// comparison, so keep each column's name and meaning. Check a change with the tests in <c>grader/tests/Labs.Pages.Tests/Viewer</c>.</para>
 /// </remarks>
 /// <param name="words">Rewrites texts in the notation of reports, for example <c>raft/0</c> as <c>server 0</c>.</param>
 internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTexts texts, SourceExcerpts excerpts)
@@ -32,12 +35,14 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
             // The ticks since the previous event.
             ("at", [.. index.Events.Zip(previousTicks, (happened, previous) => happened.At.Ticks - previous)]),
             Column("node", happened => texts.IndexOfNode(happened.Node)),
-            // Kind is the event's kind as a word, which a lab may choose itself. Event is the same kind as an enum.
+            // TraceEvent has its kind twice: as a word (Kind) and as an enum (Event). The page gets the word, because a lab may add words
+            // that the enum lacks.
             Column("kind", happened => texts.IndexOf(happened.Kind)),
             Column("text", happened => RowTextIndex(happened)),
             // How many events back the event's cause is; 0 if it has none.
             Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id),
-            // How many events back the event's remote call or client operation began; 0 in its first event, and NoEvent outside any call.
+            // Groups the events of one remote call or client operation: how many events back the group began. It is 0 in the first event,
+            // and NoEvent for an event in no group.
             Column("call", happened => happened.Call == 0 ? PageData.NoEvent : happened.Id - happened.Call),
             // For a message, the node at the other end.
             Column("peer", happened => texts.IndexOfNode(happened.Peer)),
@@ -48,9 +53,10 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
             Flag("hidden", focus.IsHidden),
             // A request arrives (Receive), or a reply does, in time (Answer) or not (Late). The cause is the event that sent the message.
             Flag("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late),
+            // Marks the turning points of a node, such as a crash or a new term.
             Flag("turns", IsTurningPoint),
             Flag("delayed", happened => happened.Variant == EventVariant.Delayed),
-            // If the event sent a message that was lost, the reason for the loss; otherwise the empty text.
+            // What became of the message that the event sent: the reason for its loss, or the empty text if nothing was lost.
             Column("fate", happened => texts.IndexOf(lossReasonsBySend[happened.Id].LastOrDefault())),
             // The submission's line behind the event, and a line from which that code was called: the direct caller if it is known, or
             // else the call in the submission's outermost class (Outer).
@@ -63,7 +69,8 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
         (string, long[]) Flag(string name, Func<TraceEvent, bool> holds) => Column(name, happened => holds(happened) ? 1 : 0);
     }
 
-    // Events without a Peer are not messages, and are formatted each time, because their rows can depend on more than the cache's key.
+    // Only a message (an event with a Peer) may reuse a cached text. Other events are formatted each time, because their rows can depend on
+    // more than the key. Their entries don't disturb those of messages, because the key includes the kind.
     private int RowTextIndex(TraceEvent happened)
     {
         var key = (happened.Event, happened.Text);
@@ -72,26 +79,28 @@ internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTex
         return _rowTextIndexes[key];
     }
 
-    // A turning point is an event that the page offers as context for what a node does later: a crash, a restart (a Start with a variant),
-    // or a change of state, such as a new term or role. State lists the values that the event has changed. The progress of the log (Log,
-    // Commit, AppliedState) and changes of the network's links (Cut) don't count.
+    // When the page explains what a node did, it also lists the node's earlier turning points. These are its crashes, its restarts (a Start
+    // with any variant), and the events that changed a state value, such as its term or role.
     private static bool IsTurningPoint(TraceEvent happened) =>
         happened is { Event: EventKind.Crash } or { Event: EventKind.Start, Variant: not EventVariant.None }
+        // Routine progress of the log (Log, Commit, AppliedState) and changes of the network's links (Cut) don't count.
         || (happened.State ?? []).Any(value =>
             value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not AppliedState });
 
-    // Returns the text of the event's row in the page's list. The row shows the peer separately, so a message's text leaves it out. Records
-    // are compacted, as in Vote(Term=3), so that most messages fit into the row. Here, EventKind.Call is a node's call of a test object,
-    // such as its state machine. Explanation is the first wrong state that was found inside a server.
+    // Returns the text of the event's row in the page's list. Records are compacted, as in Vote(Term=3), to fit into the row.
     private string RowText(TraceEvent happened) => happened switch
     {
+        // A loss has a Peer and a Value too, so this case must come before the general case for messages.
         { Event: EventKind.Lost } => words.Reword($"{happened.Type} to {happened.Peer}: {happened.Value}"),
+        // A Call event is local: the node invokes an object of the tests, such as its state machine.
         { Event: EventKind.Save or EventKind.Call } => RecordText.Compact(happened.Text),
+        // Any other message shows only its content, because the page displays the peer separately.
         { Peer: not null, Value: { } message } => RecordText.Compact(message),
         { Event: EventKind.Log } => happened.Text,
         { Event: EventKind.Throw, Source: { } line } => $"{happened.Type} at {line}",
         { Event: EventKind.Throw } => happened.Text,
         { Event: EventKind.Failure } => FailureRowText(happened, run.Failure?.Violation),
+        // The first wrong state that was found inside a server.
         { Event: EventKind.Explanation } => FailureRowText(happened, run.Explanation?.Violation),
         _ => words.Reword(happened.Text),
     };

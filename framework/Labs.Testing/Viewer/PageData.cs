@@ -3,40 +3,42 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Testing;
 
-/// <summary>Defines the JSON that is embedded in the HTML page of a run, from which the page's scripts draw a space-time diagram and
-/// explain the failure. <see cref="RunData"/> fills it in.</summary>
+/// <summary>Defines the JSON from which an HTML page draws a simulated run and explains its failure.</summary>
 /// <remarks>
-/// <para>The members of <see cref="Head"/>, <see cref="Diagram"/>, <see cref="Panels"/> and <see cref="Tables"/> are merged into one flat
-/// JSON object, together with the arrays of <see cref="EventColumns"/>, so their names must not collide. <c>Scripts/run.js</c> reads that
-/// object, in which <c>Silent</c> becomes <c>run.silent</c>. A page can open an older page for comparison, so keep the name and the meaning
-/// of each member. <c>Scripts/elements.js</c> declares the members' types for the scripts, so add a new member there too.</para>
-/// <para>Most integers are references. An event is its index in the arrays of <see cref="EventColumns"/>. A node is the index of its name
-/// in <see cref="Tables.Texts"/>. A source line is its position in <see cref="Tables.Code"/>, counted from 1, or 0 for none. A string that
-/// doesn't apply to the run is empty.</para>
+/// <para><see cref="RunData"/> fills in four records: <see cref="Head"/>, <see cref="Diagram"/>, <see cref="Panels"/> and
+/// <see cref="Tables"/>. It merges their members and the arrays of <see cref="EventColumns"/> into one flat object, such as
+/// <c>{ "verdict": "safety", "violation": 41, "nodes": [1, 2], "texts": ["", "server 0", "server 1"], ... }</c>.</para>
+/// <para>Most integers are references. An event is an index into the arrays of <see cref="EventColumns"/>, so the trouble above shows at
+/// index 41. A node is an index into <see cref="Tables.Texts"/>, so the nodes above are servers 0 and 1. A source line is a position in
+/// <see cref="Tables.Code"/>, counted from 1, or 0 for none. A string that doesn't apply to the run is empty.</para>
+/// <para>A page can open an older page for comparison, so keep each member's name and meaning. A new member needs a name that is unique in
+/// the flat object, and a declaration of its type in <c>Scripts/elements.js</c>. <c>Scripts/run.js</c> reads the object. Check a change
+/// with the tests in <c>grader/tests/Labs.Pages.Tests/Viewer</c>.</para>
 /// </remarks>
 internal static partial class PageData
 {
     public const int NoEvent = -1;
 
     /// <summary>The texts that a page has for any run, even a run without events.</summary>
+    /// <param name="Title">The page's title, usually the scenario's name as a sentence.</param>
     /// <param name="During">What the scenario was doing when the run went wrong.</param>
     /// <param name="Test">A link to the scenario's source line, as <c>{ file, line, path }</c>. If reports don't name that line, it has
     /// only an empty <c>file</c>.</param>
     /// <param name="Verdict">The kind of failure, such as <c>safety</c>, or else <c>passed</c> or <c>inconclusive</c>.</param>
     /// <param name="Reason">The message of the failure or, if an earlier cause of the failure is known, of that cause.</param>
     /// <param name="Rule">The lab's rule that was broken.</param>
-    /// <param name="After">If <paramref name="Reason"/> is an earlier cause, the failure that followed from it.</param>
+    /// <param name="After">What happened after that earlier cause. For example, <paramref name="Reason"/> describes a wrong state in a
+    /// server, and this sentence describes the stale read that followed.</param>
     /// <param name="See">A link to the section of the lab's handout that explains the failure.</param>
     /// <param name="Details">The failure's longer text, such as a stack trace.</param>
-    /// <param name="Hint">The heading and the paragraphs of the section in <paramref name="See"/>.</param>
+    /// <param name="Hint">The text of that section: first its heading, and then its paragraphs in order.</param>
     /// <param name="Console">What the submission printed.</param>
     /// <param name="Hash">The hash of the run's events, in hexadecimal.</param>
-    /// <param name="Without">The page may include a second run for comparison, which passes because one fault or step was left out. This
-    /// text describes what was left out.</param>
+    /// <param name="Without">The fault or step without which the run passes, if the page includes that passing run for comparison.</param>
     /// <param name="Replays">The commands that repeat the trial.</param>
     /// <param name="Story">The run in plain sentences, each as <c>[event, seconds, text]</c>.</param>
-    /// <param name="First">The number that reports show for the event with the index 0. It is above 1 if a long trace has dropped its
-    /// beginning.</param>
+    /// <param name="First">The number of the first event: reports call the event at index <c>i</c> number <c>First + i</c>. It is 1, unless
+    /// a long trace has dropped its beginning.</param>
     public sealed record Head(
         string Title,
         string During,
@@ -60,20 +62,22 @@ internal static partial class PageData
     /// <c>event, 2, name, text, role, name, text, role</c>. Names and texts are indexes into <see cref="Tables.Texts"/>. A role is a
     /// <see cref="Simulation.StateRole"/>, which says what the value means.</param>
     /// <param name="Looks">How to draw each kind of event that occurs in the run.</param>
-    /// <param name="Nodes">The nodes that can have a lane, in order.</param>
+    /// <param name="Nodes">The nodes that can have a lane (a timeline), with the clients last. Nodes that were shut down and replaced by a
+    /// later group are left out.</param>
     /// <param name="Conditions">For each node, the pair <c>[node, conditions]</c>, with its <see cref="Condition"/>s in order of
     /// time.</param>
     public sealed record Diagram(int[] State, EventLook[] Looks, int[] Nodes, object[][] Conditions, Operation[] Operations);
 
     /// <summary>What the page shows about the failure, and how the page opens.</summary>
-    /// <param name="Violation">The first sign of trouble: a server's wrong state, a client's wrong result, or else the failure.</param>
-    /// <param name="Breaking">The event on a node that led to <paramref name="Violation"/>. If there is none, as for a timeout, it equals
+    /// <param name="Violation">The event at which the trouble first shows: a server's wrong state, a client's wrong result, or else the
+    /// failure itself.</param>
+    /// <param name="Breaking">The event in which a node broke the rule. If <paramref name="IsBrokenByEvent"/> is false, it just repeats
     /// <paramref name="Violation"/>.</param>
-    /// <param name="IsBrokenByEvent">Whether there is such an event on a node.</param>
+    /// <param name="IsBrokenByEvent">Whether one event on a node is to blame. It is false for a timeout, for example.</param>
     /// <param name="Thrown">The event at which the student's code threw; <see cref="NoEvent"/> without a stack trace of that code.</param>
     /// <param name="Accused">The operations that the page retraces, such as those that returned a wrong result or never finished.</param>
-    /// <param name="Silent">If the run timed out, the events at which a node last sent a request to a peer that it then stopped
-    /// calling.</param>
+    /// <param name="Silent">After a timeout, shows who has stopped calling whom: for each such pair of nodes, the event that sent the last
+    /// request.</param>
     /// <param name="IsStall">Whether the run failed for lack of progress, and the diagnosis has found what it was waiting for.</param>
     /// <param name="Opening">The event that is selected when the page opens.</param>
     /// <param name="FirstLanes">The nodes that are shown when the page opens.</param>
@@ -119,7 +123,8 @@ internal static partial class PageData
     /// <param name="Details">The lines below the text, such as the changes of fields.</param>
     /// <param name="Event">The event that a click on the row selects.</param>
     /// <param name="Source">The submission's source line that the row points to.</param>
-    /// <param name="Outer">The source line shown as "called from", if <paramref name="Source"/> ran on behalf of another class.</param>
+    /// <param name="Outer">The source line shown as "called from". For example, if a lock sends a request through a client stub,
+    /// <paramref name="Source"/> is in the stub, and this line is in the lock.</param>
     /// <param name="Paths">The student's fields that the row names, as indexes into the paths in <see cref="Panels.Fields"/>.</param>
     /// <param name="Depth">The row's level of indentation.</param>
     /// <param name="IsLead">Whether the report marks this row as the likely cause.</param>

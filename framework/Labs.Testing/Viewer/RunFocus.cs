@@ -2,14 +2,18 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Selects the events that the HTML page of a run presents around its failure, so that a student needn't search the whole
+/// <summary>Picks out the events that the HTML page of a failed run shows around the failure, so that a student needn't search the whole
 /// trace.</summary>
 /// <remarks>
-/// <para>For an operation that went wrong, the page lists the events that belong to it. For a <i>stall</i>, a failure for lack of progress,
-/// it lists the links on which requests have stopped.</para>
-/// <para>Events have Ids that grow with time, and each event has at most one earlier event as its <i>cause</i>. For example, the cause of a
-/// message's arrival is its sending. <c>_index.CauseOf</c> returns the recorded cause, whereas this class's <see cref="CauseOf"/> corrects
-/// it where it would mislead a reader.</para>
+/// <para>Each event has at most one earlier event as its <i>cause</i>, and Ids grow with time. So a put leaves a chain: it begins, the
+/// request is sent, the request arrives, the reply is sent, the reply arrives, and the put returns. <see cref="EventsOf"/> follows such
+/// chains forward from an operation's start, and backward from its return.</para>
+/// <para>The raw trace can mislead a reader, so that walk uses two corrections, which the rest of the page shares. <see cref="CauseOf"/>
+/// corrects the cause that the trace has recorded (<c>_index.CauseOf</c>). <see cref="IsHidden"/> drops redundant rows.</para>
+/// <para>If the run failed for lack of progress (a <i>stall</i>), the clue may be a request that was never sent. <see cref="SilentLinks"/>
+/// finds the nodes that stopped calling a peer.</para>
+/// <para>A corrected cause must still be an earlier event, or walking a chain may never end. Check a change with the tests in
+/// <c>grader/tests/Labs.Pages.Tests/Viewer</c>.</para>
 /// </remarks>
 internal sealed class RunFocus(FailureScene scene)
 {
@@ -18,7 +22,8 @@ internal sealed class RunFocus(FailureScene scene)
 
     private readonly RunIndex _index = scene.Index;
 
-    // Expects marks a wait of the scenario that never ended, and Pending marks its call of a node that never returned.
+    // Whether the scenario was waiting for a condition (Expects) or for its call of a node (Pending) when the run stalled. The trace has
+    // these events only for waits that never ended, so Last can't find an old, finished wait.
     private bool HasStalledInWait => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
 
     /// <summary>Returns the event that the page shows as an event's cause; null if there is none.</summary>
@@ -55,9 +60,10 @@ internal sealed class RunFocus(FailureScene scene)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
         var causes = CausesBetween(begin, end);
-        // CallOf returns the remote call that an event belongs to, if any.
+        // The requests that the operation's node sent before the operation began, but that contributed to its return.
         var earlierRequests = causes.Select(_index.CallOf).Where(call => call?.Caller == begin.Node && call.Send.Id < begin.Id)
             .Select(call => call!.Send);
+        // A crash can explain a missing reply without being part of any chain. So include the crashes of all nodes, relevant or not.
         var crashes = _index.Events.Where(crash => crash.Event == EventKind.Crash && crash.Id > begin.Id && crash.Id < end.Id);
         var effects = _index.EffectsOf(begin).TakeWhile(effect => effect.Id < end.Id);
         var related = effects.Concat(causes).Concat(earlierRequests).Concat(crashes).Concat([begin, end]);
@@ -72,18 +78,19 @@ internal sealed class RunFocus(FailureScene scene)
         .Where(call => callers.Contains(call.Caller)).GroupBy(call => (call.Caller, call.Target), (_, link) => link.Last().Send)
         .Where(last => _index.Events[^1].At - last.At > SilenceThreshold).OrderBy(last => last.Id);
 
-    // Returns the chain of causes of "end" that are later than "begin", latest first. It includes one more cause if that is the arrival of
-    // a reply (Answer) at the operation's node, so that EventsOf finds the request behind that reply.
+    // Returns the chain of causes of "end" that are later than "begin", latest first.
     private List<TraceEvent> CausesBetween(TraceEvent begin, TraceEvent end)
     {
-        var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();
-        var earlier = CausesOf(end).ElementAtOrDefault(causes.Count);
-        if (earlier is { Event: EventKind.Answer } && earlier.Node == begin.Node)
-            causes.Add(earlier);
+        var causes = CauseChainOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();
+        // The chain may lead back to a reply (Answer) that reached this node before the operation began. Keep that one event too, so that
+        // EventsOf finds the request behind the reply.
+        var causeBeforeBegin = CauseChainOf(end).ElementAtOrDefault(causes.Count);
+        if (causeBeforeBegin is { Event: EventKind.Answer } && causeBeforeBegin.Node == begin.Node)
+            causes.Add(causeBeforeBegin);
         return causes;
     }
 
-    private IEnumerable<TraceEvent> CausesOf(TraceEvent happened)
+    private IEnumerable<TraceEvent> CauseChainOf(TraceEvent happened)
     {
         for (var cause = CauseOf(happened); cause is not null; cause = CauseOf(cause))
             yield return cause;

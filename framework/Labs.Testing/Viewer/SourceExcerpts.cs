@@ -5,15 +5,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Collects the source lines that the HTML page of a run refers to, so that the page can quote the code behind an event and link
-/// to it.</summary>
+/// <summary>Collects excerpts of source code for the HTML page of a run, so that the page can show the line behind an event and link to
+/// it.</summary>
 /// <remarks>
-/// <para>While the page's data is built, <see cref="NumberOf"/> gives each distinct line a number. At the end, <see cref="All"/> reads the
-/// files and returns the table of excerpts.</para>
-/// <para>A line names its file as the compiler was given it. <see cref="RunPage.PathFor"/> converts that name into a path on the reader's
-/// machine, relative to <see cref="RunPage.SourceFolder"/>. A page that goes to another machine has no such folder.</para>
-/// <para>Code may be quoted only if the page has that folder and <see cref="RunPage.MayQuote"/> allows it, which keeps reference solutions
-/// secret. Otherwise, an entry has no text and no link.</para>
+/// <para>Many events come from the same line, so the page stores each excerpt once. For example, if the first event to be encoded comes
+/// from line 20 of <c>Server.cs</c>, <see cref="NumberOf"/> returns 1 for that event and for all others from that line. At the end,
+/// <see cref="All"/> reads the files and returns a table whose first entry quotes lines 16 to 23.</para>
+/// <para>Paths arrive as the compiler was given them. <see cref="RunPage.PathFor"/> converts them for the reader's machine, and
+/// <see cref="Locate"/> resolves them against <see cref="RunPage.SourceFolder"/>. A page that goes to another machine has no such folder,
+/// and so gets neither code nor links.</para>
+/// <para>Reference solutions must stay secret. So never put a file's text into the page without asking <see cref="RunPage.MayQuote"/>. If
+/// it refuses, the table's entry has only the file's name and the line number.</para>
 /// </remarks>
 internal sealed partial class SourceExcerpts(RunPage page)
 {
@@ -42,7 +44,10 @@ internal sealed partial class SourceExcerpts(RunPage page)
     /// <summary>Returns the excerpts of all lines that have been numbered so far, in the order of their numbers.</summary>
     public JsonArray All() => new([.. _numbers.Keys.Select(Excerpt)]);
 
-    /// <summary>Returns a link to a line of the lab's tests. It has no excerpt, because the comments there would give away hints.</summary>
+    /// <summary>Returns a link to a line of the lab's tests, without an excerpt, because the comments there would give away
+    /// hints.</summary>
+    /// <remarks>Nothing is quoted, so <see cref="RunPage.MayQuote"/> doesn't apply. The caller passes a name that is fit for display, such
+    /// as <c>labs/LAB/tests/FILE.cs</c>, so only the link's target is converted.</remarks>
     public JsonObject LinkTo(SourceLine line)
     {
         string? path = Locate(page.PathFor(line.File)).Path;
@@ -61,15 +66,16 @@ internal sealed partial class SourceExcerpts(RunPage page)
         var (shown, path) = Locate(page.PathFor(line.File));
         string[] text = path is null || !page.MayQuote(line) ? [] : Read(path);
         int first = Math.Max(1, line.Line - Before);
-        // If the file is too short to contain the line, for example because it has been edited since the build, quote nothing.
-        var around = text.Take(line.Line <= text.Length ? line.Line + After : 0).Skip(first - 1);
+        // Take ends the excerpt at line.Line + After, and Skip begins it at "first". A file that is too short to contain the line, for
+        // example after an edit since the build, gets Take(0) and so no excerpt.
+        var excerptLines = text.Take(line.Line <= text.Length ? line.Line + After : 0).Skip(first - 1);
         return new JsonObject
         {
             ["file"] = shown.Replace('\\', '/'),
             ["line"] = line.Line,
             ["path"] = text.Length == 0 ? "" : path!.Replace('\\', '/'),
             ["first"] = first,
-            ["text"] = new JsonArray([.. around.Select(code => code.Length <= WidthMax ? code : code[..WidthMax])]),
+            ["text"] = new JsonArray([.. excerptLines.Select(code => code.Length <= WidthMax ? code : code[..WidthMax])]),
         };
     }
 

@@ -2,17 +2,20 @@ using Labs.Checking.Replicas;
 
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The test harness of parts A to C: runs the student's servers, applies a scenario's changes to their set, total and key/value
-/// store, and waits for the servers to converge on a correct state.</summary>
+/// <summary>Runs the student's servers for the tests of parts A to C, changes their data, and checks that they converge on the right
+/// result.</summary>
 /// <remarks>
 /// <para>Agreement alone is not enough, since all servers could have lost the same change. So the cluster records every change, and
-/// compares the servers with that record. A change is <i>confirmed</i> if its call has returned, and must then end up on every server. If
-/// the server was down, or crashed during the call, the change is <i>uncertain</i>: it may or may not have happened, and both outcomes are
-/// accepted. A server gives each put a number, its <i>stamp</i>, and the put with the highest stamp must win.</para>
+/// compares the servers with that record. For example:</para>
+/// <list type="number">
+/// <item>The scenario adds 5 to the total, and the call returns. This change is <i>confirmed</i>, and must reach every server.</item>
+/// <item>It adds 3, but the server is down or crashes during the call. This change is <i>uncertain</i>, and may be lost.</item>
+/// <item>It ends the faults and calls <c>AgreeOnTotalAsync</c>, which polls until all servers show 5, or all show 8.</item>
+/// </list>
+/// <para>The set and the key/value store are checked in the same way. Restart all servers before an <c>AgreeOn...</c> call, because a
+/// server that is down counts as having no data. The time limit comes from <see cref="Rules"/>, unless <c>within</c> overrides it.</para>
 /// <para>A failed trial is <i>shrunk</i> by repeating it with faults and changes left out. So each method that makes a change must first
 /// ask <see cref="ShouldInclude"/>, and must record nothing if the change is left out.</para>
-/// <para>Each wait takes its time limit from one of the lab's <see cref="Rules"/>, which a failure quotes. A <c>within</c> parameter
-/// overrides that limit.</para>
 /// </remarks>
 public sealed class EventualCluster : Cluster<Server>
 {
@@ -43,8 +46,8 @@ public sealed class EventualCluster : Cluster<Server>
         World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal) : null);
     }
 
-    /// <summary>A network that loses one message in five, delivers some twice, and others seconds later.</summary>
-    public NetworkProfile Awful { get; } = NetworkProfile.LabrpcUnreliable.WithDuplicatesAndLateMessages(200) with
+    /// <summary>A network that loses, duplicates and delays messages by seconds, each with a chance of one in five.</summary>
+    public NetworkProfile Awful { get; } = NetworkProfile.LabrpcUnreliable.WithDuplicatesAndLateMessages(perMille: 200) with
     {
         RequestLossPerMille = 200,
         ReplyLossPerMille = 200,
@@ -158,13 +161,15 @@ public sealed class EventualCluster : Cluster<Server>
         return new OpenLink(one, other, World.Now, [.. one.Elements ?? [], .. other.Elements ?? []]);
     }
 
-    /// <summary>Remembers the link if it has failed to carry an element across in the time that <see cref="Rules.Link"/> allows.</summary>
-    /// <remarks>Call this when that time is over. It never fails the trial, but a later timeout of that rule blames the link.</remarks>
+    /// <summary>Notes that a link's time is over, and remembers the link if it has failed to carry an element across.</summary>
+    /// <remarks>This never fails the trial. But if a later wait under <see cref="Rules.Link"/> times out, <see cref="TimedOut"/> blames the
+    /// first such link.</remarks>
     internal void NoteEnd(OpenLink link)
     {
         foreach (var server in new[] { link.One, link.Other })
         {
-            // Elements is null while a server is down. Such a server is not blamed.
+            // Look for an element that the server still lacks. A server that is down (Elements is null) is treated as having them all, so
+            // that it is not blamed.
             if (link.Held.Except(server.Elements ?? link.Held).FirstOrDefault() is { } element)
                 _missedLink ??= new MissedLink(link, World.Now, server, element);
         }
@@ -222,8 +227,10 @@ public sealed class EventualCluster : Cluster<Server>
             (_problem, string stateName) = findProblem();
             // Finding the late servers is costly, so do it only when a trial is rerun with logging to make its report.
             var late = _problem is not null && World.Tester.IsLogging ? findLate?.Invoke() : null;
-            // AllHave works like All, and also tells the report which servers fail the condition. If there is a problem, those are the late
-            // servers, or all servers if none is known to be late. So the result is true exactly if there is no problem.
+            // AllHave works like All, and also tells the report which servers fail the condition. There are three cases:
+            // - No problem: every server passes, which ends the wait.
+            // - A problem, and some servers are known to be late: only those fail.
+            // - A problem, but no server is known to be late: all fail.
             return AllHave(Servers, server => _problem is null || (late is [_, ..] && !late.Contains(server)), stateName);
         });
     }

@@ -1,13 +1,18 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>A scenario's handle on a client of part C, which runs gets and puts through the student's <see cref="ISession"/> and checks the
-/// answers.</summary>
+/// <summary>Runs a client's gets and puts through the student's <see cref="ISession"/> (part C), and checks the answers.</summary>
 /// <remarks>
-/// <para>A session may ask a different server each time, but must never go back to older data. A server that lacks something the session
-/// has seen answers <c>Behind</c> instead. Each put has a <i>stamp</i>, a number by which the puts of a key are ordered.</para>
-/// <para>This class checks what a single answer reveals, such as a late answer or an unjustified <c>Behind</c>. It also records the
-/// operations in <see cref="StoreHistory"/>, which checks the guarantees that span several operations. The lab promises a session one
-/// operation at a time, so overlapping calls are queued.</para>
+/// <para>A client may ask a different server each time, but must never go back to older data. Suppose that it puts a key on server 0, and
+/// then gets the key from server 1. Until the put has reached server 1, that server must answer <c>Behind</c>. <see cref="GetAsync"/> asks
+/// once, and returns that answer. <see cref="GetsAsync"/>, as in "the client gets it in the end", retries until there is a result. Puts
+/// have the same pair of methods.</para>
+/// <para>Each attempt goes through these stages:</para>
+/// <list type="number">
+/// <item>It waits for the client's earlier attempts, because the lab promises a session one operation at a time.</item>
+/// <item><see cref="AskAsync"/> calls the student's code, and rejects an answer that is late or can't be from the chosen server.</item>
+/// <item><see cref="StoreHistory"/> records the outcome, to check later the guarantees that span several operations.</item>
+/// <item><see cref="CheckBehind"/> rejects a <c>Behind</c> from a server that is known to be up to date.</item>
+/// </list>
 /// </remarks>
 public sealed class SessionClient : NodeHandle
 {
@@ -28,8 +33,8 @@ public sealed class SessionClient : NodeHandle
     // This session's number in the history. It can't collide with the sessions of servers, whose numbers are negative.
     private long Session => Id;
 
-    // The time that a server has to catch up with this session. On a lossy network, the lab allows six times as long, because a server that
-    // asks the others only once a second may lose several exchanges in a row. The rule's text states both limits.
+    // The time that a server has to catch up with this session. A lossy network adds five times the limit, for 30 s instead of 5 s, because
+    // a server that asks the others only once a second may lose several exchanges in a row. Keep the rule's text in step.
     private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;
 
     /// <summary>Gets a key from a server, with a single attempt.</summary>
@@ -73,6 +78,7 @@ public sealed class SessionClient : NodeHandle
         var what = $"{this} gets \"{key}\" from {server}";
         var call = _cluster.History.Begin(this, Session, key, what);
         var answer = await AskAsync(server, key, what, session => session.GetAsync(server.Node.Address, key));
+        // A get without a result changes nothing and proves nothing. The history keeps no pending gets, so there is nothing to end.
         if (answer.Status == AnswerStatus.Ok)
             _cluster.History.EndGet(call, answer.Value, answer.Stamp);
         CheckBehind(server, answer.Status);
@@ -105,7 +111,8 @@ public sealed class SessionClient : NodeHandle
         }
 
         _hasSeenNothing = false;
-        // An unanswered put may have happened on this server alone, so after NoAnswer no server is assumed to be up to date.
+        // After NoAnswer, assume nothing: a put may have happened on this server alone, so that any other server is behind. An unanswered
+        // get is treated alike, which only makes the check more lenient.
         _upToDateServer = status == AnswerStatus.Ok ? server : null;
     }
 
@@ -117,15 +124,16 @@ public sealed class SessionClient : NodeHandle
     {
         var incarnationAtCall = server.Node.Incarnation; // Grows with each restart.
         var pendingAnswer = Node.InvokeAsync(ask);
-        // Fail the trial if the answer is late. Limits.Answer adds a margin, because a session may use the rule's full limit as its
-        // timeout.
+        // Fail the trial if the answer is late. The failure quotes Rules.Answer, but the wait uses the slightly longer Limits.Answer,
+        // because a session may use the rule's full limit as its timeout.
         await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "an operation to return", what, pendingAnswer);
         var answer = await pendingAnswer
             ?? throw Rules.Stamps.WithHints("no-answer").Fail(_cluster.World, $"{what} and is told null instead of an answer");
 
-        // A session could keep its guarantees trivially by always using the same server, whichever one the scenario names. So check that
-        // the named server really has the stamp that was returned, or a higher one, unless that server has crashed meanwhile. Find reads
-        // the server's state directly, and returns null while the server is down.
+        // A session could keep its guarantees trivially by always using the same server, whichever one the scenario names. That breaks
+        // Rules.Alone: a server answers from its own data. So the named server must have the answer's stamp (the version number of a put),
+        // or a higher one.
+        // The check is skipped if the server has restarted meanwhile, or is down (Find returns null).
         var isOkWithoutRestart = answer.Status == AnswerStatus.Ok && server.Node.Incarnation == incarnationAtCall;
         if (isOkWithoutRestart && server.Find(key) is { } onServer && onServer.Stamp < answer.Stamp)
             throw Rules.Alone.Fail(

@@ -2,13 +2,15 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>Records the writes of one key in part D, to work out which values the servers must hold once they have converged.</summary>
 /// <remarks>
-/// <para>A write replaces the writes that its client has read, and those that they had replaced. All other values must remain side by side,
-/// as <i>siblings</i>.</para>
-/// <para>Two things can be unknown. A write whose server crashed before it returned may or may not have happened. And a read shows only
-/// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has a set of writes
-/// that it certainly replaces (<c>CertainWrites</c>), and a superset that it possibly replaces (<c>PossibleWrites</c>).</para>
+/// <para>A write replaces the writes that its client has read. If two clients write "book" and "lamp" without reading, both values must
+/// remain, as <i>siblings</i>. If a client then reads both and writes "pen", only "pen" must remain. Replacing is transitive: a later write
+/// that replaces "pen" also replaces "book" and "lamp".</para>
+/// <para>A read shows only values, so it can be ambiguous. Suppose that servers 0 and 1 each accept a write of "x". A client reads "x" on
+/// server 2, and writes "y". It may have seen either write or both, so "x" may remain or vanish. To allow for this,
+/// <see cref="InferSeenValues"/> turns a read into two sets: the writes that were certainly seen, and those that were possibly seen.
+/// <see cref="Begin"/> stores both with the client's next write, and <see cref="FindMismatch"/> judges a server by them.</para>
 /// <para>Any doubt must favor the submission: a value may be missing if it was possibly replaced, and may be present unless it was
-/// certainly replaced.</para>
+/// certainly replaced. Likewise, a write that was interrupted by a crash may or may not have happened.</para>
 /// </remarks>
 internal sealed class SiblingHistory
 {
@@ -39,14 +41,17 @@ internal sealed class SiblingHistory
     /// <remarks><paramref name="context"/> is the store's own, opaque account of the read. It is just kept for the next write.</remarks>
     public SeenValues InferSeenValues(int server, IReadOnlyList<string> values, string context)
     {
-        // A value that only one write has identifies that write. Of several writes with the same value, the client has certainly seen those
-        // that this server accepted itself, because a server knows its own writes.
+        // A server never loses a write that it has accepted, even in a crash. So if it shows a value, the read covers all of its own writes
+        // of that value.
         var acceptedHere = values.SelectMany(WritesOf).Where(write => write.Server == server && write.HasHappened);
+        // Certainly seen: those writes, the writes that a unique value identifies, and all that any of them certainly replaced.
         var certain = UnambiguousWrites(values).Union(acceptedHere)
             .SelectMany(write => write.Seen.CertainWrites.Append(write.Number)).ToHashSet();
+        // The first argument is the values of the certainly seen writes.
         return new SeenValues(certain.Select(number => _writes[number].Value).ToHashSet(), context)
         {
             CertainWrites = certain,
+            // Possibly seen: every write of any of the values, and all that any of them possibly replaced.
             PossibleWrites = values.SelectMany(WritesOf).SelectMany(write => write.Seen.PossibleWrites.Append(write.Number)).ToHashSet(),
         };
     }
@@ -56,7 +61,7 @@ internal sealed class SiblingHistory
     /// <returns>The first difference, worded to follow the server's name; <see langword="null"/> if there is none.</returns>
     public string? FindMismatch(IReadOnlyList<string> values)
     {
-        // Siblings may be equal, but a value can't appear more often than it was written.
+        // Siblings may be equal, but a value can't appear more often than it was written. The message says "twice" for any excess.
         if (values.CountBy(value => value).Any(shown => shown.Value > WritesOf(shown.Key).Count()))
             return "has a value twice";
         foreach (var write in _writes.Where(write => write.HasHappened))

@@ -2,16 +2,19 @@ using Labs.Checking.Replicas;
 
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Records the gets and puts of a trial, to check their stamps and the session guarantees, such as read your writes.</summary>
+/// <summary>Records the gets and puts of a trial, to check that no client is shown older data than it has already seen.</summary>
 /// <remarks>
-/// <para>A <i>stamp</i> is the number that a server gives a put. Among the puts of a key, the highest stamp wins. A <i>session</i> is the
-/// sequence of one client's operations. <see cref="SessionChecker"/> judges the history, and this class turns an anomaly into a failure of
-/// the lab's matching rule.</para>
+/// <para>A server gives each put a version number, its <i>stamp</i>, and the highest stamp of a key wins. A <i>session</i> is the sequence
+/// of one client's operations. For example:</para>
+/// <list type="number">
+/// <item>A client puts "k". <see cref="BeginPut"/> records the put as pending, and <see cref="EndPut"/> completes it with stamp 7.</item>
+/// <item>The client gets "k" from another server. <see cref="Begin"/> and <see cref="EndGet"/> record an answer with stamp 4.</item>
+/// <item>The scenario calls <c>Check</c>, or the trial ends. <see cref="SessionChecker"/> finds that the session has missed its own
+/// put, and this class fails the trial with the lab's matching rule.</item>
+/// </list>
+/// <para>Always record a put before sending it. The trial can end at any moment, and another client may by then have read the value.</para>
 /// <para>In part B there are no clients, and the scenario calls the servers directly. To use the same checker, those calls count as a
 /// session of the server, which gets a new session after each restart.</para>
-/// <para>An operation is recorded in two calls: <see cref="Begin"/> or <see cref="BeginPut"/> before it is sent, and <see cref="EndGet"/>,
-/// <see cref="EndPut"/> or <see cref="DiscardRefusedPut"/> when it ends. The history is also checked whenever the trial ends, even in the
-/// middle of an operation, and by then another client may have seen the value of a put that has not returned.</para>
 /// </remarks>
 internal sealed class StoreHistory
 {
@@ -117,8 +120,8 @@ internal sealed class StoreHistory
     public void RecordSkippedOperation() => _skippedOperations++;
 
     /// <summary>Checks that all sessions have kept their guarantees.</summary>
-    /// <param name="least">The minimum number of gets that could have shown a violation, because their session had already seen a put of
-    /// the key. It keeps a submission from passing by hardly ever returning a result.</param>
+    /// <param name="least">The trial also fails unless at least this many gets could have shown a violation, because their session had
+    /// already seen a put of the key. This keeps a submission from passing by hardly ever returning a result.</param>
     public void Check(int least)
     {
         var gets = CheckAndCountGets();
@@ -138,11 +141,13 @@ internal sealed class StoreHistory
     public void CheckEachKey()
     {
         var byKey = WithPendingPuts.ToLookup(operation => operation.Key);
+        // The union adds no key to byKey, but sets the order, and so decides which anomaly is reported: keys with a finished put come
+        // first.
         foreach (var key in Keys.Union(byKey.Select(operations => operations.Key)))
             Check([.. byKey[key]]);
     }
 
-    // Fails the trial at the first anomaly. Otherwise returns the number of gets that could have shown a violation.
+    // The core of all the checks above. Fails the trial at the first anomaly, or else counts the gets that could have shown one.
     private int Check(IReadOnlyList<Operation> operations)
     {
         var result = SessionChecker.Check(operations);
@@ -185,7 +190,7 @@ internal sealed class StoreHistory
     {
         SessionGuarantee.ReadYourWrites or SessionGuarantee.MonotonicReads => Rules.OlderValues,
         SessionGuarantee.HonestStamps => Rules.Stamps,
-        // Monotonic writes, and writes follow reads.
+        // Monotonic writes, and writes follow reads: a server shows a put, but is missing an earlier put that the writer had seen.
         _ => Rules.SomethingIsMissing,
     };
 }

@@ -1,12 +1,15 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The randomized test of part A: adds elements to the replicated set and changes the replicated total during faults, to find
-/// changes that a merge loses or counts twice.</summary>
+/// <summary>The randomized test of part A: changes the replicated set and total during faults, to find changes that a merge loses or counts
+/// twice.</summary>
 /// <remarks>
-/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. They must act
-/// only through <i>steps</i>. <c>Steps.Define</c> takes a step's text, the type of each <c>{}</c> in it, and an action. It returns a
-/// delegate that records the step in the trial's <i>plan</i> and runs the action.</para>
-/// <para>Plans are saved as text and replayed, so never reword or remove a step, even one that no <c>Draw</c> method calls.</para>
+/// <para>A trial might add "v1" on server 0, cut that server off, raise the total by 5 on server 1, and crash server 1. The base class
+/// chooses the faults, and the <c>Draw</c> methods below choose the operations. <see cref="FinishAsync"/> then ends the faults, and demands
+/// that every server has "v1" and has counted the 5 exactly once.</para>
+/// <para>Each of these actions is a <i>step</i>: a delegate from <c>Steps.Define</c>, which records a line of text and then acts. The lines
+/// form the trial's <i>plan</i>. A replay runs the plan without the <c>Draw</c> methods, so these must act only through steps.</para>
+/// <para>Students save plans, so never reword or remove a step, even one that no <c>Draw</c> method calls. <c>SavedPlanTests</c> replays
+/// plans of earlier releases.</para>
 /// </remarks>
 internal sealed class MergeSearch : ReplicaSearch
 {
@@ -35,11 +38,14 @@ internal sealed class MergeSearch : ReplicaSearch
                 for (int number = 1; number <= last; number++)
                     await cluster.AddAsync(server, $"{number}");
             }));
+        // To "count" a number is to add it to the total, as IEventualServer.Count does.
         _countStep = Steps.Define("{} counts {}", servers, StepWord.Number(-int.MaxValue, int.MaxValue), (server, change) =>
             Operate(server, () => cluster.CountAsync(server, change)));
-        // Only for saved plans. The search itself covers this case with one of the StoreEndings. A passive step calls no node.
+        // Only for saved plans. The search itself covers this case with one of the StoreEndings. Passive labels the step as a mere setting,
+        // which calls no server.
         Steps.Passive.Define("after the repair, the others must first agree without {}", servers, server => _absentServer = server);
-        // Random trials don't use this. The exhaustive search replays this short script again and again, with faults at different moments.
+        // Random trials don't use this. Labs can also search exhaustively: it then replays this short script many times, and systematically
+        // inserts faults at different moments.
         DefineStart("two servers change the total, and exchange their changes", () =>
         {
             _countStep(cluster.Servers[0], 5);
@@ -48,9 +54,10 @@ internal sealed class MergeSearch : ReplicaSearch
             _countStep(cluster.Servers[0], -4);
             Time.Wait(300.Milliseconds());
         });
-        // Some trials get extra final checks, such as agreement over bad links.
+        // Some trials get extra final checks, such as agreement over bad links. They must make no puts, which belong to part B.
         new StoreEndings(cluster, () => Operations, hasPuts: false).Define(Endings);
-        // Some trials are stress tests, with much data, many losses or a long duration. This call must come last.
+        // Some trials are stress tests, with much data, many losses or a long duration. This call must come last, because it defines steps
+        // that depend on the setup so far, such as which nodes exist.
         Scale.Allow(Dimensions.All, ReplicaOdds.LargeTrialPercent);
     }
 
@@ -112,12 +119,13 @@ internal sealed class MergeSearch : ReplicaSearch
         _cluster.EndFaults();
     }
 
-    // Adds an element, and checks that the server shows it immediately, unless the server has restarted (a new incarnation) or is down
-    // (Elements is null).
+    // Adds an element, and checks that the server shows it immediately.
     private async Task AddAsync(Server server, string element)
     {
         int incarnationBefore = server.Node.Incarnation;
         await _cluster.AddAsync(server, element);
+        // A crash excuses the server: either it has restarted (a new incarnation), or it is still down. In the second case Contains gives
+        // null, which "!= false" accepts.
         Rules.Alone.Check(
             server.Node.Incarnation != incarnationBefore || server.Elements?.Contains(element) != false,
             $"{server} has added \"{element}\", but doesn't have it");

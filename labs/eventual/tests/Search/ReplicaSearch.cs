@@ -3,20 +3,24 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The base of this lab's randomized tests: generates a random mix of operations, waits and faults, to find changes that the
 /// servers lose or merge wrongly.</summary>
 /// <remarks>
-/// <para>A <i>step</i> is an action that is recorded as text when it runs, such as <c>Time.Wait</c>, <c>Faults.Crash</c>,
-/// <c>Messages.Lose</c>, or a delegate from <c>Steps.Define</c>. To <i>draw</i> a step is to choose it with <c>Dice</c> and run it at once.
-/// A trial calls <see cref="Draw"/>, whose steps form the trial's <i>plan</i>, and then the subclass's final checks.</para>
+/// <para>A trial runs as follows. <see cref="ReplicaOdds"/> has the probabilities.</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> picks the trial's keys, and how frequent its faults and waits are.</item>
+/// <item>The subclass runs some operations, such as puts. A fault and a wait may follow each of them.</item>
+/// <item>In some trials, a <i>split</i> comes in between: one server is cut off, both sides accept changes, and it is reconnected.</item>
+/// <item>The subclass ends all faults, and checks that the servers converge.</item>
+/// </list>
+/// <para>Each operation, wait and fault is a <i>step</i>, which is recorded as a line of text when it runs. To <i>draw</i> a step is to
+/// choose it with <c>Dice</c> and run it at once. The recorded lines are the trial's <i>plan</i>.</para>
 /// <para>A failed plan is replayed, and shrunk to fewer steps, without running the <c>Draw</c> methods. So these may change the simulated
-/// world only by calling steps, and no check may depend on the fields that they set.</para>
-/// <para>Some plans contain a <i>split</i>, in which one server is cut off while all servers keep accepting changes. <c>Scale</c> makes a
-/// few trials stress tests in one dimension (<c>Scale.Drawn</c>), such as many repetitions of a step, or a long duration.
-/// <see cref="ReplicaOdds"/> has the probabilities.</para>
+/// world only by calling steps, and no check may depend on the fields that they set. Any change in the use of <c>Dice</c> gives old seeds
+/// new trials, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/>.</para>
 /// </remarks>
 internal abstract class ReplicaSearch : PlanSearch
 {
     private readonly IReadOnlyList<SimulatedNode> _servers;
     private IReadOnlyList<string> _keys = [];
-    private ReplicaOdds _odds = new(0, 0, 0);
+    private ReplicaOdds _odds = new(Equal: 0, Wait: 0, Fault: 0); // A placeholder until Draw picks the odds.
 
     // While this is set, all requests from this server (LosesOwnRequests), or else all requests to it, are lost.
     private (SimulatedNode Server, bool LosesOwnRequests)? _oneWayLoss;
@@ -48,12 +52,13 @@ internal abstract class ReplicaSearch : PlanSearch
         _keys = Dice.Chance(ReplicaOdds.UnusualKeysPercent) ? Dice.Pick(UnusualTexts.Groups) : Dice.OneOf<string[]>(["k"], ["k", "l"]);
         _odds = ReplicaOdds.Draw(Dice);
         RandomFaults.DrawStyle(); // Chooses this trial's mix of faults, and enables the faults in base.DrawAt.
-        DrawStyle();
+        DrawStyle(); // Lets the subclass choose how its clients behave.
         // Many plans are short, because later operations can hide the damage that a bug has done.
         int operationCount = Dice.Between(ReplicaOdds.OperationsMin, Dice.Pick(ReplicaOdds.OperationsMax));
-        // A trial that was chosen to have many repetitions or a long duration always gets a split, which is a good place for both.
+        // Scale makes a few trials stress tests. Those with many repeated steps or a long duration always get a split, which is a good
+        // place for both.
         bool hasSplit = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations || Dice.Chance(ReplicaOdds.SplitPercent);
-        // Without a split, the countdown starts at 0, and so is negative whenever it is tested.
+        // With a value of n, the split comes just before the nth operation. With 0 it never comes, because the countdown goes negative.
         int operationsUntilSplit = hasSplit ? Dice.Between(1, operationCount) : 0;
         for (int left = operationCount; left > 0; left--)
         {
@@ -71,6 +76,7 @@ internal abstract class ReplicaSearch : PlanSearch
     // done something, such as a send or a save. Messages.Lose drops that message, and the base class draws random faults.
     protected override void DrawAt(SearchPoint point)
     {
+        // While DrawSplit has set _oneWayLoss, drop each request from that server (losesOwn), or else each request to it. Replies pass.
         if (_oneWayLoss is var (server, losesOwn) && point.Message is { IsReply: false } sent && (losesOwn ? sent.From : sent.To) == server)
             Messages.Lose();
         else
@@ -87,6 +93,7 @@ internal abstract class ReplicaSearch : PlanSearch
 
     /// <summary>Draws exactly one step, which writes an element or a key on the given server, so that repeating it creates much
     /// data.</summary>
+    /// <remarks>Override this: the default falls back on any operation, and so doesn't keep that promise.</remarks>
     protected virtual void DrawRepeatableWrite(SimulatedNode server) => DrawDivergingChange(server);
 
     /// <summary>Draws an operation that should give the server a change that the others lack.</summary>
@@ -118,8 +125,8 @@ internal abstract class ReplicaSearch : PlanSearch
     {
         if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
-            // First leave an exchange half done, by losing the requests in one direction. If DrawDivergingChange writes on the given
-            // server, the one that will be cut off has the oldest change, and each other server has two newer changes.
+            // First leave an exchange half done, by losing the requests in one direction. Ask for one change on the server that will be cut
+            // off, and then for two newer changes on each other server, by going through the list twice.
             _oneWayLoss = (isolated, Dice.Chance(ReplicaOdds.OwnRequestsAreLostPercent));
             DrawDivergingChange(isolated);
             foreach (var other in _servers.Concat(_servers).Where(server => server != isolated))
@@ -137,14 +144,14 @@ internal abstract class ReplicaSearch : PlanSearch
         bool hasBacklog = Dice.Chance(BacklogPercent);
         if (hasBacklog)
         {
-            // DrawFill repeats the last step with new keys and values, and aims later faults at large messages. The step must be a write,
-            // because repeating a read or a refused put would create no data.
+            // Pile up a backlog: make one write, which DrawFill repeats many times with new keys and values. DrawFill also aims later
+            // faults at large messages.
             DrawRepeatableWrite(writer);
             Scale.DrawFill(ReplicaOdds.BacklogMax);
         }
         else
         {
-            // If this trial was chosen for many repetitions or a long duration, add them here, while the server is cut off.
+            // In a stress test, repeat the last steps or let a long time pass now, while the server is cut off. Other trials do nothing.
             Scale.DrawNow();
         }
 

@@ -3,11 +3,14 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The randomized test of part D: clients read a key on one server and write it on another during faults, to check that each write
 /// replaces exactly what its client has read.</summary>
 /// <remarks>
-/// <para>The values of concurrent writes must remain side by side, as <i>siblings</i>. A client is not a node here, but only a number under
-/// which its last read of each key is remembered.</para>
-/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. A replay skips
-/// these methods, and only repeats the <i>steps</i> that they called: the delegates from <c>Steps.Define</c>, which record their text and
-/// arguments. So only steps may change the servers or the remembered reads, and the text of a step must never change.</para>
+/// <para>For example, client 0 writes "v1" and client 1 writes "v2". Client 2 reads a server that has only "v1", and writes "v3". In the
+/// end, every server must hold "v2" and "v3" side by side, as <i>siblings</i>. A client is not a node here, but only a number under which
+/// its last read of each key is remembered.</para>
+/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between.
+/// <see cref="FinishAsync"/> then has <see cref="SiblingCluster"/> check the result.</para>
+/// <para>Each read or write is a <i>step</i>: a delegate from <c>Steps.Define</c>, which records a line of text and then acts. A replay
+/// runs these lines without the <c>Draw</c> methods. So only steps may change the servers or the remembered reads, and the text of a step
+/// must never change. <c>SavedPlanTests</c> replays recordings of earlier releases.</para>
 /// </remarks>
 internal sealed class SiblingSearch : ReplicaSearch
 {
@@ -29,22 +32,23 @@ internal sealed class SiblingSearch : ReplicaSearch
     {
         _cluster = cluster;
         var (clients, servers, text) = (StepWord.Number(0, Clients - 1), StepWord.OneOf(cluster.Servers), StepWord.Text);
-        // Operate starts an operation in the background, unless the server is down, paused or busy. If the server crashes during a read,
-        // the client keeps its previous read.
+        // Operate starts an operation in the background, unless the server is down, paused or busy. ReadAsync gives null if the server
+        // crashes, and the client then keeps its previous read.
         _readStep = Steps.Define("client {} reads {} on {}", clients, text, servers, (client, key, server) =>
             Operate(server, async () => _lastReads[(client, key)] = await cluster.ReadAsync(server, key) ?? Seen(client, key)));
         _writeStep = Steps.Define("client {} writes {} in {} on {}", clients, text, text, servers, (client, value, key, server) =>
             Operate(server, () => cluster.WriteAsync(server, key, value, Seen(client, key))));
         // A coverage goal: a situation that some trials should reach. Most trials use the key "k".
         Sometimes("a server has three siblings", _ => cluster.Servers.Any(server => server.ValuesOf("k").Count >= 3));
-        // The writes in FinishAsync could get a stuck exchange going again. So some trials demand agreement before these writes, too.
+        // The writes in FinishAsync could get a stuck exchange going again, and so hide a bug. So 30 % of the trials run this check first,
+        // after the faults have ended: finish the reads and writes under way (Operations), and demand agreement without a new write.
         Endings.Quiet(percent: 30, async () =>
         {
             await Operations;
             await cluster.AgreeAsync();
         });
         // Some trials are stress tests, but none repeats steps: the check of siblings takes cubic time in the number of equal writes.
-        // This call must come last.
+        // This call must come last, because it defines steps that depend on the setup so far, such as which nodes exist.
         Scale.Allow(Dimensions.All & ~Dimensions.Repetitions, ReplicaOdds.LargeTrialPercent);
     }
 
@@ -64,6 +68,7 @@ internal sealed class SiblingSearch : ReplicaSearch
             _readStep(client, key, Dice.Pick(_cluster.Servers));
         if (Dice.Chance(WritePercent))
             _writeStep(client, DrawValue(), key, server);
+        // Read afterwards so often that, on average, there are as many reads as writes. A chance of 0 or less means never.
         if (Dice.Chance(WritePercent - _readFirstPercent))
             _readStep(client, key, server);
     }
@@ -94,5 +99,6 @@ internal sealed class SiblingSearch : ReplicaSearch
             _writeStep(client, DrawValue(), key, servers[1 - client]);
     }
 
+    // The client's last read of the key, which its next write replaces.
     private SeenValues Seen(int client, string key) => _lastReads.GetValueOrDefault((client, key), SeenValues.None);
 }
