@@ -1,32 +1,35 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part C, with the tests' own state machine in place of the key/value store: snapshots keep Raft's log short, and a machine can
-/// be restored from a snapshot.</summary>
+/// <summary>Part C: tests that servers keep their Raft logs short by replacing old entries with snapshots, and lose no state by
+/// it.</summary>
 /// <remarks>
-/// <para>Besides the checks that you see here, the cluster checks every snapshot that a machine is restored from: a machine must have
-/// created it, its content must be right, and it must not take the machine back to an older state.</para>
-/// <para><c>Submit</c> calls the student's <c>SubmitAsync</c> in the background, for one command or a given number. These methods then
-/// wait, and fail the trial if it takes too long:</para>
-/// <list type="bullet">
-/// <item><c>AnsweredAsync</c>: until the command is answered. A result of null fails too.</item>
-/// <item><c>OverAsync</c>: until each call has returned (perhaps null), or its server has crashed.</item>
-/// <item><c>ExecutedAsync</c>: until the given machines have caught up. <c>AgreeAsync</c> first gets a new command answered.</item>
-/// <item><c>CheckLogsSoonAsync</c>: until each server's saved Raft state is within the rule's size, for at most a second.</item>
+/// <para>The servers replicate a state machine that the tests provide. Whenever a machine is restored, the cluster checks that the snapshot
+/// is genuine and doesn't take the machine back in time. So a scenario only has to provoke snapshots and restores, typically like
+/// this:</para>
+/// <list type="number">
+/// <item>Set a small <c>LogLimit</c>, and get a first command executed on all servers (<c>AgreeAsync</c>).</item>
+/// <item>Submit enough commands to exceed the limit. <c>Submit</c> only starts the calls, and doesn't wait for them.</item>
+/// <item>Check that each server's saved state gets small again within a second (<c>CheckLogsSoonAsync</c>).</item>
+/// <item>Crash a server or let it fall behind, so that it needs a snapshot. Then demand that all servers execute a new command.</item>
 /// </list>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release. "(7)" refers to section 7 of the Raft paper, and
-/// "6.5840:" names the matching test in that MIT course.</para>
+/// <para>A wait for the servers fails the trial if it exceeds its limit in <see cref="Rules"/>. "(7)" is section 7 of the Raft
+/// paper.</para>
+/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-raft before.txt</c>
+/// before it and <c>./lab compare kv-raft before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
+/// version of Labs.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {
-    // The size of Raft's saved state, in bytes, at which a snapshot is due. Servers get cluster.LogLimit as their logLimit whenever they
-    // start; the first start is at the scenario's first await. Rules.LogSize is meant for limits up to 600.
+    // The size of Raft's saved state, in bytes, at which a snapshot is due. Don't raise it: the size that Rules.LogSize allows holds only
+    // for a logLimit of at most 600. A server reads cluster.LogLimit when it starts, so set that before the scenario's first await, which
+    // starts the servers.
     private const long LogLimit = 600;
 
     /// <summary>Logs stay short while clients submit commands, and each machine has its old state after all servers have restarted
     /// (7).</summary>
-    /// <remarks>6.5840: TestSnapshot4C. Usual bugs: a server creates the snapshot when a command is submitted, not after it was executed;
-    /// only the leader creates snapshots; a restarted server doesn't restore its snapshot; a server counts commands instead of
-    /// bytes.</remarks>
+    /// <remarks>This matches TestSnapshot4C of MIT's 6.5840. Usual bugs: a server creates the snapshot when a command is submitted, not
+    /// after it was executed; only the leader creates snapshots; a restarted server doesn't restore its snapshot; a server counts commands
+    /// instead of bytes.</remarks>
     [Scenario(Part = "C")]
     public async Task Snapshots_keep_the_log_short(MachineCluster cluster)
     {
@@ -35,6 +38,7 @@ public sealed class SnapshotScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
+            // Names the phase for failure reports. The name lasts until the next Announce or, with "using", until the block ends.
             using var phase = cluster.World.Announce("the leader gets 60 commands, one after the other");
             for (var i = 0; i < 60; i++)
             {
@@ -57,7 +61,7 @@ public sealed class SnapshotScenarios
         {
             await cluster.AnsweredAsync(cluster.Submit(finalLeader, $"{i} {new string('x', 200)}"), "an answer without faults");
             await cluster.ExecutedAsync(cluster.Servers);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Limits.InFlight); // Long enough for all messages under way to arrive.
             await cluster.CheckLogsSoonAsync(Rules.LogSize);
         }
     }
@@ -88,18 +92,19 @@ public sealed class SnapshotScenarios
             "snapshots on three servers for 200 commands",
             "call the machine's Snapshot only when the saved state alone has reached logLimit, and let Raft save its shorter log at once");
 
-        // SlowDown delays each message between servers. Each command then arrives before the previous one commits, so a caller is always
-        // waiting. CheckLogsSoonAsync calls SubmitAndPauseAsync while it waits, so the load never stops.
+        // Each message takes about 15 ms, so a command needs about 30 ms to commit. A new command comes every 10 ms, even while
+        // CheckLogsSoonAsync waits, so a caller is always waiting.
         cluster.World.Announce("the leader gets a command every 10 ms, while a round trip between servers takes 30 ms");
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         var commands = new List<Command>();
         for (var i = 0; i < 600; i++)
         {
             await SubmitAndPauseAsync();
-            await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000, SubmitAndPauseAsync);
+            await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000, work: SubmitAndPauseAsync);
         }
 
-        await cluster.OverAsync(commands, Rules.Answer, "the leader");
+        // Each call must return, even if only with null. Rules.Answer is the short time limit for a healthy cluster.
+        await cluster.OverAsync(commands, Rules.Answer, of: "the leader");
 
         cluster.World.Announce("all servers restart with a far higher logLimit, and the leader gets 100 commands");
         cluster.CrashAll();
@@ -108,7 +113,7 @@ public sealed class SnapshotScenarios
         await cluster.AgreeAsync(cluster.Servers);
         var snapshotsBefore = cluster.Servers.Sum(server => server.Snapshots);
         leader = await cluster.LeaderAsync();
-        foreach (var command in cluster.Submit(leader, 100))
+        foreach (var command in cluster.Submit(leader, commands: 100))
             await cluster.AnsweredAsync(command, "the answers to a hundred commands");
         await cluster.ExecutedAsync(cluster.Servers);
         Rules.EarlySnapshots.Check(
@@ -143,17 +148,18 @@ public sealed class SnapshotScenarios
             // Cut off the leader, let the messages in flight arrive, and give it commands that it can never commit.
             cluster.ConnectOnly(others);
             await cluster.PassAsync(Limits.InFlight);
-            var lost = cluster.Submit(leader, cluster.RandomFor(round).Next(1, 10));
+            var lost = cluster.Submit(leader, commands: cluster.RandomFor(round).Next(1, 10));
 
             // Its successor commits enough commands at those indexes and beyond to replace them with a snapshot.
             var successor = await cluster.LeaderAsync(others);
-            foreach (var command in cluster.Submit(successor, 50))
+            foreach (var command in cluster.Submit(successor, commands: 50))
                 await cluster.AnsweredAsync(command, "the answers to fifty commands");
             await cluster.ExecutedAsync(others);
 
-            // The old leader gets the snapshot, and so never applies those indexes. It must still return null to their callers.
+            // The old leader gets the snapshot, and so never applies those indexes. It must still return null to their callers, within the
+            // time that Rules.Release gives a replaced leader.
             cluster.EndFaults();
-            await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
+            await cluster.OverAsync(lost, Rules.Release, of: "the leader that was cut off");
             await cluster.AgreeAsync(cluster.Servers);
             await cluster.CheckLogsSoonAsync(Rules.LogSize);
         }
@@ -170,18 +176,19 @@ public sealed class SnapshotScenarios
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
-            var victim = cluster.Draw(random, 1)[0];
+            var victim = cluster.Draw(random, count: 1)[0];
             // Plan a crash just before or after one of the victim's next 59 effects (externally visible actions). Only saves count, or only
             // callbacks such as an apply, or all kinds (null). EndFaults restarts the victim, or cancels a crash that hasn't happened.
             EffectKind? kind = random.Next(3) switch { 0 => EffectKind.Save, 1 => EffectKind.Callback, _ => null };
             using var phase = cluster.World.Announce("the leader gets many commands; one server may be cut off, or crash at a random step");
-            victim.CrashAt(kind, random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            victim.CrashAt(kind, ordinal: random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             if (random.Next(3) == 0)
                 cluster.ConnectOnly(cluster.Except(victim));
-            var commands = cluster.Submit(leader, random.Next(10, 50));
+            var commands = cluster.Submit(leader, commands: random.Next(10, 50));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 30.Milliseconds()));
             cluster.EndFaults();
-            await cluster.OverAsync(commands, Rules.Agreement, "the leader");
+            // Rules.Agreement is the long time limit, which leaves room for elections.
+            await cluster.OverAsync(commands, Rules.Agreement, of: "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }
 
@@ -194,8 +201,8 @@ public sealed class SnapshotScenarios
     // which the cluster detects.
     private static async Task CrashAfterOneCommitOfManyEntriesAsync(MachineCluster cluster)
     {
-        // A solution may batch commands that arrive together into one entry. But it can't hold a batch open for longer than the average
-        // time allowed for a put (Puts200 is for 200 puts), so batches that are this far apart become separate entries.
+        // A solution may collect commands for a while and put them into one entry. But 200 consecutive puts must take at most Puts200
+        // milliseconds, so it can't collect for longer than a 200th of that time. Batches this far apart become separate entries.
         var gap = TimeSpan.FromMilliseconds(Limits.Puts200 / 200);
         var leader = await cluster.LeaderAsync();
         using var phase = cluster.World.Announce(
@@ -205,13 +212,13 @@ public sealed class SnapshotScenarios
         List<Command> commands = [];
         for (var batch = 0; batch < 3; batch++)
         {
-            commands.AddRange(cluster.Submit(leader, 15));
+            commands.AddRange(cluster.Submit(leader, commands: 15));
             await cluster.PassAsync(gap);
         }
 
-        leader.CrashAt(EffectKind.Save, 1, Boundary.After);
+        leader.CrashAt(EffectKind.Save, ordinal: 1, Boundary.After);
         cluster.Network.Heal(); // Restores all links. Unlike EndFaults, it keeps the planned crash.
-        await cluster.OverAsync(commands, Rules.Agreement, "the leader");
+        await cluster.OverAsync(commands, Rules.Agreement, of: "the leader");
         await cluster.PassAsync(Limits.InFlight);
         cluster.EndFaults();
         await cluster.AgreeAsync(cluster.Servers);
@@ -233,10 +240,10 @@ public sealed class SnapshotScenarios
         while (commands.Count < 100)
         {
             await SubmitAndPauseAsync();
-            await cluster.CheckLogsSoonAsync(Rules.LogSize, SubmitAndPauseAsync);
+            await cluster.CheckLogsSoonAsync(Rules.LogSize, work: SubmitAndPauseAsync);
         }
 
-        await cluster.OverAsync(commands, Rules.Answer, "the leader");
+        await cluster.OverAsync(commands, Rules.Answer, of: "the leader");
 
         Task SubmitAndPauseAsync()
         {

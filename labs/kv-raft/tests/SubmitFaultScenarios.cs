@@ -3,24 +3,24 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Part A under crashes, partitions and lost messages: each caller of <c>SubmitAsync</c> gets the answer to its own command or
 /// null, and no command is executed twice.</summary>
 /// <remarks>
-/// <para>Each server replicates a state machine that the tests provide. The cluster checks both properties on every answer and execution,
-/// so the scenarios only set up dangerous situations and wait for progress. <c>Submit(server, n)</c> starts n calls in the
-/// background.</para>
-/// <para>These waits fail the trial if they take too long:</para>
-/// <list type="bullet">
-/// <item><c>AnswerAsync</c> submits new commands until one is answered. <c>AgreeAsync</c> also waits until the given servers have executed
-/// it, and <c>ConvergeAsync</c> does so for all servers after ending all faults.</item>
-/// <item><c>OverAsync</c> waits until each call has returned (perhaps null), or its server has crashed.</item>
+/// <para>The danger is that a command can lose its place in the Raft log while its caller waits:</para>
+/// <list type="number">
+/// <item>Leader A is cut off, and puts command x at index 5, which it can't commit.</item>
+/// <item>The others elect B, which commits command y at index 5.</item>
+/// <item>A is connected again, and executes y. The caller of x must get null, and not the answer to y.</item>
 /// </list>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release. Numbers such as (5.3) are sections of the Raft
-/// paper.</para>
+/// <para>The cluster checks every answer and every execution, so a scenario only stages such a situation and then demands progress. It
+/// opens by getting one command answered without faults (<c>AnswerAsync</c>), or also executed on all servers (<c>AgreeAsync</c>). There
+/// are three servers unless its attribute says otherwise. Numbers such as (5.3) are sections of the Raft paper.</para>
+/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-raft before.txt</c>
+/// before it and <c>./lab compare kv-raft before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
+/// version of Labs.</para>
 /// </remarks>
 public sealed class SubmitFaultScenarios
 {
-    /// <summary>No caller gets the answer to another caller's command when a leader's entries are replaced, whether by its successor's
-    /// entries or, as in the paper's figure 8, by its predecessor's.</summary>
-    /// <remarks>Usual bug: a server finds a waiting caller by index alone, and either ignores the entry's term or checks only whether the
-    /// term is newer.</remarks>
+    /// <summary>No caller gets the answer to another caller's command when a leader's entries are replaced.</summary>
+    /// <remarks>The replacing entries can be from a newer term or, as in the paper's figure 8, from an older one. Usual bug: a server finds
+    /// a waiting caller by index alone, and either ignores the entry's term or checks only whether the term is newer.</remarks>
     [Scenario(Part = "A")]
     public async Task An_answer_goes_to_the_caller_of_its_command(MachineCluster cluster)
     {
@@ -30,16 +30,19 @@ public sealed class SubmitFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
+            // Names the phase for failure reports. The name lasts until the next Announce or, with "using", until the block ends.
             using var phase = cluster.World.Announce(
                 "a leader is cut off and replaced; both leaders get commands, and are then connected again");
             cluster.ConnectOnly(others); // Cuts off every server that is not listed.
             await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
-            // Both leaders put commands at the same indexes, but only the new leader can commit them.
-            var lost = cluster.Submit(leader, random.Next(1, 10));
+            // Both leaders put commands at the same indexes, but only the new leader can commit them. Submit doesn't wait for the calls.
+            var lost = cluster.Submit(leader, commands: random.Next(1, 10));
             var successor = await cluster.LeaderAsync(others);
-            var kept = cluster.Submit(successor, random.Next(1, 10));
+            var kept = cluster.Submit(successor, commands: random.Next(1, 10));
             cluster.EndFaults();
-            await cluster.OverAsync([.. lost, .. kept], Rules.Agreement, "both leaders");
+            // Each call must return, even if only with null. Rules.Agreement is a time limit that leaves room for elections, and "of" names
+            // the servers in the message of a timeout.
+            await cluster.OverAsync([.. lost, .. kept], Rules.Agreement, of: "both leaders");
             await cluster.AgreeAsync(cluster.Servers);
         }
 
@@ -60,14 +63,14 @@ public sealed class SubmitFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
-            var victim = random.Next(2) == 0 ? leader : cluster.Draw(random, 1)[0];
+            var victim = random.Next(2) == 0 ? leader : cluster.Draw(random, count: 1)[0];
             // Plan a crash just before or after one of the victim's next five effects (externally visible actions) of some kind. EndFaults
             // restarts the victim, or cancels the crash if it hasn't happened by then.
-            victim.CrashAt(PickEffectKind(random), random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
-            var commands = cluster.Submit(leader, random.Next(1, 5));
+            victim.CrashAt(PickEffectKind(random), ordinal: random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            var commands = cluster.Submit(leader, commands: random.Next(1, 5));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));
             cluster.EndFaults();
-            await cluster.OverAsync(commands, Rules.Agreement, "the leader");
+            await cluster.OverAsync(commands, Rules.Agreement, of: "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }
     }
@@ -81,13 +84,14 @@ public sealed class SubmitFaultScenarios
         for (var round = 0; round < 2; round++)
         {
             var leader = await cluster.LeaderAsync();
-            var slow = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
-            // In a replay with fewer servers, the rest may be no majority. RequireMajority then ends the trial as inconclusive.
+            // Pick two followers. Three servers are drawn, because one of them may be the leader.
+            var slow = cluster.Draw(cluster.RandomFor(round), count: 3).Where(server => server != leader).Take(2).ToList();
+            // To simplify a failure, the trial may be rerun with fewer servers. If the fast ones are then no majority, end as inconclusive.
             cluster.RequireMajority(cluster.Except(slow));
             SlowDown(cluster, slow);
             for (var i = 0; i < 10; i++)
             {
-                // Unlike AnswerAsync, this doesn't retry: this very command must be answered, sooner than a slow follower can reply.
+                // This very command must be answered, without a retry, and sooner than a slow follower can reply.
                 await cluster.AnsweredAsync(cluster.Submit(leader), "an answer while a minority is slow");
                 await cluster.PassAsync(50.Milliseconds());
             }
@@ -104,25 +108,27 @@ public sealed class SubmitFaultScenarios
         await cluster.AnswerAsync(cluster.Servers);
         cluster.Profile = cluster.Unreliable;
         cluster.World.Announce("five clients submit commands while messages are lost");
-        await RunClientsUnderFaultsAsync(cluster, 5, _ => { });
+        await RunClientsUnderFaultsAsync(cluster, rounds: 5, _ => { });
     }
 
     /// <summary>Five clients get only right answers while the connected servers keep changing from one bare majority to another, which
     /// usually excludes the last leader (5.4).</summary>
-    /// <remarks>Entries of old and new leaders compete for the same indexes, and a caller waits for each entry. Usual bugs: a caller keeps
-    /// waiting after its server has stopped leading; a new caller overwrites an old caller at the same index, whose call then never
-    /// returns; a server recognizes its commands by its own id or a counter, which can repeat when the server leads a second
-    /// time.</remarks>
+    /// <remarks>Entries of old and new leaders compete for the same indexes, and a caller waits for each entry. Usual bugs:
+    /// <list type="bullet">
+    /// <item>A caller keeps waiting after its server has stopped leading.</item>
+    /// <item>A new caller overwrites an old caller at the same index, whose call then never returns.</item>
+    /// <item>A server recognizes its commands by its own id or a counter, which can repeat when the server leads a second time.</item>
+    /// </list></remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.12.0")]
     public async Task Alternating_majorities_give_right_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
         cluster.World.Announce("five clients submit commands while bare majorities take turns");
-        await RunClientsUnderFaultsAsync(cluster, 12, random =>
+        await RunClientsUnderFaultsAsync(cluster, rounds: 12, random =>
         {
             cluster.ConnectBareMajority(random);
         });
-        // Stage the last of the usual bugs: one server leads twice, and gets a batch of commands each time, at the same indexes. The older
+        // Stage a repeated id or counter: one server leads twice, and gets a batch of commands each time, at the same indexes. The older
         // batch is committed in the end, and the callers of the newer batch must not get its answers.
         cluster.World.Announce("crashes and cut links favor one server in two elections, and it gets commands after each");
         await TwiceElectedLeader.ReplaceOwnEntriesAsync(cluster, cluster.RandomFor(0));
@@ -138,11 +144,12 @@ public sealed class SubmitFaultScenarios
         cluster.World.Announce("a leader is cut off with three commands, and later hears its successor before it can reply");
         await HideElectionFromOldLeaderAsync(cluster);
         cluster.World.Announce("five clients submit commands while links fail in one direction");
-        await RunClientsUnderFaultsAsync(cluster, 10, random =>
+        await RunClientsUnderFaultsAsync(cluster, rounds: 10, random =>
         {
             cluster.Network.Heal();
             // The victim is usually a leader. It either stops receiving from most other servers (isDeaf), or stops reaching them.
-            var victim = cluster.Servers.FirstOrDefault(server => server.Leads && random.Next(4) > 0) ?? cluster.Draw(random, 1)[0];
+            var victim = cluster.Servers.FirstOrDefault(server => server.Leads && random.Next(4) > 0)
+                ?? cluster.Draw(random, count: 1)[0];
             cluster.CutOneWay(victim, isDeaf: random.Next(2) == 0, cluster.Except(victim).Where(_ => random.Next(4) > 0));
         });
     }
@@ -155,27 +162,29 @@ public sealed class SubmitFaultScenarios
         await cluster.AnswerAsync(cluster.Servers);
         var faults = cluster.Faults();
         cluster.World.Announce("five clients submit commands while random faults come and go");
-        await RunClientsUnderFaultsAsync(cluster, 20, faults.Inject);
+        await RunClientsUnderFaultsAsync(cluster, rounds: 20, faults.Inject);
     }
 
-    // Makes entries of an older term replace entries of a newer term. Two leaders in a row are cut off, each with its own uncommitted
-    // entries at the same indexes. Then the first leader rejoins the third server, and is elected again because its log is longer than that
-    // server's. Its entries are committed, so the second leader's callers see an older term at their indexes.
+    // Makes entries of an older term replace entries of a newer term. It needs exactly three servers.
+    // 1. The first leader is cut off, and gets commands that it can't commit.
+    // 2. The second leader is cut off too, and gets other commands at the same indexes.
+    // 3. The first leader rejoins the third server, and is elected again because its log is longer than that server's.
+    // 4. Its entries are committed, so the second leader's callers see an older term at their indexes.
     private static async Task OlderEntriesWinAsync(MachineCluster cluster, Random random)
     {
         var first = await cluster.LeaderAsync();
         using var phase = cluster.World.Announce("two leaders in a row are cut off and get commands; the first returns before the second");
         cluster.ConnectOnly(cluster.Except(first));
         await cluster.PassAsync(Limits.InFlight);
-        var older = cluster.Submit(first, random.Next(3, 10));
+        var older = cluster.Submit(first, commands: random.Next(3, 10));
         var second = await cluster.LeaderAsync(cluster.Except(first));
         cluster.ConnectOnly([]);
         await cluster.PassAsync(Limits.InFlight);
-        var newer = cluster.Submit(second, random.Next(1, 4));
+        var newer = cluster.Submit(second, commands: random.Next(1, 4));
         cluster.ConnectOnly(cluster.Except(second));
         await cluster.AnswerAsync(cluster.Except(second));
         cluster.EndFaults();
-        await cluster.OverAsync([.. older, .. newer], Rules.Agreement, "both leaders");
+        await cluster.OverAsync([.. older, .. newer], Rules.Agreement, of: "both leaders");
         await cluster.AgreeAsync(cluster.Servers);
     }
 
@@ -188,16 +197,16 @@ public sealed class SubmitFaultScenarios
         var others = cluster.Except(leader);
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
-        var lost = cluster.Submit(leader, 3);
+        var lost = cluster.Submit(leader, commands: 3);
         var successor = await cluster.LeaderAsync(others);
-        await cluster.OverAsync(cluster.Submit(successor, lost.Count), Rules.Agreement, "the next leader");
+        await cluster.OverAsync(cluster.Submit(successor, commands: lost.Count), Rules.Agreement, of: "the next leader");
 
         foreach (var other in others)
             cluster.Network.Join(other.Node, leader.Node);
-        // Keep the other direction cut for as long as a deposed leader may take to return null. Running out of time is no failure here.
+        // Keep the other direction cut while the old leader may still return null to its callers (Rules.Release). This wait can't fail.
         await cluster.PassUntilAsync(Rules.Release.Limit, () => lost.All(command => command.IsOver));
         cluster.EndFaults();
-        await cluster.OverAsync(lost, Rules.Agreement, "the leader that was cut off");
+        await cluster.OverAsync(lost, Rules.Agreement, of: "the leader that was cut off");
     }
 
     // Runs five clients through several rounds, each of which injects a fault and lets it act for a random time. Then ends all faults, and
@@ -206,6 +215,7 @@ public sealed class SubmitFaultScenarios
     {
         var clients = new Submitters(cluster, 5);
         clients.Start();
+        // Rounds start at 1, which leaves RandomFor(0) to the calling scenario and to cluster.Faults().
         for (var round = 1; round <= rounds; round++)
         {
             var random = cluster.RandomFor(round);
@@ -213,7 +223,7 @@ public sealed class SubmitFaultScenarios
             await cluster.PassAsync(random.Between(100.Milliseconds(), 900.Milliseconds()));
         }
 
-        // With line: 0, a failure report points to the calling scenario instead of this helper.
+        // "line: 0" omits this source line, so that a failure report points to the calling scenario instead of this helper.
         using var phase = cluster.World.Announce("all faults end, and five clients must get answers again", line: 0);
         cluster.EndFaults();
         await cluster.PassAsync(Limits.LateMessages);
@@ -232,7 +242,7 @@ public sealed class SubmitFaultScenarios
             cluster.SlowDown(server, 2.Seconds(), 4.Seconds());
     }
 
-    // Null stands for an effect of any kind.
+    // A Callback is a call into the tests' code, such as the execution of a command. Null stands for an effect of any kind.
     private static EffectKind? PickEffectKind(Random random) => random.Next(5) switch
     {
         0 => EffectKind.Send,

@@ -1,16 +1,19 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Part C: tests the lock while links fail in one direction and clients crash.</summary>
+/// <summary>Part C: tests the student's distributed lock while links fail in one direction and clients crash.</summary>
 /// <remarks>
-/// <para>The student's lock is stored in one key of the key/value server. The hard case is a put that returns <c>Maybe</c>: after a lost
-/// message, the put may or may not have been executed.</para>
-/// <para>A <i>holder</i> is one lock object. Here a client has one per lock, so the word also means that client. The cluster fails the
-/// trial as soon as two holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that
-/// a client has to wait simply by starting its Acquire in the background (<c>RunAsync</c>) and letting time pass.</para>
-/// <para><c>StartWithLocksAsync(n)</c> starts n clients. <c>GetsLockAsync</c> and <c>ReleasesLockAsync</c> are <c>AcquireAsync</c> and
-/// <c>ReleaseAsync</c> with the time limit for a free lock (<c>FreeLock</c>). <see cref="LockUsers"/> runs clients that acquire and release
-/// a lock in a loop, and <c>Sections</c> counts their critical sections. <c>PassUntilAsync</c> waits, but never fails.</para>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
+/// <para>The lock is stored in one key of the key/value server, and is taken and freed by puts. The hard case is a lost reply:</para>
+/// <list type="number">
+/// <item>Clients A and B both try to take the lock, and the reply to A's put is lost.</item>
+/// <item>A's put is resent and returns <c>Maybe</c>: it may or may not have been executed.</item>
+/// <item>If A just goes ahead, both clients may hold the lock. If A just waits, it may be waiting for itself.</item>
+/// </list>
+/// <para>The cluster fails the trial as soon as two clients hold the same lock. So to check that a client has to wait, a scenario just
+/// starts its Acquire in the background (<c>RunAsync</c>) and lets time pass. To check progress, it waits with a time limit, as
+/// <c>GetsLockAsync</c>, <c>ReleasesLockAsync</c> and <c>FinishAsync</c> do.</para>
+/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
+/// version of Labs.</para>
 /// </remarks>
 public sealed class LockFaultScenarios
 {
@@ -21,13 +24,14 @@ public sealed class LockFaultScenarios
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task A_client_finds_out_what_a_maybe_means(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(4);
+        var clients = await cluster.StartWithLocksAsync(clients: 4);
         // Permits Maybe, and lifts the time limit of each get and put.
         cluster.ExpectFaults();
         foreach (var client in clients)
             client.SlowDown(1.Milliseconds(), 12.Milliseconds());
+        // Names the phase for failure reports. The name lasts until the next Announce or, with "using", until the block ends.
         cluster.World.Announce("four clients take turns with a lock while their links keep failing in one direction");
-        // StayMax is the longest sleep in the critical section.
+        // In the background, each client keeps acquiring the lock, sleeping for up to StayMax, and releasing it.
         var users = new LockUsers(cluster, "l") { StayMax = 60.Milliseconds() };
         users.Start(clients);
         // Each round briefly cuts some links in one direction. Most cuts hit the replies, because a put that is executed but not answered
@@ -51,15 +55,18 @@ public sealed class LockFaultScenarios
 
         cluster.World.Announce("the links work again, and four clients must finish their turns with the lock");
         cluster.EndFaults();
+        // Give a slow solution extra time to complete a few critical sections; five is a heuristic. This wait can't fail.
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 5);
         await users.FinishAsync();
-        // Two scripted cases of a disturbed release follow. The empty text ends the previous phase in the failure report.
+        // End the named phase, so that reports don't attribute the following scripted cases to it.
         cluster.World.Announce("");
         await ReleaseWhileCutOffAsync(cluster, clients[0], clients[1]);
         // The loss should hit the reply to the release's put. A release may read the key first, so try both its first and its second reply.
         await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 0);
         await AcquireAfterLostReplyAsync(cluster, clients[2], clients[3], repliesBeforeLoss: 1);
 
+        // Checks that the gets and puts which LockUsers made in its critical sections are linearizable. The lock's own gets and puts are
+        // not recorded, so scenarios without LockUsers don't need this call.
         cluster.CheckHistory();
     }
 
@@ -70,9 +77,8 @@ public sealed class LockFaultScenarios
     [Scenario(Part = "C")]
     public async Task A_lock_whose_holder_crashed_stays_locked(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(3);
+        var clients = await cluster.StartWithLocksAsync(clients: 3);
         var random = cluster.RandomFor(0);
-        // Draw picks a random client.
         var holder = cluster.Draw(random);
         await cluster.GetsLockAsync(holder, "l");
         cluster.World.Announce("a lock's holder crashes and restarts, and all clients wait five minutes for that lock");
@@ -100,7 +106,7 @@ public sealed class LockFaultScenarios
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task Waiting_clients_that_crash_do_not_block_the_lock(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(5);
+        var clients = await cluster.StartWithLocksAsync(clients: 5);
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
@@ -140,7 +146,7 @@ public sealed class LockFaultScenarios
     [Scenario(Part = "C")]
     public async Task The_lock_survives_a_storm(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(5);
+        var clients = await cluster.StartWithLocksAsync(clients: 5);
         cluster.ExpectFaults();
         // Each InjectAsync injects or repairs one random fault, and lets some time pass.
         var faults = cluster.Faults();
@@ -175,7 +181,7 @@ public sealed class LockFaultScenarios
         using var phase = cluster.World.Announce("a client releases a lock while its requests are lost for some seconds");
         holder.CutRequests();
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("kept"));
-        // The caller's rounds have used the random sequences 0 to 59.
+        // The calling scenario's 60 rounds use RandomFor(0) to RandomFor(59). If you add rounds there, raise this number too.
         await cluster.PassAsync(cluster.RandomFor(60).Between(3.Seconds(), 15.Seconds()));
         if (releasing.IsCompleted)
         {
@@ -212,21 +218,24 @@ public sealed class LockFaultScenarios
         }
     }
 
-    // A release loses a reply, and the same holder then acquires the lock again. A leftover of the first release, such as a retry in the
-    // background, must not free the lock this time. repliesBeforeLoss is the number of replies that the release gets before the loss.
+    // Checks that a leftover of a release, such as a retry in the background, doesn't free the lock after it was acquired again.
+    // 1. The holder begins to release the lock, and gets repliesBeforeLoss replies.
+    // 2. Its next request reaches the server, but the reply is lost.
+    // 3. Once the holder sends another request, the link is repaired, and the release returns.
+    // 4. The holder acquires the lock again, and a rival must not get it.
     private static async Task AcquireAfterLostReplyAsync(KvCluster cluster, KvClient holder, KvClient rival, int repliesBeforeLoss)
     {
         const string name = "again";
         await cluster.GetsLockAsync(holder, name);
         using var phase = cluster.World.Announce("a client releases a lock, and the replies to it are lost for a moment");
-        // With a fixed delay, there is time to cut the link after one reply has arrived, and before the server sends the next.
+        // The cut must come after one reply has arrived, and before the server sends the next. This delay leaves 5 ms for that.
         holder.SlowDown(5.Milliseconds(), 5.Milliseconds());
         // A node's CallsAnswered counts the replies that it has received, and its Calls counts the requests that it has sent.
         long repliesAtCut = holder.Node.CallsAnswered + repliesBeforeLoss;
         var release = cluster.RunAsync(() => holder.ReleaseAsync(name));
         await cluster.PassUntilAsync(Limits.FreeLock, () => release.IsCompleted || holder.Node.CallsAnswered >= repliesAtCut);
         holder.CutReplies();
-        // Let the current request go out, and keep the link cut until the holder sends another, which shows that it has missed a reply.
+        // Step 2. Let the request go out before counting, so that any further request shows that the holder has missed a reply.
         await cluster.PassAsync(1.Milliseconds());
         long callsBefore = holder.Node.Calls;
         await cluster.PassUntilAsync(Limits.Operation, () => release.IsCompleted || holder.Node.Calls > callsBefore);

@@ -1,16 +1,21 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>Part C: tests the lock with clients that don't crash, on reliable and on lossy networks.</summary>
+/// <summary>Part C: tests the student's distributed lock with clients that don't crash, on reliable and on lossy networks.</summary>
 /// <remarks>
-/// <para>The student's lock is stored in one key of the key/value server, which it reaches through a <i>clerk</i> (the client library). The
-/// hard case is a put that returns <c>Maybe</c>: after a lost message, the put may or may not have been executed.</para>
-/// <para>A <i>holder</i> is one lock object. A client can have several, which scenarios select by number. The cluster fails the trial as
-/// soon as two holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that a client
-/// has to wait simply by starting its Acquire in the background (<c>RunAsync</c>) and letting time pass.</para>
-/// <para><c>StartWithLocksAsync(n)</c> starts n clients. <c>GetsLockAsync</c> and <c>ReleasesLockAsync</c> are <c>AcquireAsync</c> and
-/// <c>ReleaseAsync</c> with the time limit for a free lock (<c>FreeLock</c>). <see cref="LockUsers"/> runs clients that acquire and release
-/// a lock in a loop, and <c>Sections</c> counts their critical sections. <c>PassUntilAsync</c> waits, but never fails.</para>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
+/// <para>The lock is stored in one key of the key/value server, and is taken and freed by puts. The hard case is a put that returns
+/// <c>Maybe</c>: after a lost message, it may or may not have been executed.</para>
+/// <para>A <i>holder</i> is one lock object. A client can have several for the same lock, numbered from 0. The cluster fails the trial as
+/// soon as two holders have the same lock, so the scenarios need no assertion for that. This is a complete test:</para>
+/// <code>
+/// await cluster.GetsLockAsync(a, "l");                       // fails unless a gets the free lock in time
+/// var waiting = cluster.RunAsync(() => b.AcquireAsync("l")); // runs in the background
+/// await cluster.KeepWaitingAsync();                          // time passes; fails if b gets the lock
+/// await cluster.ReleasesLockAsync(a, "l");                   // fails unless the release returns in time
+/// await cluster.WithinAsync(Rules.FreeLock, "a lock", "l", waiting); // fails unless b now gets it in time
+/// </code>
+/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
+/// version of Labs.</para>
 /// </remarks>
 public sealed class LockScenarios
 {
@@ -20,11 +25,11 @@ public sealed class LockScenarios
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task One_client_acquires_the_lock_repeatedly(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(2);
+        var clients = await cluster.StartWithLocksAsync(clients: 2);
         // Count how often the nodes' code runs while they are idle. StaysIdleAsync fails if that count has grown much, which means that the
         // acquisitions have left timers running.
         var idle = await cluster.CountIdleTurnsAsync();
-        await RepeatThenHandOverAsync(cluster, clients, 2.Seconds(), 20);
+        await RepeatThenHandOverAsync(cluster, clients, 2.Seconds(), sectionsMin: 20);
         await cluster.StaysIdleAsync(idle);
     }
 
@@ -34,12 +39,15 @@ public sealed class LockScenarios
     [Scenario(Part = "C")]
     public async Task Ten_clients_take_turns(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(10);
+        var clients = await cluster.StartWithLocksAsync(clients: 10);
+        // In the background, each client keeps acquiring the lock, using a shared key in its critical section, and releasing the lock.
         var users = new LockUsers(cluster, "l");
         users.Start(clients);
         await cluster.PassAsync(2.Seconds());
         await users.FinishAsync();
 
+        // Checks that the gets and puts of the shared key are linearizable. The lock's own gets and puts are not recorded, so scenarios
+        // without LockUsers don't need this call.
         cluster.CheckHistory();
     }
 
@@ -49,9 +57,9 @@ public sealed class LockScenarios
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task One_client_acquires_the_lock_on_an_unreliable_network(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(2);
-        cluster.BecomeUnreliable();
-        await RepeatThenHandOverAsync(cluster, clients, 20.Seconds(), 3);
+        var clients = await cluster.StartWithLocksAsync(clients: 2);
+        cluster.BecomeUnreliable(); // Loses messages, and also allows Maybe and slower operations.
+        await RepeatThenHandOverAsync(cluster, clients, 20.Seconds(), sectionsMin: 3);
     }
 
     /// <summary>Ten clients that want the same lock take turns although messages are lost.</summary>
@@ -61,11 +69,12 @@ public sealed class LockScenarios
     [Scenario(Part = "C")]
     public async Task Ten_clients_take_turns_on_an_unreliable_network(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(10);
+        var clients = await cluster.StartWithLocksAsync(clients: 10);
         cluster.BecomeUnreliable();
         var users = new LockUsers(cluster, "l");
         users.Start(clients);
         await cluster.PassAsync(8.Seconds());
+        // Give a slow solution extra time to complete enough critical sections; ten is a heuristic. This wait can't fail.
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 10);
         await users.FinishAsync();
         cluster.Profile = cluster.Reliable;
@@ -78,12 +87,13 @@ public sealed class LockScenarios
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task Locks_with_different_names_are_independent(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(4);
+        var clients = await cluster.StartWithLocksAsync(clients: 4);
         // Each client must get its own lock, although the names are similar.
         string[] names = ["a", "aa", "A", "a lock"];
         foreach (var (client, name) in clients.Zip(names))
             await cluster.GetsLockAsync(client, name);
-        // All four locks must still be held: each client asks for another client's lock, and none may get it.
+        // All four locks must still be held: each client asks for another client's lock, and none may get it. It asks through its lock
+        // object number 1, whereas the calls above used the default, number 0.
         foreach (var (client, name) in clients.Reverse().Zip(names))
         {
             _ = cluster.RunAsync(() => client.AcquireAsync(name, holder: 1));
@@ -95,15 +105,15 @@ public sealed class LockScenarios
     }
 
     /// <summary>A lock has only one holder at a time, even if several holders run on the same client.</summary>
-    /// <remarks>A <i>mark</i> is the value by which a holder identifies itself in the lock's key. Usual bugs: holders with the same client
-    /// or clerk share a mark, which in some solutions matters only after <c>Maybe</c>; marks are random numbers from a small
-    /// range.</remarks>
+    /// <remarks>A <i>mark</i> is the value by which a holder identifies itself in the lock's key. Usual bugs: holders on the same client
+    /// share a mark, which in some solutions matters only after <c>Maybe</c>; marks are random numbers from a small range.</remarks>
     [Scenario(Part = "C")]
     public async Task Two_holders_on_one_client_exclude_each_other(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(3);
+        var clients = await cluster.StartWithLocksAsync(clients: 3);
         var users = new LockUsers(cluster, "l");
-        // Relax the time limit from the start, because operations that are under way when the losses begin can take longer, too.
+        // BecomeUnreliable would relax the time limit only when the losses begin. Relax it now and set Profile later, because operations
+        // that are already under way by then can take longer, too.
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.World.Announce("two clients with three holders each take turns with one lock, without faults");
         for (var holderNumber = 0; holderNumber < 3; holderNumber++)
@@ -118,7 +128,8 @@ public sealed class LockScenarios
 
         cluster.World.Announce("one holder acquires a lock, and then 1,000 other holders on its client ask for it");
         // If marks come from a small range, one of these holders probably has the same mark as the first, and believes that it holds the
-        // lock. A round trip takes 100 to 120 ms on this link, so the final wait leaves each holder time for just one read of the key.
+        // lock. Its first read of the key shows that, and further reads by 1,000 holders would only slow the test down. So the link gets a
+        // round trip of 100 to 120 ms, and the scenario ends after 125 ms.
         cluster.Profile = cluster.Reliable;
         await cluster.GetsLockAsync(clients[2], "crowded");
         clients[2].SlowDown(50.Milliseconds(), 60.Milliseconds());
@@ -136,7 +147,7 @@ public sealed class LockScenarios
     [Scenario(Part = "C")]
     public async Task Waiting_clients_send_few_requests(KvCluster cluster)
     {
-        var clients = await cluster.StartWithLocksAsync(5);
+        var clients = await cluster.StartWithLocksAsync(clients: 5);
         cluster.World.Announce("one client waits a minute for a lock; then the holder releases it over a slow link");
         await HandOverAfterLongWaitAsync(cluster, clients[0], clients[1], 60.Seconds());
         cluster.World.Announce("one client holds a lock, and no client waits for one");

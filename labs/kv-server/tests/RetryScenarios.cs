@@ -3,14 +3,19 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>Part B: requests and replies are lost, so the clerk (the client library) must resend, and must report honestly what it knows
 /// about a put.</summary>
 /// <remarks>
-/// <para>A put names the version that it replaces (0 creates the key), and is refused if the key has another version. If a resend is
-/// refused, the first request may have been executed, so the clerk returns Maybe.</para>
-/// <para><c>StartAsync(n)</c> starts n clients. <c>ExpectFaults</c> permits Maybe and lifts the time limit of later operations, while
-/// <c>ExpectFaultsWithin</c> sets a new limit. <c>PatienceRule</c> changes that limit. For an operation that can't get a reply yet, a
-/// scenario sets <c>Patience</c> to null (no limit), and limits the wait with <c>FinishAsync</c> once the link works again.</para>
-/// <para>Unlike <c>PutAsync</c> and <c>GetAsync</c>, <c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result in
-/// their last arguments. <c>CheckHistory</c> checks that all operations together are linearizable.</para>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
+/// <para>A put names the version that it replaces (0 creates the key), and is refused if the key has another version. That makes a resend
+/// safe, but its refusal ambiguous:</para>
+/// <list type="number">
+/// <item>A clerk puts "x" with version 1. The server executes the put, so the key has version 2, but the reply is lost.</item>
+/// <item>The clerk resends the put, and is refused.</item>
+/// <item>It would see the same if its request had been lost and another client had written the key. So it returns Maybe.</item>
+/// </list>
+/// <para>The cluster fails the trial if an operation exceeds the time limit that was set when the operation began. Before it starts an
+/// operation that can't get a reply, a scenario must therefore lift the limit (<c>Patience = null</c>). It then sets a limit for later
+/// operations (<c>PatienceRule</c>), repairs the link, and gives the stuck operation a deadline (<c>FinishAsync</c>).</para>
+/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
+/// version of Labs.</para>
 /// </remarks>
 public sealed class RetryScenarios
 {
@@ -29,20 +34,21 @@ public sealed class RetryScenarios
     [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task A_put_whose_reply_was_lost_returns_maybe(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
-        cluster.ExpectFaultsWithin(Rules.Operation);
+        var clients = await cluster.StartAsync(clients: 2);
+        cluster.ExpectFaultsWithin(Rules.Operation); // Allows Maybe, and sets the time limit of each operation.
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
             var (cutOff, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
             var key = $"key {round}";
-            await other.PutsAsync(key, "before", 0, PutResult.Ok);
+            // Unlike PutAsync and GetAsync, PutsAsync and GetsAsync are assertions: any other result fails the trial.
+            await other.PutsAsync(key, "before", version: 0, expected: PutResult.Ok);
 
             using var phase = cluster.World.Announce("the replies to a client's put are lost for a while, and another client uses the key");
             // Requests still reach the server, so the put is executed. The other client polls the key until it sees that.
             cutOff.CutReplies();
             cluster.Patience = null;
-            var put = cutOff.PutAsync(key, "blind", 1);
+            var put = cutOff.PutAsync(key, "blind", version: 1);
             var arrival = WaitForVersion2Async(cluster, other, key);
             // This affects only the failure report: if the wait for arrival times out, the report shows the put's messages.
             cluster.World.NotePromise(arrival, put);
@@ -52,7 +58,7 @@ public sealed class RetryScenarios
             cluster.PatienceRule = Rules.Operation;
             // Sometimes the value is overwritten, so that not even reading the key would tell the clerk what became of its put.
             if (random.Next(2) == 0)
-                await other.PutsAsync(key, "over it", 2, PutResult.Ok);
+                await other.PutsAsync(key, "over it", version: 2, expected: PutResult.Ok);
             await CheckStaysPendingAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), cutOff);
 
             // The next resend gets a reply: the key no longer has the put's version.
@@ -63,10 +69,10 @@ public sealed class RetryScenarios
                 result == PutResult.Maybe,
                 $"{cutOff} returned {result} instead of Maybe, although its first reply was lost and its retry found another version");
             cluster.World.Announce("after a put whose reply was lost, the client puts with an old version, without faults");
-            await cutOff.PutsAsync(key, "stale", 0, PutResult.VersionMismatch);
+            await cutOff.PutsAsync(key, "stale", version: 0, expected: PutResult.VersionMismatch);
         }
 
-        cluster.CheckHistory();
+        cluster.CheckHistory(); // All operations together must be linearizable.
     }
 
     /// <summary>If the request of a put was lost, the clerk sends it again and returns that request's result, or Maybe if another client
@@ -76,7 +82,7 @@ public sealed class RetryScenarios
     [Scenario(Part = "B")]
     public async Task A_put_whose_request_was_lost_is_sent_again(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         cluster.ExpectFaultsWithin(Rules.Operation);
         for (var round = 0; round < 8; round++)
         {
@@ -84,7 +90,7 @@ public sealed class RetryScenarios
             var (cutOff, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
             var (key, isOvertaken, keyExists) = ($"key {round}", random.Next(2) == 0, random.Next(3) > 0);
             if (keyExists)
-                await other.PutsAsync(key, "before", 0, PutResult.Ok);
+                await other.PutsAsync(key, "before", version: 0, expected: PutResult.Ok);
             var version = keyExists ? 1 : 0;
 
             using var phase = cluster.World.Announce(isOvertaken
@@ -94,7 +100,7 @@ public sealed class RetryScenarios
             cutOff.CutRequests();
             cluster.Patience = null;
             var put = cutOff.PutAsync(key, "blind", version);
-            var putOfMissingKey = cutOff.PutAsync($"no {key}", "blind", 1);
+            var putOfMissingKey = cutOff.PutAsync($"no {key}", "blind", version: 1);
             cluster.PatienceRule = Rules.Operation;
             await CheckStaysPendingAsync(cluster, put, random.Between(0.Seconds(), 15.Seconds()), cutOff);
             if (isOvertaken)
@@ -103,8 +109,8 @@ public sealed class RetryScenarios
 
             cutOff.Reconnect();
             await cluster.FinishAsync(put, putOfMissingKey);
-            // The put must return Ok, or Maybe if it was overtaken. The check is skipped for an overtaken put that returns VersionMismatch:
-            // a clerk that reads the key finds another value at the next version, which proves that its own put was not executed.
+            // If no other client wrote the key, the put must return Ok. If the put was overtaken, it may return Maybe or VersionMismatch.
+            // VersionMismatch is honest if the clerk has read the key, and found another client's value at the next version.
             var result = await put;
             if (!isOvertaken || result != PutResult.VersionMismatch)
                 CheckResentPut(
@@ -123,13 +129,13 @@ public sealed class RetryScenarios
     [Scenario(Part = "B")]
     public async Task A_put_is_executed_once_however_often_it_is_sent(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = cluster.Unreliable;
         string[] keys = ["a", "b", "c", "d"];
         cluster.World.Announce("one clerk puts a key with right and old versions while messages are lost");
-        // RandomFor(n) is the trial's nth random sequence. The four keys below use the sequences before this one.
-        await CheckPutsExecuteOnceAsync(cluster, "first", 20, cluster.RandomFor(keys.Length));
+        // Each key needs its own random sequence. The four keys below use RandomFor(0) to RandomFor(3), so this one takes the next.
+        await CheckPutsExecuteOnceAsync(cluster, "first", puts: 20, cluster.RandomFor(keys.Length));
         // Count how often the nodes' code runs while they are idle. StaysIdleAsync fails if that count has grown much after the 200 puts
         // below, which means that finished puts leave timers running.
         var idle = await cluster.CountIdleTurnsAsync();
@@ -152,14 +158,14 @@ public sealed class RetryScenarios
     [Scenario(Part = "B", LimitSeconds = 900)]
     public async Task A_clerk_repeats_its_request_until_it_gets_a_reply(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         cluster.ExpectFaultsWithin(Rules.Operation);
         var random = cluster.RandomFor(0);
         foreach (var (round, (network, time)) in Outages.Index())
         {
-            await clients[1].PutsAsync($"key {round}", "before", 0, PutResult.Ok);
+            await clients[1].PutsAsync($"key {round}", "before", version: 0, expected: PutResult.Ok);
             // From now on, the clerk knows a value, but must not return it again without a new reply.
-            await clients[0].GetsAsync($"key {round}", "before", 1);
+            await clients[0].GetsAsync($"key {round}", "before", version: 1);
             using var phase = cluster.World.Announce(network == Networks.Prompt
                 ? "a client with a get and a put is cut off for seconds, and its calls fail immediately"
                 : "a client with a get and a put is cut off for minutes");
@@ -168,11 +174,11 @@ public sealed class RetryScenarios
             cluster.Patience = null;
             var calls = clients[0].Node.Calls;
             var get = clients[0].GetAsync($"key {round}");
-            var put = clients[0].PutAsync($"key {round}", "after", 1);
+            var put = clients[0].PutAsync($"key {round}", "after", version: 1);
             var outageLength = random.Between(time, time + (time / 4));
             await CheckStaysPendingAsync(cluster, Task.WhenAny(get, put), outageLength, clients[0]);
-            // RequestsWhileCutOff allows a number of requests per 30 s, or per 10 s if each call fails immediately. The outage lasts
-            // longer, so raise the limit in proportion.
+            // The rule's limit is for 30 s, or for 10 s in the short outage, in which calls fail immediately. Scale it to the actual
+            // length: an outage of 270 s is nine such periods, so it gets eight times the limit in addition.
             var limitPeriodTicks = Math.Min(time.Ticks, 30.Seconds().Ticks);
             var extraRequests = Rules.RequestsWhileCutOff.Limit * (outageLength.Ticks - limitPeriodTicks) / limitPeriodTicks;
             Rules.RequestsWhileCutOff.Plus(extraRequests).Check(
@@ -185,12 +191,12 @@ public sealed class RetryScenarios
             clients[0].Reconnect();
             // The two old operations may still be waiting for a timeout. New operations must not queue behind them.
             cluster.PatienceRule = Rules.Operation;
-            await clients[0].PutsAsync($"key {round}", "outdated", 0, PutResult.VersionMismatch);
+            await clients[0].PutsAsync($"key {round}", "outdated", version: 0, expected: PutResult.VersionMismatch);
             await clients[0].GetAsync($"key {round}");
             await cluster.FinishAsync(get, put);
-            cluster.PatienceRule = Rules.Operation;
+            cluster.PatienceRule = Rules.Operation; // Redundant: FinishAsync leaves the limit as it is.
             CheckResentPut(await put, PutResult.Ok, "was done", clients[0]);
-            await clients[1].GetsAsync($"key {round}", "after", 2);
+            await clients[1].GetsAsync($"key {round}", "after", version: 2);
         }
 
         cluster.World.Announce("all operations have returned, and the clients are idle for half a minute");
@@ -208,7 +214,7 @@ public sealed class RetryScenarios
     [Scenario(Part = "B")]
     public async Task Many_clients_share_a_key_on_an_unreliable_network(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(10);
+        var clients = await cluster.StartAsync(clients: 10);
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = cluster.Unreliable;
         // In the background, each client keeps getting the key, and eight times in ten then puts it. PassUntilAsync gives a slow solution
@@ -234,7 +240,7 @@ public sealed class RetryScenarios
     [Scenario(Part = "B")]
     public async Task Lost_messages_are_noticed_by_a_timeout(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(5);
+        var clients = await cluster.StartAsync(clients: 5);
         cluster.ExpectFaults();
         cluster.Profile = NetworkProfile.LabrpcSilent;
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 200.Milliseconds() };
@@ -261,8 +267,8 @@ public sealed class RetryScenarios
             {
                 Rules.Maybe.Check(maybes < MaybesInARow, $"{MaybesInARow} puts in a row returned Maybe");
 
-                // Nobody else writes this key, so the put was executed, and a second put with the same version must fail. If that put
-                // returns Maybe too, try again. A definite VersionMismatch confirms the original put, which then counts as Ok.
+                // Nobody else writes this key, so the put that returned Maybe was executed. Confirm that with a second put of the same
+                // version. If it is refused, count the original put as Ok, which ends the loop. If it returns Maybe too, try again.
                 result = await clients[0].PutAsync(key, $"{version} again", version);
                 Rules.RightAnswer.Check(
                     result is PutResult.VersionMismatch or PutResult.Maybe,
@@ -273,6 +279,7 @@ public sealed class RetryScenarios
             Rules.Maybe.Check(
                 result == PutResult.Ok,
                 $"a put with the current version {version} returned {result}, but only {clients[0]} writes");
+            // The writer and the other client take turns reading the value back.
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
             await outdatedPut;
         }

@@ -1,12 +1,19 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>A scenario's handle on one client: it calls the student's clerk (client library) and locks on the client's node, and injects
-/// faults into the client's link to the server.</summary>
+/// <summary>Lets a scenario call the student's code on one simulated client, and disturb that client's link to the server.</summary>
 /// <remarks>
-/// <para>The handle never exposes the student's objects, so every call is recorded and checked: gets and puts by the base class, and lock
-/// calls by <see cref="LockWatch"/>. The handle outlives crashes of its node.</para>
-/// <para>A lambda that takes a <see cref="ClientProgram"/>, the owner of the student's objects, runs on the client's node. If the node is
-/// down, or crashes before the call returns, the caller gets a <see cref="NodeDownException"/>.</para>
+/// <para>Scenarios never get the student's objects, so that no call of theirs escapes the checks. For example,
+/// <c>AcquireAsync("l")</c>:</para>
+/// <list type="number">
+/// <item>records the call in <see cref="LockWatch"/>;</item>
+/// <item>runs the student's method on the client's node, where a <see cref="ClientProgram"/> owns the student's objects;</item>
+/// <item>records the return, which fails the trial if someone else holds "l".</item>
+/// </list>
+/// <para>The base class does the same for gets and puts, which go to the student's client library, the <i>clerk</i>.</para>
+/// <para>A crash destroys the student's objects, but not this one. Pending calls, and calls while the node is down, throw
+/// <see cref="NodeDownException"/>.</para>
+/// <para>An added or moved <c>await</c> changes the runs of stored seeds. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// before it and <c>./lab compare kv-server before.txt</c> after it.</para>
 /// </remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
@@ -26,9 +33,9 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public Task<PutResult> PutByNewClerkAsync(string key, string value, long version) =>
         PutAsync(key, value, version, (ClientProgram client) => client.CreateClerk().PutAsync(key, value, version));
 
-    // If this is true, the history checks that a put which returned VersionMismatch was not executed. The base class drops this check on
-    // networks that duplicate requests, where the mismatch could be the reply to the put's own duplicate. This lab keeps the check, because
-    // it promises that the reply to a duplicate never overtakes the reply to the original.
+    // A put that returns VersionMismatch must not have been executed. By default, that is not checked on a network that duplicates
+    // requests: the original could succeed, and the refusal of its duplicate could arrive first. This lab promises that the reply to a
+    // duplicate never arrives first, so the check always applies.
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
@@ -51,6 +58,8 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
                 throw new NodeDownException(Node.Address);
         }
 
+        // If the client is down, InvokeAsync throws, so the object is not in use. The call is still recorded, which is harmless: only a
+        // recorded return makes a holder.
         if (IsUp)
             _locksInUse.Add((name, holder, incarnation));
         var call = _cluster.Locks.RecordAcquireCall(name, this, holder);
@@ -67,9 +76,12 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         long repliesBefore = Node.CallsAnswered;
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());
         _locksInUse.Remove((name, holder, incarnation));
-        _cluster.Locks.Released(call);
-        // Without any reply, the client can't know that the server has executed the release. Runs with real processes (IsReal) are exempt.
-        // MarkRelease highlights the call in the report, and returns its time. It runs only on failure: Check builds the message lazily.
+        _cluster.Locks.Released(call); // Records the return.
+
+        // Without any reply, the client can't know that the server has executed the release. With real processes (IsReal), the simulator
+        // doesn't see the replies, so it can't check this.
+        // MarkRelease returns the call's time, but also highlights the call as wrong in the report. So keep it inside the interpolated
+        // string, which Check evaluates only on failure.
         Rules.Released.Check(
             Node.CallsAnswered > repliesBefore || _cluster.IsReal,
             $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(call, "no reply has come")}, before any reply had reached {this}");

@@ -1,16 +1,26 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The system that this lab's scenarios test: the student's key/value server and its clients, with methods to inject faults and to
-/// wait for progress.</summary>
+/// <summary>Runs the student's key/value server and its clients in the simulator, so that a scenario can use them and inject
+/// faults.</summary>
 /// <remarks>
-/// <para>Keys have versions, and a put names the version that it replaces (0 creates the key). A client calls the server through the
-/// student's client library, the <i>clerk</i>. A resent put can return Maybe, meaning "perhaps executed".</para>
-/// <para>Two checks run throughout every scenario. <see cref="History"/> records each get and put, and checks the result as soon as it
-/// returns. <see cref="Locks"/> checks that no lock has two holders. <see cref="CheckHistory"/> adds a check of linearizability.</para>
-/// <para>A new cluster is strict: each operation must keep the time limit of a fast link, and no put may return Maybe. Call
-/// <see cref="ExpectFaults"/> or <see cref="ExpectFaultsWithin"/> before you disturb the network, or correct solutions may fail.</para>
-/// <para>Of the inherited members, <c>PassAsync</c> lets virtual time pass, and <c>WithinAsync(rule, what, of, task)</c> fails the trial if
-/// the task exceeds the rule's time limit. Its strings go into the message. <c>Profile</c> sets the network's delays and losses.</para>
+/// <para>A put names the version that it replaces (0 creates the key). If a client had to resend a put, it may return Maybe, meaning
+/// "perhaps executed". A typical scenario:</para>
+/// <code>
+/// var clients = await cluster.StartAsync(2);
+/// cluster.ExpectFaults();                     // allow Maybe and slow operations
+/// clients[0].CutReplies();
+/// var put = clients[0].PutAsync("k", "x", 0); // can't return yet
+/// await cluster.PassAsync(1.Seconds());       // virtual time
+/// cluster.EndFaults();
+/// await cluster.FinishAsync(put);             // fails the trial unless the put now returns in time
+/// cluster.CheckHistory();                     // linearizability
+/// </code>
+/// <para>Meanwhile, <see cref="History"/> checks each get and put as it returns, and <see cref="Locks"/> checks that no lock has two
+/// holders.</para>
+/// <para>A new cluster is strict: each operation must be fast, and no put may return Maybe. Call <see cref="ExpectFaults"/> before you
+/// disturb the network, or correct solutions may fail. <c>EndFaults</c> doesn't make the cluster strict again.</para>
+/// <para>Stored seeds depend on every <c>await</c> and random choice here. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// before it and <c>./lab compare kv-server before.txt</c> after it.</para>
 /// </remarks>
 public sealed class KvCluster : Cluster
 {
@@ -22,10 +32,10 @@ public sealed class KvCluster : Cluster
     {
         Server = World.AddGroup("server", 1, (node, _) => Subject.Create<IKeyValueServer>(node))[0];
         // IsCalm forbids Maybe. ChecksClerks compares each result with the client's messages: an answer needs a reply, and Maybe needs a
-        // resend. That check is off if the server is a real process (IsReal) instead of a simulated node.
+        // resend. With real processes (IsReal), the simulator doesn't see those messages.
         History = new VersionedHistory(World, Rules.OfHistory) { IsCalm = true, ChecksClerks = !IsReal };
         Locks = new LockWatch(World);
-        // Patience is the time limit of each get and put that begins from now on. Setting PatienceRule takes that limit from a rule.
+        // Each get and put must return within this rule's time limit. The setter copies that limit to Patience, a plain TimeSpan.
         PatienceRule = Rules.Operation;
     }
 
@@ -46,9 +56,9 @@ public sealed class KvCluster : Cluster
         var nodes = World.AddClients("client", clients, (node, _) => new ClientProgram(node, Subject, Server.Address));
         _clients.AddRange(nodes.Select(node => new KvClient(node, this)));
         var value = $"greeting {World.RandomFor("greeting").Next()}";
-        // Unlike PutAsync and GetAsync, these two fail the trial unless they return the given result, or the given value and version.
-        await _clients[0].PutsAsync("greeting", value, 0, PutResult.Ok);
-        await _clients[^1].GetsAsync("greeting", value, 1);
+        // Read "Puts" and "Gets" as assertions: they fail the trial unless the operation returns what their last arguments say.
+        await _clients[0].PutsAsync("greeting", value, version: 0, expected: PutResult.Ok);
+        await _clients[^1].GetsAsync("greeting", value, version: 1);
         return _clients;
     }
 
@@ -56,15 +66,17 @@ public sealed class KvCluster : Cluster
     public async Task<IReadOnlyList<KvClient>> StartWithLocksAsync(int clients)
     {
         await StartAsync(clients);
-        // Names this phase in failure reports until the method returns. With line 0, they point to the calling scenario, not this helper.
-        using var story = World.Announce("at the start, two clients acquire and release a lock, one after the other", line: 0);
+        // Names this phase in failure reports. "line: 0" omits this source line, so that they point to the calling scenario instead.
+        using var phase = World.Announce("at the start, two clients acquire and release a lock, one after the other", line: 0);
         var (first, last) = (_clients[0], _clients[^1]);
         await GetsLockAsync(first, "greeting lock");
         var waiting = RunAsync(() => last.AcquireAsync("greeting lock"));
         // LockWatch fails the trial if the last client gets the lock during this time.
         await PassAsync(100.Milliseconds());
         await first.ReleaseAsync("greeting lock");
-        await WithinAsync(Rules.EverybodysTurn, "a free lock", $"{last}, \"greeting lock\"", waiting);
+        // Fails the trial unless the last client now gets the lock. The time limit is the generous one for a contended lock, not the one
+        // that GetsLockAsync applies. The strings go into the failure's message.
+        await WithinAsync(Rules.EverybodysTurn, what: "a free lock", of: $"{last}, \"greeting lock\"", waiting);
         await last.ReleaseAsync("greeting lock");
         return _clients;
     }
@@ -94,7 +106,7 @@ public sealed class KvCluster : Cluster
     public FaultInjector Faults()
     {
         // Each injection picks one action. The repairs in the first list are candidates in every trial. Of the faults in the second list,
-        // each trial uses a random subset, which RandomFor(0) selects.
+        // each trial uses a random subset. Adding, removing or reordering an action gives stored seeds other faults.
         return new FaultInjector(this, RandomFor(0), [_ => Network.Heal(), _ => _clients.ForEach(client => client.Restart())],
         [
             random => Draw(random).CutRequests(),
@@ -102,7 +114,7 @@ public sealed class KvCluster : Cluster
             CutOffSome,
             random => Draw(random).Crash(),
             // Plans a crash just before or after one of the client's next few effects, such as sends; null stands for any kind.
-            random => Draw(random).CrashAt(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After),
+            random => Draw(random).CrashAt(kind: null, ordinal: random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After),
             random => (random.Next(3) == 0 ? Server : Draw(random).Node).PauseOrResume(),
             // The drift is in parts per million, so clocks run up to 10 % fast or slow.
             random => _clients.ForEach(client => client.Node.SetClockDrift(random.Next(-100_000, 100_001))),
@@ -169,7 +181,7 @@ public sealed class KvCluster : Cluster
     /// <param name="idle">The baseline: the result of <see cref="CountIdleTurnsAsync"/> before most of these operations.</param>
     public async Task StaysIdleAsync(long idle)
     {
-        using var story = World.Announce("the clients begin no more operations, and the test counts what the idle nodes still do", line: 0);
+        using var phase = World.Announce("the clients begin no more operations, and the test counts what the idle nodes still do", line: 0);
         // Rules.Quiet counts clients as idle only after this long. By then, unanswered calls have reached their ten-second timeout.
         await PassAsync(15.Seconds());
         var turns = await CountIdleTurnsAsync();
