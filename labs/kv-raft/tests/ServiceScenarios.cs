@@ -1,27 +1,32 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part B: the basic tests of the key/value service, in which clients put and get values, first without faults and then with
+/// <summary>Part B: checks that clients of the replicated key/value service see one copy of the data, first without faults and then with
 /// partitions, restarts and lost messages.</summary>
 /// <remarks>
-/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of
-/// <c>PutAsync(key, value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and
-/// <c>GetsAsync</c> (note the s) and <c>FindsNoKeyAsync</c> also fail the trial unless they get exactly the stated result.</para>
-/// <para>Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which crashes two leaders in a row, reads all keys from each
-/// successor, and checks that the history is linearizable. That is what "see one copy" means below.</para>
-/// <para>A <see cref="StressRun"/> is a whole scenario, including that ending. Its clients (by default five, on two keys) do random
-/// operations under faults, up to <c>PauseMax</c> apart. The faults last five seconds, or longer until <c>Least</c> operations have
-/// completed. <c>Least</c> must not exceed the numbers that the text of <see cref="Rules.UnderFaults"/> promises to students.</para>
-/// <para>When you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give different runs.
-/// "6.5840:" names the matching test in that MIT course.</para>
+/// <para>A scripted scenario has this shape. Each client runs the student's client library, the <i>clerk</i>.</para>
+/// <code>
+/// var client = (await cluster.StartAsync(clients: 1))[0];
+/// await client.PutAsync("k", "a", version: 0);       // Accepts any result that fits the operations so far.
+/// await client.PutsAsync("k", "b", 1, PutResult.Ok); // With an s, it is an assertion: "the client puts b, and gets Ok".
+/// await client.GetsAsync("k", "b", version: 2);      // Likewise.
+/// await cluster.ConcludeAsync();                     // Reads all keys after each of two leader crashes, and checks linearizability.
+/// </code>
+/// <para>The other scenarios are a <see cref="StressRun"/>, which has the same ending. Its clients (by default five, on two keys) do random
+/// operations under faults, up to <c>PauseMax</c> apart. The faults last five seconds, or longer until the clients have completed
+/// <c>Least</c> operations. Each <c>Least</c> is a heuristic, and tends to be lower under harsher faults: a higher value proves more, but
+/// may fail a slow, correct solution. It must not exceed what the text of <see cref="Rules.UnderFaults"/> promises to students.</para>
+/// <para>When you change what a scenario does, old seeds give different runs. So set its <c>ChangedIn</c> to the version in which your
+/// change will ship. Check that correct solutions still pass, with <c>./lab mutants kv-raft --variants</c>. "6.5840:" names the matching
+/// test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
     // A version whose lower 32 bits are 0, so a service that truncates versions to an int mistakes it for 0.
-    private const long FarAhead = 1L << 32;
+    private const long VersionBeyond32Bits = 1L << 32;
 
-    // A version that no key reaches in A_put_needs_the_right_version. Puts that are meant to be too far ahead use at least this version.
-    // Otherwise a late copy of such a refused put could rightly be executed, once the key has reached its version.
-    private const long NeverReached = 6;
+    // The lowest version for a put that is meant to be too far ahead. Keys in A_put_needs_the_right_version end at version 5. With a lower
+    // version, the key could catch up, and a late copy of the refused put could then rightly be executed.
+    private const long UnreachedVersion = 6;
 
     // Every ASCII character, to collide with whichever separator a solution uses. Each is doubled, to cover separators such as "||".
     internal static readonly string Ascii = string.Concat(Enumerable.Range(0, 128).Select(code => new string((char)code, 2)));
@@ -38,7 +43,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task A_put_needs_the_right_version(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         for (var round = 0; round < 5; round++)
         {
             // Announce only names the current phase, for the report of a failure.
@@ -48,8 +53,8 @@ public sealed class ServiceScenarios
             var key = $"key {random.Next()}";
             await one.FindsNoKeyAsync(key);
 
-            await one.PutsAsync(key, "too early", Math.Max(NeverReached, random.NextInt64(1, 1000)), PutResult.NoKey);
-            await one.PutsAsync(key, "far too early", FarAhead, PutResult.NoKey);
+            await one.PutsAsync(key, "too early", Math.Max(UnreachedVersion, random.NextInt64(1, 1000)), PutResult.NoKey);
+            await one.PutsAsync(key, "far too early", VersionBeyond32Bits, PutResult.NoKey);
             await other.FindsNoKeyAsync(key);
 
             // Once the key exists, only its current version is accepted. Repeating the successful put is a new operation, and must fail.
@@ -58,8 +63,8 @@ public sealed class ServiceScenarios
             await other.PutsAsync(key, "first", 0, PutResult.VersionMismatch);
             await other.GetsAsync(key, "first", 1);
             await other.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
-            await one.PutsAsync(key, "ahead", Math.Max(NeverReached, random.NextInt64(2, 1000)), PutResult.VersionMismatch);
-            await one.PutsAsync(key, "far ahead", FarAhead + 1, PutResult.VersionMismatch);
+            await one.PutsAsync(key, "ahead", Math.Max(UnreachedVersion, random.NextInt64(2, 1000)), PutResult.VersionMismatch);
+            await one.PutsAsync(key, "far ahead", VersionBeyond32Bits + 1, PutResult.VersionMismatch);
             await other.PutsAsync(key, "second", 1, PutResult.Ok);
             await one.GetsAsync(key, "second", 2);
             await one.PutsAsync(key, "behind", 1, PutResult.VersionMismatch);
@@ -71,7 +76,7 @@ public sealed class ServiceScenarios
             await other.PutsAsync(key, "third", 3, PutResult.Ok);
             await one.GetsAsync(key, "third", 4);
             cluster.World.Announce("two clients put the same value with the same version at the same time");
-            await RaceIdenticalPutsAsync(one, other, key, 4);
+            await RaceIdenticalPutsAsync(one, other, key, version: 4);
         }
 
         cluster.World.Announce("one client gets and puts values for five seconds, without faults");
@@ -88,7 +93,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         var (one, other) = (clients[0], clients[1]);
         foreach (var key in new[] { "", "Schlüssel \u00e9\n", new string('k', 300), "like" })
         {
@@ -115,7 +120,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "B")]
     public async Task An_operation_takes_a_third_of_a_heartbeat(KvCluster cluster)
     {
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         var start = cluster.World.Now;
         for (var version = 0; version < 200; version++)
             await client.PutsAsync("k", $"{version}", version, PutResult.Ok);
@@ -140,7 +145,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "B")]
     public async Task Clients_do_not_wait_for_each_other(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(50);
+        var clients = await cluster.StartAsync(clients: 50);
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds()); // The delay of each message between servers.
         for (var round = 0; round < 3; round++)
         {
@@ -166,7 +171,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task A_minority_completes_no_operation(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(4);
+        var clients = await cluster.StartAsync(clients: 4);
         await clients[0].PutsAsync("k", "before", 0, PutResult.Ok);
         var leader = await cluster.LeaderAsync();
         var minority = new[] { leader, cluster.Except(leader)[cluster.RandomFor(0).Next(4)] };
@@ -182,24 +187,25 @@ public sealed class ServiceScenarios
         clients[3].ReachOnly(minority);
         await cluster.PassAsync(Limits.InFlight);
 
-        // Start two operations on the minority's side. Meanwhile the majority elects a leader and changes "k". Patience is the time limit
-        // for operations that start from now on: null lifts it, and PatienceRule sets it to a rule's limit.
+        // 1. Start two operations on the minority's side. They must block, so lift the time limit that each operation gets when it starts.
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("other", "by a minority", 0);
+        // 2. The majority must elect a leader and answer, so its operations get a time limit again: that of this rule.
         cluster.PatienceRule = Rules.AfterFaults;
         var found = await clients[2].GetAsync("k");
-        // Until the majority has executed something, the old leader's copy is still up to date, and a lease may prove that. So the
-        // minority's get may rightly have returned by now. In that case, repeat the get once the value has changed.
+        // 3. Make the old leader's copy stale. The number of puts matters only in that it must match the "+ 10" below. Before these puts,
+        //    the old copy is still up to date, and a lease may prove that. So a get that has returned by now is no error.
         var getReturnedEarly = get.IsCompleted;
         for (var i = 0; i < 10; i++)
             await clients[2].PutAsync("k", $"after {i}", found.Version + i);
+        // 4. From here on, any answer from the minority is an error. If the get has returned early, try again with a new one.
         cluster.Patience = null;
         if (getReturnedEarly)
             get = clients[0].GetAsync("k");
         // This put has the key's true version. An old leader that consults its stale copy would refuse it.
         var upToDatePut = clients[3].PutAsync("k", "newest", found.Version + 10);
-        await cluster.PassAsync(Limits.NoAnswer);
+        await cluster.PassAsync(Limits.NoAnswer); // Two seconds in which a wrong answer could arrive.
         Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0])}");
         Rules.NeedsMajority.Check(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}");
         Rules.NeedsMajority.Check(!upToDatePut.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[3])}");

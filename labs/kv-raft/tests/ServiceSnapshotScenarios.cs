@@ -2,16 +2,23 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Part C, with the key/value service: snapshots keep the logs short, and lose nothing that clients depend on.</summary>
 /// <remarks>
-/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of
-/// <c>PutAsync(key, value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and
-/// <c>GetsAsync</c> (note the s) also assert the stated result. <c>PatienceRule</c> sets the time limit for operations that start
-/// afterwards, and <c>Patience = null</c> lifts it. <c>EndFaults</c> restores all links, and also restarts crashed nodes.</para>
-/// <para>Each scenario includes two checks. <see cref="KvCluster.ConcludeAsync"/> crashes two leaders in a row, reads all keys from each
-/// successor, and checks that the history is linearizable ("see one copy"). <c>CheckLogsSoonAsync</c> fails the trial unless each server's
-/// saved Raft state shrinks to the rule's size within a second. Most scenarios end by restarting all servers from their snapshots, and
-/// reading all keys again.</para>
-/// <para>When you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give different runs.
-/// "6.5840:" names the matching test in that MIT course.</para>
+/// <para>A typical scenario goes through these steps:</para>
+/// <list type="number">
+/// <item>It sets a small log limit, so that the servers take snapshots often.</item>
+/// <item>Clients work, each through the student's client library, the <i>clerk</i>. Every result must fit the operations so far.
+/// <c>PutsAsync</c> and <c>GetsAsync</c>, with an s, also assert one particular result.</item>
+/// <item><see cref="KvCluster.ConcludeAsync"/> reads all keys after each of two leader crashes, and checks linearizability ("see one
+/// copy").</item>
+/// <item>Each server's saved Raft state must shrink to the allowed size within a second (<c>CheckLogsSoonAsync</c>).</item>
+/// <item>All servers restart from their snapshots, and a client reads all keys again.</item>
+/// </list>
+/// <para>In a <see cref="StressRun"/>, the clients do random operations under faults, up to <c>PauseMax</c> apart. The faults last five
+/// seconds, or longer until the clients have completed <c>Least</c> operations. Each <c>Least</c> is a heuristic, and tends to be lower
+/// under harsher faults: a higher value proves more, but may fail a slow, correct solution. It must not exceed what the text of
+/// <see cref="Rules.UnderFaults"/> promises to students.</para>
+/// <para>When you change what a scenario does, old seeds give different runs. So set its <c>ChangedIn</c> to the version in which your
+/// change will ship. Check that correct solutions still pass, with <c>./lab mutants kv-raft --variants</c>. "6.5840:" names the matching
+/// test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceSnapshotScenarios
 {
@@ -34,12 +41,12 @@ public sealed class ServiceSnapshotScenarios
     public async Task A_server_that_lagged_behind_serves_from_a_snapshot(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         await client.PutsAsync("a", OddValue, 0, PutResult.Ok);
         await client.PutsAsync("A", "another key", 0, PutResult.Ok);
         // The snapshot must also preserve an odd key, and an empty value.
         await client.PutsAsync(OddValue, "", 0, PutResult.Ok);
-        cluster.PatienceRule = Rules.AfterFaults;
+        cluster.PatienceRule = Rules.AfterFaults; // From now on, each operation's time limit allows for an election.
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
@@ -78,7 +85,7 @@ public sealed class ServiceSnapshotScenarios
             await client.GetsAsync(OddValue, "", 1);
             for (var i = 0; i < 25; i++)
                 await client.GetsAsync($"{round}.{i}", $"{i + 25}", 2);
-            cluster.EndFaults();
+            cluster.EndFaults(); // Also restarts the crashed leader.
         }
 
         await cluster.ConcludeAsync();
@@ -93,7 +100,7 @@ public sealed class ServiceSnapshotScenarios
     public async Task Snapshots_are_as_small_as_the_data(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.World.Announce("a client asks for 30 missing keys, and then puts and gets one key hundreds of times");
         // Asking for a missing key must leave nothing behind in the snapshot.
         for (var i = 0; i < 30; i++)
@@ -114,24 +121,24 @@ public sealed class ServiceSnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         foreach (var server in cluster.Servers)
         {
-            // The two keys are "x" and "greeting", which StartAsync puts.
+            // Count only the snapshot, and ignore the size of Raft's state. The two keys are "x" and "greeting", which StartAsync puts.
             Rules.SnapshotSize.CheckDisk(
-                server.Node, (_, snapshot) => snapshot, "bytes in a snapshot of two keys", $"look at the last save of {server}");
+                server.Node, (_, snapshotBytes) => snapshotBytes, "bytes in a snapshot of two keys", $"look at the last save of {server}");
         }
 
         await cluster.ConcludeAsync();
         await RestartFromSnapshotsAsync(cluster);
     }
 
-    /// <summary>Two hundred consecutive puts of one client take at most 33 ms each on average, even while servers take snapshots. After a
-    /// restart with a far higher <c>logLimit</c>, the servers take no more snapshots.</summary>
-    /// <remarks>6.5840: TestSpeed4C. The limit is a third of the usual heartbeat interval of 100 ms. Usual bug: a new leader refuses a put
-    /// because its own copy of the data still has an older version.</remarks>
+    /// <summary>Puts stay fast while servers take snapshots, and keep working when all servers restart right after a put.</summary>
+    /// <remarks>6.5840: TestSpeed4C. Two hundred consecutive puts may take 33 ms each on average, a third of the usual heartbeat interval.
+    /// The servers then restart with a far higher <c>logLimit</c>, and must take no more snapshots. Usual bug: after the restart, the new
+    /// leader refuses a put because its own copy of the data still has an older version.</remarks>
     [Scenario(Part = "C")]
     public async Task An_operation_takes_a_third_of_a_heartbeat_with_snapshots(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
-        var client = (await cluster.StartAsync(1))[0];
+        var client = (await cluster.StartAsync(clients: 1))[0];
         cluster.World.Announce("one client puts 200 values, one after the other, without faults");
         var start = cluster.World.Now;
         for (var version = 0; version < 200; version++)
@@ -172,7 +179,9 @@ public sealed class ServiceSnapshotScenarios
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
-        var clients = await cluster.StartAsync(40);
+        // The first client will lose its reply. The others are many so that they can push it out of a table with room for only a few
+        // clerks.
+        var clients = await cluster.StartAsync(clients: 40);
         var others = clients.Skip(1).ToList();
         foreach (var (round, meanwhile) in Enum.GetValues<Meanwhile>().Index())
         {
@@ -187,9 +196,9 @@ public sealed class ServiceSnapshotScenarios
             // off completely, so that its retries don't keep it fresh in the service's memory.
             foreach (var server in cluster.Servers)
                 cluster.Network.Cut(server.Node, clients[0].Node);
-            cluster.Patience = null;
+            cluster.Patience = null; // This put has no time limit.
             var put = clients[0].PutAsync($"lost {round}", "once", 0);
-            await cluster.PassAsync(200.Milliseconds());
+            await cluster.PassAsync(200.Milliseconds()); // A heuristic: usually ample time for the put to be executed.
             clients[0].ReachOnly(); // No arguments: the client reaches no server.
 
             // Give the service reasons to forget the put: time, many other clerks, and enough new entries for a snapshot.
@@ -227,17 +236,13 @@ public sealed class ServiceSnapshotScenarios
     public async Task A_put_that_ends_up_in_a_snapshot_is_not_refused(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
-        var clients = await cluster.StartAsync(2);
+        var clients = await cluster.StartAsync(clients: 2);
         for (var round = 0; round < 3; round++)
             await PutBeforeSnapshotAsync(cluster, clients[0], clients[1], round);
         await cluster.ConcludeAsync();
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         await RestartFromSnapshotsAsync(cluster);
     }
-
-    // In a StressRun, clients (by default five, on two keys) do random operations, up to PauseMax apart, while faults strike in rounds. The
-    // faults last five seconds, or longer until Least operations have completed. Least must not exceed the numbers that the text of
-    // Rules.UnderFaults promises to students. The run ends with ConcludeAsync.
 
     /// <summary>A client gets answers although all servers crash and restart from snapshots every second.</summary>
     /// <remarks>6.5840: TestSnapshotRecover4C.</remarks>
@@ -297,7 +302,7 @@ public sealed class ServiceSnapshotScenarios
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {
-            // With a probability of 1 in 2, the leader may be part of the new majority. Otherwise it is left out.
+            // In 1 of 2 rounds (odds: 2), the leader may be drawn like any other server. In the rest it is left out, to force an election.
             cluster.ConnectBareMajority(random, odds: 2);
         },
     });
@@ -311,7 +316,7 @@ public sealed class ServiceSnapshotScenarios
         {
             Round = (50.Milliseconds(), 900.Milliseconds()),
             PauseMax = 80.Milliseconds(),
-            Least = 0,
+            Least = 0, // These faults may prevent all progress until they end.
             StrikeText = "random faults come and go",
             Strike = faults.Inject,
         });
@@ -329,17 +334,18 @@ public sealed class ServiceSnapshotScenarios
 
         using var phase = cluster.World.Announce(
             "a leader is cut off during a put, and returns after its successor has stored a long value");
-        // Make the leader deaf: the followers still receive the put, but the leader doesn't receive their acknowledgements.
+        // 1. Make the leader deaf: the followers still receive the put, but the leader doesn't receive their acknowledgements.
         cluster.CutOneWay(oldLeader, isDeaf: true, others);
         cluster.Patience = null;
-        // Run the client's clock at a fifth of its speed (the unit is parts per million) while the clerk starts its timeout. Then even a
-        // clerk with a short timeout is still waiting for this request after the election.
+        // The clerk must still be waiting for this request after the election, so stretch its timeout. A timer's length is fixed when it
+        // starts. With the client's clock 80 % slow at that moment (the unit is parts per million), a timeout of 0.5 s lasts 2.5 s, even
+        // though the clock is back to normal soon afterwards.
         asker.ClockDrift = -800_000;
         var put = asker.PutAsync(key, "once", 0);
         await cluster.PassAsync(Limits.InFlight);
         asker.ClockDrift = 0;
 
-        // The followers elect a successor. A value as long as the log limit then makes the successor take a snapshot that covers the put.
+        // 2. The followers elect a successor. A value as long as the log limit then makes it take a snapshot that covers the put.
         cluster.ConnectOnly(others);
         writer.ReachOnly(others);
         var successor = await cluster.LeaderAsync(others);
@@ -348,13 +354,13 @@ public sealed class ServiceSnapshotScenarios
         await writer.PutAsync("long", new string('x', (int)LogLimit), round);
         await cluster.PassUntilAsync(Rules.LogSizeSeconds.Seconds(), () => successor.Snapshots > snapshotsBefore);
 
-        // Restore only the link from the successor, which carries the snapshot. If the old leader could send too, a reply might tell it of
-        // the new term first, and it would stop waiting for the put before the snapshot arrives. Then wait until it steps down, but no
-        // longer than a deposed leader may keep a request waiting. PassUntilAsync doesn't fail if the time runs out.
+        // 3. Restore only the link from the successor, which carries the snapshot. If the old leader could send too, a reply might tell it
+        //    of the new term first, and it would stop waiting for the put before the snapshot arrives. Then wait until it steps down, but
+        //    no longer than a deposed leader may keep a request waiting. PassUntilAsync doesn't fail if the time runs out.
         cluster.Network.Join(successor.Node, oldLeader.Node);
         await cluster.PassUntilAsync(Rules.Release.Limit, () => !oldLeader.Leads);
         cluster.EndFaults();
-        // Waits for the put, and fails the trial unless the result is Ok or Maybe.
+        // 4. The put must return Ok or Maybe.
         await ServiceFaultScenarios.IsNotRefusedAsync(cluster, asker, put, "a put whose leader was replaced");
         await writer.GetsAsync(key, "once", 1);
     }

@@ -1,14 +1,25 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Stages a variant of figure 8 of the Raft paper, in which a server's entries are overwritten by its own entries from an earlier
-/// term. This catches a service that recognizes its commands by a server id or a counter instead of by their term.</summary>
+/// <summary>Tries to make a server answer a caller with the result of someone else's command, which the same server proposed at the same
+/// log index in an earlier term.</summary>
 /// <remarks>
-/// <para>One server, <c>leader</c>, wins two elections, and gets a batch of commands after each. The older batch reaches only one other
-/// server, the <c>keeper</c>. In between, a <c>rival</c> leads and erases that batch from the leader's log. The newer batch reaches nobody.
-/// Finally the keeper is elected and commits the older batch, at the very indexes for which the callers of the newer batch are waiting.
-/// These callers must not get the older batch's answers, which the cluster checks.</para>
-/// <para>A change must keep the batches indistinguishable except by term. Both times, the leader has just restarted, has a log of the same
+/// <para>This variant of figure 8 of the Raft paper catches a service that recognizes its commands by a server id or a counter instead of
+/// by their term. The <i>victim</i> wins two elections, and gets a batch of commands after each. In between, a <i>rival</i> erases the
+/// older batch from the victim's log. But the <i>keeper</i> still has that batch, and finally commits it.</para>
+/// <para>Here are the new entries in each log after each numbered phase below, with batches of one command:</para>
+/// <code>
+/// phase  victim          keeper          rival   other two
+/// 1      pad             -               -       -
+/// 2      pad OLD         pad OLD         -       -
+/// 3      rival           pad OLD         rival   -
+/// 4      rival NEW       pad OLD         rival   -             NEW's caller waits for the second index.
+/// 5      rival NEW       pad OLD more    rival   pad OLD more
+/// 6      pad OLD more    (the same on all servers)             The cluster checks that NEW's caller doesn't get OLD's answer.
+/// </code>
+/// <para>A change must keep the batches indistinguishable except by term. Both times, the victim has just restarted, has a log of the same
 /// length, and gets the same number of commands. So the entries have the same server, indexes and counters.</para>
+/// <para>If the sequence goes astray, a faulty service simply passes. So check a change with <c>./lab mutants kv-raft --scenario
+/// 'Alternating_majorities_give_*'</c>, which shows the known bugs that are still caught.</para>
 /// </remarks>
 internal static class TwiceElectedLeader
 {
@@ -24,53 +35,54 @@ internal static class TwiceElectedLeader
     {
         int paddingCount = random.Next(1, 4);
         int commandCount = random.Next(1, 5);
-        var leader = await cluster.LeaderAsync();
-        var keeper = cluster.Except(leader)[0];
-        var rest = cluster.Except(leader, keeper);
+        var victim = await cluster.LeaderAsync();
+        var keeper = cluster.Except(victim)[0];
+        var rest = cluster.Except(victim, keeper);
 
-        // 1. Isolate all servers, and pad the leader's log with uncommitted entries. The padding makes room for the rival's entries in
-        // phase 3, so that both batches start at the same index. The keeper is crashed so that it can't raise its term.
+        // 1. Pad the isolated victim's log with uncommitted entries. The rival can erase the older batch only by overwriting something, and
+        //    it will overwrite this padding. Without padding, the rival's entries would take the older batch's indexes, and the newer batch
+        //    would start too late. The keeper is crashed so that it can't raise its term.
         keeper.Crash();
         cluster.ConnectOnly([]); // Connects the listed servers, and isolates each of the others.
         await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
-        cluster.Submit(leader, paddingCount); // Submits this many commands, without waiting for them.
+        cluster.Submit(victim, paddingCount); // Submits this many commands, without waiting for them.
         await cluster.PassAsync(Limits.InFlight);
 
-        // 2. The leader wins its first election and gets the older batch, which reaches only the keeper.
-        await RestartAsLeaderAsync(cluster, leader, [.. rest.Take(2)]);
-        cluster.ConnectOnly(leader, keeper);
+        // 2. The victim wins its first election and gets the older batch, which reaches only the keeper.
+        await RestartAsLeaderAsync(cluster, victim, [.. rest.Take(2)]);
+        cluster.ConnectOnly(victim, keeper);
         keeper.Restart();
-        cluster.Submit(leader, commandCount);
+        cluster.Submit(victim, commandCount);
         await cluster.PassAsync(ReplicationTime);
 
         // 3. The other three servers elect a rival. Its entries, as many as the padding, replace the padding and the older batch in the
-        // leader's log.
+        // victim's log.
         cluster.ConnectOnly(rest);
         cluster.RestartAll(); // Starts only the servers that are down.
         var rival = await cluster.LeaderAsync(rest);
-        cluster.ConnectOnly(leader, rival);
+        cluster.ConnectOnly(victim, rival);
         await cluster.PassAsync(Limits.InFlight);
         var rivalCommands = cluster.Submit(rival, paddingCount);
         await cluster.PassAsync(ReplicationTime);
 
-        // 4. The leader wins its second election and gets the newer batch, which reaches no other server.
-        var voters = cluster.Except(leader, keeper, rival);
-        await RestartAsLeaderAsync(cluster, leader, voters);
+        // 4. The victim wins its second election and gets the newer batch, which reaches no other server.
+        var voters = cluster.Except(victim, keeper, rival);
+        await RestartAsLeaderAsync(cluster, victim, voters);
         cluster.ConnectOnly([]);
-        var newer = cluster.Submit(leader, commandCount);
+        var newerBatch = cluster.Submit(victim, commandCount);
         await cluster.PassAsync(Limits.InFlight);
 
-        // 5. The same voters come back and elect the keeper. AnswerAsync submits new commands until one is answered, which commits the
-        // older batch too.
+        // 5. The same voters come back and elect the keeper. They can vote for it because they have received neither the rival's entries
+        //    nor the newer batch. The keeper then gets new commands until it answers one, which commits the older batch too.
         cluster.RestartAll();
         await ElectAsync(cluster, keeper, voters);
         cluster.ConnectOnly([keeper, .. voters]);
         await cluster.AnswerAsync([keeper, .. voters]);
 
-        // 6. The leader rejoins and applies the older batch. OverAsync demands that all calls that were cut off return, even if with null.
-        // AgreeAsync demands that all servers execute a new command.
-        await EndFaultsAtHeartbeatAsync(cluster, keeper, leader);
-        await cluster.OverAsync([.. rivalCommands, .. newer], Rules.Agreement, "the leaders that were cut off");
+        // 6. The victim rejoins and applies the older batch. All calls that were cut off must now return, even if with null. Then all
+        //    servers must execute a new command.
+        await EndFaultsAtHeartbeatAsync(cluster, keeper, victim);
+        await cluster.OverAsync([.. rivalCommands, .. newerBatch], Rules.Agreement, "the leaders that were cut off");
         await cluster.AgreeAsync(cluster.Servers);
     }
 
@@ -87,17 +99,18 @@ internal static class TwiceElectedLeader
             voter.Crash();
     }
 
-    // Ends all faults just as the current leader sends its next request (Calls counts these). Until then, Join restores only the direction
-    // from the leader to the old leader. The old leader thus learns the new term from a heartbeat, and gets the entries right afterwards.
-    // If the old leader learned the term from a reply to its own request, it could return null to its callers before it applied anything,
-    // which would hide the bug.
-    private static async Task EndFaultsAtHeartbeatAsync(MachineCluster cluster, Server leader, Server oldLeader)
+    // Reconnects the victim so that it applies the older batch while its callers are still waiting. If it learned the new term from a reply
+    // to its own request, it could return null to them before it applied anything, which would hide the bug. Therefore:
+    // 1. Restore only the direction from the keeper, which leads now, to the victim.
+    // 2. Wait until the keeper sends its next request, a heartbeat.
+    // 3. End all faults. The victim learns the term from that heartbeat, and gets the entries right afterwards.
+    private static async Task EndFaultsAtHeartbeatAsync(MachineCluster cluster, Server keeper, Server victim)
     {
         await cluster.PassAsync(Limits.InFlight);
-        cluster.Network.Join(leader.Node, oldLeader.Node);
-        cluster.Network.SetLatency(leader.Node, oldLeader.Node, SlowLinkLatency, SlowLinkLatency);
-        long callsBefore = leader.Node.Calls;
-        await cluster.PassUntilAsync(ReplicationTime, () => leader.Node.Calls > callsBefore);
+        cluster.Network.Join(keeper.Node, victim.Node);
+        cluster.Network.SetLatency(keeper.Node, victim.Node, SlowLinkLatency, SlowLinkLatency);
+        long callsBefore = keeper.Node.Calls;
+        await cluster.PassUntilAsync(ReplicationTime, () => keeper.Node.Calls > callsBefore);
         cluster.EndFaults();
     }
 

@@ -1,13 +1,19 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Checks that the key/value service is as fast and frugal after the faults of a search (a randomized test) as it must be without
-/// any faults.</summary>
+/// <summary>Checks that the key/value service is still fast, and sends few requests, after it has been through the faults of a randomized
+/// test.</summary>
 /// <remarks>
-/// <para>Faults can do lasting damage that no wrong answer reveals, in a server or in a clerk (the submission's client library). So this
-/// class measures the lab's limits on time and requests again, with a client that has lived through the search. The order of the checks
-/// matters, because each starts from the state that the previous one has left.</para>
-/// <para>The cluster's waits, such as <c>WithinAsync</c> and <c>RejoinAsync</c>, fail the trial if they take too long. The cluster checks
-/// the result of every operation itself. <c>Node.Calls</c> counts the requests that a node has sent.</para>
+/// <para>Faults can do lasting damage that no wrong answer reveals. For example, the <i>clerk</i> (the student's client library) may double
+/// its pause after each lost reply, and never reset it. So this class measures the lab's limits again, with a client that has lived through
+/// the faults. The checks run in this order:</para>
+/// <list type="number">
+/// <item>The speed of puts, and the cost of gets. These need a healthy group, and a clerk that knows the leader.</item>
+/// <item>Recovery after the client was cut off. This check repairs its own fault.</item>
+/// <item>Recovery after the leader was cut off. This needs a healthy group, and leaves the old leader cut off.</item>
+/// <item>The rate of retries without a leader. Keep this last: it restarts all servers, which clears any damage in their memory.</item>
+/// </list>
+/// <para>Every wait for a leader or an answer fails the trial if it takes too long. After a change, check that correct solutions still
+/// pass, with <c>./lab mutants kv-raft --variants --scenario 'Search_*'</c>.</para>
 /// </remarks>
 /// <param name="cluster">The service. All faults must have ended, and no operation may be pending.</param>
 internal sealed class ServiceLimits(KvCluster cluster)
@@ -34,10 +40,9 @@ internal sealed class ServiceLimits(KvCluster cluster)
             server.ApplyDelay = TimeSpan.Zero;
         await cluster.PassAsync(Limits.LateMessages);
         await cluster.LeaderAsync();
-        // Let the clerk find the leader before the measurements begin. From then on, each operation has the short time limit of a healthy
-        // group (PatienceRule).
+        // Let the clerk find the leader before the measurements begin.
         await Client.GetAsync(Key);
-        cluster.PatienceRule = Rules.Operation;
+        cluster.PatienceRule = Rules.Operation; // From now on, each operation has the short time limit of a healthy group.
         await CheckPutsAsync();
         await CheckGetsAsync();
         // The next checks block an operation on purpose, so operations have no time limit of their own.
@@ -51,14 +56,16 @@ internal sealed class ServiceLimits(KvCluster cluster)
             await CheckRetryRateAsync();
         }
 
+        // Restore the time limit per operation that the search had set before these checks.
         cluster.PatienceRule = Rules.AfterFaults;
     }
 
-    // The limit is for PutsMax puts in a row. The loop stops early, though not before PutsMin puts, once the average time per put is within
-    // that limit.
+    // The rule allows 6,660 ms for 200 puts, but a fast service needn't do them all. If the first 10 take at most 333 ms, it is on pace, so
+    // the loop stops and the check passes. Only a service that stays behind that pace does all 200, and fails.
     private async Task CheckPutsAsync()
     {
         var start = cluster.World.Now;
+        // The last comparison is "elapsed / puts > limit / PutsMax" without the divisions: the average put is still too slow.
         for (var puts = 0; puts < PutsMax && (puts < PutsMin || ElapsedMs() * PutsMax > Rules.PutTime.Limit * puts); puts++)
             await Client.PutAsync(Key, $"{puts}", puts);
         Rules.PutTime.Check(cluster.World, ElapsedMs(), "ms for 200 puts, one after the other", "check what a put waits for");
@@ -84,11 +91,11 @@ internal sealed class ServiceLimits(KvCluster cluster)
         Client.ReachOnly();
         var get = Client.GetAsync(Key);
         await cluster.PassAsync(Outage);
-        // LastAnswer also marks that answer as wrong in the report. It is safe here only because Check builds its message only on failure.
+        // Keep LastAnswer inside the message, which Check builds only on failure. Calling it marks that answer as wrong in the report.
         Rules.NeedsMajority.Check(
             !get.IsCompleted, $"a get returned, but its client could reach no server: {cluster.History.LastAnswer(Client)}");
         cluster.EndFaults();
-        await cluster.RejoinAsync("one client", get);
+        await cluster.RejoinAsync("one client", get); // The short limit of Rules.Rejoined, because the group still has its leader.
     }
 
     // The leader is cut off from the other servers, but not from the client, whose clerk must move on to the new leader. The time counts
@@ -108,7 +115,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
     {
         cluster.CrashAll();
         cluster.RestartAll();
-        // A group of one: no two servers are connected, but the client still reaches them all.
+        // ConnectOnly isolates every server that isn't listed, so listing just one isolates them all. The client still reaches each server.
         cluster.ConnectOnly([cluster.Servers[0]]);
         var callsBefore = Client.Node.Calls;
         var get = Client.GetAsync(Key);
@@ -116,6 +123,6 @@ internal sealed class ServiceLimits(KvCluster cluster)
         Rules.RequestsWithoutLeader.Check(
             cluster.World, Client.Node.Calls - callsBefore, "requests from one clerk in 3 s without a leader");
         cluster.EndFaults();
-        await cluster.ReturnAsync("one client", get);
+        await cluster.ReturnAsync("one client", get); // The long limit of Rules.AfterFaults, because an election must come first.
     }
 }

@@ -2,28 +2,34 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The all-knowing coordinator of the <i>model of Raft</i>, a stand-in that lets students test their service without a working
-/// Raft of their own. It knows who may lead, hands out terms, and decides what is committed.</summary>
+/// <summary>Appoints the leaders and decides what is committed in a fake Raft, on which students can test their service without a working
+/// Raft of their own.</summary>
 /// <remarks>
-/// <para>Each server is a <see cref="ModelRaft"/> with its own copy of the log (<c>Copy</c>), and a group shares one instance of this
-/// class. It sees all servers, disks and links at once, which no real server can. So the model needs no voting protocol, and doesn't give
-/// away how to write one.</para>
-/// <para>A leader sends its whole log as an <see cref="Offer"/>. Each receiver saves it, calls <see cref="Saved"/>, and replies. The offer
-/// can be committed once a majority has saved it, but the leader learns of that only from a majority of replies.</para>
-/// <para>Safety rests on two rules: only a server that has every committed entry may lead (<see cref="CanLead"/>), and only the latest
-/// leader can commit (<see cref="Saved"/>). The suite of <c>shard-kv</c> compiles this folder, too, so check both labs after a
-/// change.</para>
+/// <para>Despite its name, this class holds no entries. Each server, a <see cref="ModelRaft"/>, has its own log. The servers share one
+/// instance of this class, which sees all disks and links at once, as no real server can. So the fake needs no voting protocol, and doesn't
+/// give away how to write one. With servers A, B and C:</para>
+/// <list type="number">
+/// <item>A's election timeout expires. <see cref="CanLead"/> approves, and <see cref="Name"/> appoints A as the leader of term 1.</item>
+/// <item>A saves a command, sends its whole log to B and C as an <see cref="Offer"/>, and reports its own save to
+/// <see cref="Saved"/>.</item>
+/// <item>B saves the offer, and reports that too. Two of three servers have it, so this class marks the offer as committed.</item>
+/// <item>A acts on that mark only when B's reply arrives. If A crashes first, the command is still safe: B can lead, but C can't.</item>
+/// </list>
+/// <para>A change must keep two rules: only a server that has every committed entry may lead, and only the latest leader can commit. The
+/// suite of <c>shard-kv</c> compiles this folder, too. So after a change, test a correct solution of each lab with <c>--with-model
+/// raft</c>, which selects the fake.</para>
 /// </remarks>
 internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
 {
-    /// <summary>The lab that the model replaces.</summary>
+    /// <summary>The lab that this fake, the "model of Raft", replaces.</summary>
     public const string Lab = "raft";
 
     // The latest incarnation of each server, by node id. It may have crashed since, and is null before the first start.
     private readonly ModelRaft?[] _servers = new ModelRaft?[nodes.Count];
 
-    // The index and term of the last committed entry. As in Raft, a log that has this entry has all earlier ones, too.
-    private Proposal _lastCommitted = new(0, 0);
+    // The position of the last committed entry; Raft's type Proposal serves here as a plain pair of index and term. As in Raft, a log that
+    // has this entry has all earlier ones, too.
+    private Proposal _lastCommitted = new(Index: 0, Term: 0);
 
     // The term of the latest leader.
     private int _term;
@@ -59,7 +65,8 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
     public int Name(ModelRaft server)
     {
         Leader = server;
-        // A single server has no rival, so after a restart it can reuse a term in which it saved no entry.
+        // A term must be new so that no two entries get the same index and term. In a group of one, all entries are in this server's own
+        // log, so the term after its last entry is new enough, even if the server has led in that term before a crash.
         return _term = 1 + (nodes.Count == 1 ? server.Copy.Last().Term : _term);
     }
 
@@ -68,10 +75,11 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
     public void Saved(Offer offer)
     {
         var last = offer.Copy.Last();
-        // Return without committing unless all of these hold:
-        // - This save completes a majority.
-        // - No newer leader has been appointed, which might lack these entries.
-        // - The last entry is of the leader's own term (section 5.4.2 of the Raft paper), or the group has only one server.
+        // Commit nothing if any of these holds:
+        // - This is not the save that completes a majority.
+        // - A newer leader has been appointed, which might lack these entries.
+        // - The last entry is of an older term, so another leader could still overwrite it (section 5.4.2 of the Raft paper). That can't
+        //   happen to a single server, which therefore commits its old entries right after a restart, without waiting for a new command.
         if (++offer.Saves != Majority || offer.Term != _term || (last.Term != _term && nodes.Count > 1))
             return;
         offer.IsCommitted = true;

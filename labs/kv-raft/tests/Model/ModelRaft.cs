@@ -2,18 +2,24 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>One server of the <i>model of Raft</i>, a stand-in that lets students test their service without a working Raft of their own.
-/// An instance lasts from a start of the server to its crash.</summary>
+/// <summary>One server of a fake Raft, on which students can test their service without a working Raft of their own.</summary>
 /// <remarks>
-/// <para>The model keeps the contract of <see cref="IRaft"/> with a much simpler protocol. There are no votes: the group's all-knowing
-/// coordinator, a <see cref="ModelLog"/>, says who may lead and what is committed. A leader sends its whole log as an <see cref="Offer"/>.
-/// Each follower saves it, tells the coordinator (<c>Saved</c>), and replies. The coordinator marks the offer as committed once a majority
-/// has saved it, and the leader acts on that once a majority has replied. Followers get the commit index with a later offer.</para>
-/// <para>A service must still meet the hard cases of a real Raft. So offers and replies suffer the delays, losses and cuts of the simulated
-/// links, and a server learns of commits and of newer terms only through them. A deposed leader, for example, keeps accepting commands that
-/// may be lost.</para>
-/// <para>A group with a single server leads from its start, and commits each command as soon as it is saved. The suite of <c>shard-kv</c>
-/// compiles this file too, and any change to the timing or the random draws changes the trials of stored seeds in both labs.</para>
+/// <para>The fake keeps the contract of <see cref="IRaft"/> without votes or log repair. A shared <i>coordinator</i>, which sees all
+/// servers at once, says who may lead and what is committed. The only request is an <i>offer</i>, which carries the leader's whole log. A
+/// command goes through these steps:</para>
+/// <list type="number">
+/// <item><see cref="Propose"/> appends it to the leader's log, and <see cref="OfferAsync"/> sends that log to all followers.</item>
+/// <item>Each follower saves the log, tells the coordinator, and replies (<see cref="OnOffer"/>).</item>
+/// <item>At the save that completes a majority, the coordinator sets the offer's <c>IsCommitted</c> (<see cref="ModelLog.Saved"/>).</item>
+/// <item>Once a majority has replied, the leader raises its commit index, <see cref="Known"/>, and applies the command
+/// (<see cref="OnReply"/>). The followers get that commit index with a later offer.</item>
+/// </list>
+/// <para>A service must still meet the hard cases of a real Raft. So a server may learn of commits and of newer terms only through offers
+/// and replies, which the simulated links delay and lose. A deposed leader, for example, keeps accepting commands that may be lost.</para>
+/// <para>An instance lasts from a start of the server to its crash. A group of one leads from its start, and commits each command as soon
+/// as it is saved.</para>
+/// <para>The suite of <c>shard-kv</c> compiles this file too, and any change to the timing or the random draws changes the trials of stored
+/// seeds in both labs. After a change, test a correct solution of each lab with <c>--with-model raft</c>, which selects the fake.</para>
 /// </remarks>
 internal class ModelRaft : IRaft
 {
@@ -31,10 +37,8 @@ internal class ModelRaft : IRaft
     // How long the leader's own save takes before it counts as a reply.
     private static readonly TimeSpan SaveTime = TimeSpan.FromMicroseconds(100);
 
-    // The group's coordinator. This server's own log is Copy.
-    private readonly ModelLog _log;
-
-    private readonly INode _node;
+    private readonly ModelLog _log; // The coordinator, which holds no entries. This server's own log is Copy.
+    private readonly INode _node; // The timers and the disk, as a student's Raft would get them.
     private readonly IRaftHost _service;
     private readonly Random _random;
     private readonly int _incarnation;
@@ -51,7 +55,7 @@ internal class ModelRaft : IRaft
     {
         (_log, _node, _service, Node) = (log, node, host, log.Nodes[node.Id]);
         (_incarnation, _random) = (Node.Incarnation, Node.World.RandomFor($"model {Node.Address}", Node.Incarnation));
-        (Copy, SavedSnapshot) = (node.Persister.Load<LogCopy>() ?? new(0, 0, []), node.Persister.Snapshot);
+        (Copy, SavedSnapshot) = (node.Persister.Load<LogCopy>() ?? new(SnapshotIndex: 0, SnapshotTerm: 0, []), node.Persister.Snapshot);
         (Known, _mustDeliverSnapshot) = (Copy.SnapshotIndex, Copy.SnapshotIndex > 0);
         Status = new(log.Terms[node.Id], IsLeader: false);
         log.Add(this);
@@ -63,7 +67,7 @@ internal class ModelRaft : IRaft
 
     public RaftStatus Status { get; private set; }
 
-    /// <summary>The simulator's view of this server's node; <c>_node</c> is the same node as a student's code would see it.</summary>
+    /// <summary>The simulator's handle on this server's machine, which shows what real code can't see, such as crashes and links.</summary>
     public SimulatedNode Node { get; }
 
     /// <summary>Whether this incarnation of the server is still running.</summary>
@@ -113,7 +117,8 @@ internal class ModelRaft : IRaft
 
     /// <summary>Sends this server's log to all other servers, if it still believes that it leads. It doesn't wait for their
     /// replies.</summary>
-    /// <param name="confirmed">An action to run once a majority has acknowledged the offer.</param>
+    /// <param name="confirmed">An action to run once a majority has acknowledged the offer. A subclass uses it to confirm that this server
+    /// still leads, before it hands out a read index.</param>
     protected async Task OfferAsync(Action? confirmed = null)
     {
         if (!Status.IsLeader || !IsAlive)
@@ -121,16 +126,15 @@ internal class ModelRaft : IRaft
         var offer = new Offer(this) { Confirmed = confirmed };
         // The leader counts toward both majorities: its save counts at once, and its own reply after SaveTime.
         _log.Saved(offer);
-        // Carry runs the action on the other node after the link's delay, unless the link loses it. No real message is sent. _log.On
-        // returns the server that is running on that node by then, if any.
+        // Fake a message: after the link's delay, unless the link loses it, call whichever server is running on the other node by then.
         foreach (var other in _log.Nodes.Where(other => other != Node))
             Node.World.Network.Carry(Node, other, isReply: false, () => _log.On(other)?.OnOffer(offer));
         await _node.Delay(SaveTime);
         OnReply(offer, offer.Term);
     }
 
-    // The election timer and the heartbeat timer in one loop. The election timeout runs down only while no leader reaches a majority
-    // (IsLed), which the model simply looks up. A server CanLead if it reaches a majority and has all committed entries.
+    // The election timer and the heartbeat timer in one loop. Instead of waiting for heartbeats, a server asks the coordinator whether some
+    // leader reaches a majority. Its election timeout runs down only while none does.
     private async Task TickAsync()
     {
         await _node.Delay(_random.Between(TimeSpan.Zero, Tick));
@@ -152,7 +156,7 @@ internal class ModelRaft : IRaft
 
     private void BecomeLeader()
     {
-        // _log.Name appoints this server as the leader, and returns its new term.
+        // The coordinator appoints this server, and returns its new term.
         Enter(_log.Name(this), isLeader: true);
         _node.Start(() => OfferAsync());
     }
@@ -193,12 +197,13 @@ internal class ModelRaft : IRaft
     private void AcceptOffer(Offer offer)
     {
         var (offered, snapshotIndex) = (offer.Copy, offer.Copy.SnapshotIndex);
-        // Copy.Has is also true for every index that this server's snapshot covers. There are three cases:
+        // First choose the entries. Copy.Has also counts every index that this server's snapshot covers. There are three cases:
         // - This log has the offer's last entry. Keep the log, because a longer offer may have overtaken this one.
-        // - This log has the last entry of the leader's snapshot. Copy.Like keeps the local snapshot, and adopts the leader's entries.
-        // - Otherwise this server is too far behind, and must take the leader's log and snapshot.
+        // - This log has the last entry of the leader's snapshot. Keep the local snapshot, and adopt the leader's entries (Copy.Like).
+        // - Otherwise this server is too far behind, and must take the leader's log.
         var merged = Copy.Has(offered.Last()) ? Copy : Copy.Has(offered.PlaceOf(snapshotIndex)) ? Copy.Like(offered) : offered;
-        // The third case needs the snapshot. The other two install it only now and then (see NeedlessSnapshotOdds).
+        // Then choose the snapshot to save with them. A server that is too far behind needs the leader's. Any other server takes it only
+        // now and then, and never if the service has applied entries beyond it, because the contract forbids rolling the service back.
         if (!Copy.Has(offered.PlaceOf(snapshotIndex)))
             InstallSnapshot(offered);
         else if (snapshotIndex > Copy.SnapshotIndex && snapshotIndex >= Applied && _random.Next(NeedlessSnapshotOdds) == 0)

@@ -1,15 +1,22 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The search (randomized test) of the replicated state machine: it submits commands to any server, at any moment, while
-/// <see cref="GroupSearch"/> injects faults.</summary>
+/// <summary>A randomized test of the student's replicated state machine: it submits commands to any server, at any moment, while the base
+/// class injects faults.</summary>
 /// <remarks>
-/// <para>The cluster checks each execution and each answer. This class adds two checks of when <c>SubmitAsync</c> returns null, which
-/// <i>releases</i> a caller without an answer. A server must not release a caller while it still leads in the same term, and must do so
-/// soon after it has stopped leading.</para>
-/// <para>The base class calls the <c>Draw…</c> methods to choose random <i>steps</i>, in a few rounds, and <see cref="FinishAsync"/> after
-/// the last step. The steps are recorded as the trial's <i>plan</i>. A replay of a plan runs only its steps. So the <c>Draw…</c> methods
-/// must submit commands only through the step delegates, and the checks must not depend on those methods. Saved plans contain the steps'
-/// texts, so don't change those texts.</para>
+/// <para>The cluster checks each execution and each answer. This class checks when <c>SubmitAsync</c> returns null, which <i>releases</i> a
+/// caller without an answer. Say that A leads in term 3, gets a command, and is cut off. While A still leads in term 3, it must keep the
+/// caller waiting (<see cref="CheckEarlyNullAsync"/>). Once it has heard of term 4, it must release the caller in time
+/// (<see cref="CheckReleasesAsync"/>).</para>
+/// <para>A trial runs in this order:</para>
+/// <list type="number">
+/// <item>In each of a few rounds, the base class calls <see cref="DrawStyle"/>, and then mixes calls of <see cref="DrawWork"/> with faults.
+/// To <i>draw</i> is to choose an action at random and run it. <see cref="Odds"/>, in this folder, has the probabilities.</item>
+/// <item>Each submitted command passes through <see cref="Watch"/>, which hands it to both checks.</item>
+/// <item><see cref="FinishAsync"/> ends the faults, and demands that all calls return and that all servers agree.</item>
+/// </list>
+/// <para>Each action is recorded as a <i>step</i>, and a replay runs only the steps. So the <c>Draw…</c> methods must submit commands only
+/// through the two step delegates, and the checks must not depend on those methods. Saved replays contain the steps' texts, so don't change
+/// those texts. After a change, <c>./lab mutants kv-raft --scenario 'Search_*'</c> shows which known bugs are still found.</para>
 /// </remarks>
 internal sealed class MachineSearch : GroupSearch
 {
@@ -22,13 +29,14 @@ internal sealed class MachineSearch : GroupSearch
 
     private static readonly TimeSpan ReleaseCheckInterval = 250.Milliseconds();
 
-    // CheckEarlyNullAsync ignores a null that takes this long, because it may come from a timeout in SubmitAsync. Such a timeout is against
-    // the rules but safe, so it should fail only the scripted scenario for that rule, and not the search as well.
+    // A timeout in SubmitAsync is against the rules but safe, so it should fail only the scripted scenario for that rule.
+    // CheckEarlyNullAsync therefore ignores a null that takes this long. The value is a heuristic: a higher one finds more wrong nulls, but
+    // also fails more solutions for their timeouts.
     private static readonly TimeSpan PlausibleTimeoutMin = 80.Milliseconds();
 
     private readonly MachineCluster _cluster;
-    private readonly Action<Server, int> _submitNewStep;
-    private readonly Action<string, Server> _submitStep;
+    private readonly Action<Server, int> _submitBatchStep;
+    private readonly Action<string, Server> _submitTextStep;
     private readonly List<Caller> _waiting = [];
 
     // This round's chances that a command is one that other callers submit too, has unusual content, or is long.
@@ -42,14 +50,14 @@ internal sealed class MachineSearch : GroupSearch
         _cluster = cluster;
         var anyServer = StepWord.OneOf(Servers);
         // Define takes a step's text, the type of the argument for each {}, and the step's code.
-        _submitNewStep = Steps.Define(
+        _submitBatchStep = Steps.Define(
             "{} gets new commands, {} at once",
             anyServer,
             StepWord.Number(1, 200),
             (server, count) => Watch(cluster.Submit(server, count)));
         // The machine encodes one byte per character (Latin-1). Converting the text to bytes and back replaces the characters that don't
         // fit, so that the cluster expects exactly the command that the machine will see.
-        _submitStep = Steps.Define(
+        _submitTextStep = Steps.Define(
             "{} is submitted to {}",
             StepWord.Text,
             anyServer,
@@ -58,7 +66,7 @@ internal sealed class MachineSearch : GroupSearch
         Faults.Changed += (harm, node, _) => _waiting
             .FindAll(caller => harm == Harm.Pause && caller.Command.Server.Node == node).ForEach(caller => caller.DeposedSince = null);
         World.Tester.Start(CheckReleasesAsync);
-        DefineStarts();
+        DefineReplacedLeaderStart();
         DefineCoverageGoals();
         // Some trials get an extra check. Quiet runs before FinishAsync, and must submit nothing. HealthyAgain runs after FinishAsync, and
         // checks the limits on time and work that hold without faults.
@@ -87,13 +95,13 @@ internal sealed class MachineSearch : GroupSearch
             return;
         var server = Leaders is { Count: > 0 } leaders && Dice.Chance(Odds.SubmitToLeaderPercent) ? Dice.Pick(leaders) : Dice.Pick(Servers);
         if (Dice.Chance(_percents.Unusual))
-            _submitStep(DrawUnusualCommand(), server);
+            _submitTextStep(DrawUnusualCommand(), server);
         else if (Dice.Chance(_percents.Long))
             DrawLongCommand(server);
         else if (Dice.Chance(_percents.Equal))
-            _submitStep("x", server);
+            _submitTextStep("x", server);
         else
-            _submitNewStep(server, Dice.Between(1, _commandsAtOnceMax));
+            _submitBatchStep(server, Dice.Between(1, _commandsAtOnceMax));
     }
 
     // Runs between two restarts, when all servers restart many times in a row. If snapshots are enabled (LogLimit is finite), use long
@@ -106,13 +114,13 @@ internal sealed class MachineSearch : GroupSearch
             DrawWrite();
     }
 
-    // The base class repeats this step with new texts, to get a long log.
-    protected override void DrawLogFiller(Server leader) => _submitStep("many", leader);
+    // Submits one command. To get a long log, the framework then repeats the recorded step, with a new text in place of "many" each time.
+    protected override void DrawLogFiller(Server leader) => _submitTextStep("many", leader);
 
     protected override async Task FinishAsync()
     {
         EndFaults();
-        // Every pending call must return, if only with null. Then ConvergeAsync demands that all servers execute a new command.
+        // Every pending call must return, if only with null. Then all servers must execute a new command.
         await _cluster.OverAsync(_waiting.ConvertAll(caller => caller.Command), Rules.Agreement, "after the end of all faults");
         await _cluster.ConvergeAsync();
         // If the HealthyAgain check follows, skip the restart, which would clear the lasting damage that the check looks for.
@@ -143,7 +151,7 @@ internal sealed class MachineSearch : GroupSearch
             () => Leaders is [var leader] && Servers.All(server => _cluster.Count(server) >= _cluster.Count(leader)));
     }
 
-    private void DrawLongCommand(Server server) => _submitStep($"{_workStepsDrawn} ".PadRight(LongCommandLength, '.'), server);
+    private void DrawLongCommand(Server server) => _submitTextStep($"{_workStepsDrawn} ".PadRight(LongCommandLength, '.'), server);
 
     private string DrawUnusualCommand() =>
         Dice.Chance(Odds.EmptyCommandPercent) ? "" : Dice.Chance(Odds.BinaryCommandPercent) ? BinaryCommand : Dice.Pick(UnusualTexts.All);
@@ -172,6 +180,8 @@ internal sealed class MachineSearch : GroupSearch
         if (World.Now - start >= PlausibleTimeoutMin)
             return;
 
+        // The outcome is fine if the caller got an answer, or if the server has a reason for null: it has restarted, doesn't lead, or leads
+        // in another term.
         Rules.KeepsCallers.Check(
             caller.Command.Answer is not null || server.Node.Incarnation != caller.IncarnationAtSubmit
                 || !server.Leads || server.Term != leaderTerm,
@@ -206,17 +216,18 @@ internal sealed class MachineSearch : GroupSearch
         }
     }
 
-    // Besides random trials, an exhaustive search can replay this fixed situation many times, with different faults. The same command goes
-    // to the leader, to the leader once it is isolated, and to its successor. Then the partition heals. Connect partitions the given
-    // servers from the rest, and Leaders has the newest leader last.
-    private void DefineStarts() => DefineStart("a leader is replaced while a caller waits", () =>
+    // Defines a fixed situation for a separate mode, the exhaustive search, which replays it many times with different faults:
+    // 1. The leader gets a command, is isolated, and gets the same command again.
+    // 2. The other servers elect a successor (the last of Leaders), which gets that command too.
+    // 3. The partition heals.
+    private void DefineReplacedLeaderStart() => DefineStart("a leader is replaced while a caller waits", () =>
     {
         var leader = Leaders.LastOrDefault() ?? Servers[0];
-        _submitStep("x", leader);
+        _submitTextStep("x", leader);
         Connect([leader]);
-        _submitStep("x", leader);
+        _submitTextStep("x", leader);
         Connect(_cluster.Except(leader));
-        _submitStep("x", Leaders.LastOrDefault() ?? leader);
+        _submitTextStep("x", Leaders.LastOrDefault() ?? leader);
         Connect(Servers);
         WaitForAnswersUpTo(Rules.Release.Limit);
     });
@@ -246,8 +257,8 @@ internal sealed class MachineSearch : GroupSearch
 
         /// <summary>Whether the server may keep the caller waiting, because it leads in a term in which it may have proposed the
         /// command.</summary>
-        /// <remarks>That term can be later than <see cref="Term"/>: the call reaches the server only in a later event, and a server may
-        /// collect commands before it proposes them.</remarks>
+        /// <remarks>Usually that is <see cref="Term"/>. But a server that collects commands may get one in term 3, be elected again, and
+        /// propose it only in term 5. So the term of the server's latest proposal counts, too.</remarks>
         public bool MayWait => command.Server is { Leads: true } server
             && (server.Term == Term || server.Term == server.RaftAdapter?.LastProposalTerm);
 

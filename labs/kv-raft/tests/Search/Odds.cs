@@ -1,17 +1,21 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The tuning of this lab's searches (randomized tests): how often <see cref="GroupSearch"/> and its subclasses make each random
-/// choice, and which bugs that choice is meant to find.</summary>
+/// <summary>The probabilities and sizes behind every random choice in this lab's randomized tests (the "searches"), and the bugs that each
+/// choice is meant to find.</summary>
 /// <remarks>
-/// <para>A trial has a few <i>rounds</i> of <i>moves</i>. A move is one random action, such as some work, a fault or a wait. Faults also
-/// strike within a move, at <i>points</i>: just before a message arrives, or just after a node has sent or saved something. One search
-/// submits commands directly to the replicated state machine. The other tests the key/value service through <i>clerks</i>, the student's
-/// client library.</para>
-/// <para>A single number is a percentage, unless its name or comment says otherwise. From a list, the search picks one value, so a value
-/// that is listed twice is twice as likely.</para>
-/// <para>A change here changes the trial that each seed produces, and how often each bug is found. Afterwards, run the searches with
-/// <c>./lab mutants</c> to see that they still find the known bugs, and with <c>./lab soak</c> to see that they pass a correct
-/// solution.</para>
+/// <para>A trial has two <i>rounds</i> of 5 to 18 <i>moves</i>. A move is one random action, such as some work, a fault or a wait. Faults
+/// also strike within a move, at <i>points</i>: just before a message arrives, or just after a node has sent or saved something.</para>
+/// <para>The constants come first, and hold for all trials. A constant that is a chance or a share is in percent, even if its name doesn't
+/// say so. The lists come last, and make rounds and moves differ from each other. For example:</para>
+/// <list type="number">
+/// <item>A round picks 2 from <see cref="DeposeAtPointPercents"/>. A value that is listed twice is twice as likely.</item>
+/// <item>While a caller waits, each point now has a 2 % chance of cutting off the leader, or 10 % if a reply is about to reach a server
+/// (<see cref="DepositionAtReplyFactor"/>).</item>
+/// <item>If that reply is for the leader, it is then held back in 85 % of the cases (<see cref="HoldLastRepliesPercent"/>).</item>
+/// </list>
+/// <para>The values are heuristics: more of one fault leaves less room for others, and for progress. A change alters the trial that each
+/// seed produces, so set <c>ChangedIn</c> on the searches. Then run <c>./lab mutants kv-raft --scenario 'Search_*'</c> to see that they
+/// still find the known bugs, and <c>./lab soak kv-raft --scenario Search_</c> to see that they pass a correct solution.</para>
 /// </remarks>
 internal static class Odds
 {
@@ -33,8 +37,8 @@ internal static class Odds
     // The chance that a reply to a leader which has just been cut off is held back. This finds a lease or a read that trusts late replies.
     public const int HoldLastRepliesPercent = 85;
 
-    // At a point where a reply is about to reach a server, the leader is this many times as likely to be cut off (see
-    // DeposeAtPointPercents). That gives more replies to hold back.
+    // Multiplies the chance of cutting off (deposing) the leader at a point, if a reply is about to reach a server there. That gives more
+    // replies to hold back.
     public const int DepositionAtReplyFactor = 5;
 
     // The chance that a move which slows links aims at the leader rather than a random node.
@@ -46,12 +50,12 @@ internal static class Odds
     // How many of the latest messages that move chooses from.
     public const int OldMessagesMax = 400;
 
-    // A "stale probe" is an operation that tries to get a stale answer from a deposed leader (see AskOldLeaderPercents). Up to this many
-    // begin before the leader's held replies arrive, and as many again afterwards.
+    // After a leader was cut off and its successor has changed the state, "stale probes" are operations that try to get an outdated answer
+    // from the old leader. Up to this many begin before its held replies arrive, and up to as many again afterwards.
     public const int StaleProbesMax = 3;
 
-    // The chance that a race (see RacePercents) delivers a held message rather than starting new work. A message that arrives in the middle
-    // of other work finds state that two activities share.
+    // Some points stage a race with the work in progress. This is the chance that the race delivers a held message rather than starting new
+    // work. Such a message finds state that two activities share.
     public const int RaceWithHeldPercent = 60;
 
     // The chance that a restart hits all servers rather than one node. This finds state that is neither in the log nor in a snapshot.
@@ -113,8 +117,10 @@ internal static class Odds
     // The chance that a stale probe (see StaleProbesMax) is a get rather than a random operation.
     public const int StaleProbeIsGetPercent = 50;
 
-    // The chance that a fault from ClientFaultPercents loses a reply, or a request. Otherwise, it usually delays the message. A lost reply
-    // makes a clerk resend a put that was executed, and a delayed request races with its own resend.
+    // The clerk is the student's client library. Some of its messages get an extra fault, and these chances apply only to those messages:
+    // - A request is lost with LoseRequestPercent, and otherwise delayed. A delayed request races with its own resend.
+    // - A reply is lost with LoseReplyPercent, which makes a clerk resend a put that was executed. Otherwise it is overtaken (see
+    //   ReplyToCopyPercent) or delayed.
     public const int LoseReplyPercent = 60;
     public const int LoseRequestPercent = 20;
 
@@ -124,23 +130,25 @@ internal static class Odds
     // The chance that such a fault also delivers a message of the same clerk that was delayed earlier.
     public const int DeliverHeldPercent = 50;
 
-    // If such a fault doesn't lose a reply: the chance that the request is duplicated, and the reply to the duplicate arrives first. This
-    // finds a server that answers a repeated request wrongly.
+    // For a reply that gets such a fault but isn't lost: the chance that its request is duplicated, and the reply to the duplicate arrives
+    // first. This finds a server that answers a repeated request wrongly.
     public const int ReplyToCopyPercent = 40;
 
-    // The chance that a trial begins with a put that its clerk can resend only much later. This finds a table of executed requests that
-    // forgets clerks.
+    // The chance that a trial begins with a late resend, which finds a table of executed requests that forgets clerks:
+    // 1. A put is executed, but its reply is lost and its client is paused.
+    // 2. A gap follows, with either a long sleep or many other puts.
+    // 3. The client wakes up, and its clerk resends the put.
     public const int LateResendPercent = 9;
 
-    // The chance that all nodes sleep before that resend, and the longest sleep. Otherwise, many other puts come before the resend.
+    // The chance that the gap is a sleep of all nodes, and the longest such sleep.
     public const int SleepBeforeResendPercent = 35;
     public const int SleepSecondsBeforeResendMax = 3600;
 
-    // Replaces LateResendPercent in a large trial with many repetitions or a long duration. Those repetitions, or that duration, then come
-    // before the resend.
+    // The chance of a late resend in a large trial with many repetitions or a long duration, in place of LateResendPercent. Such a trial
+    // spends its repetitions or its duration in the gap, and ignores the other constants for the gap.
     public const int LargeLateResendPercent = 50;
 
-    // The most puts before that resend in any other trial. The framework supports values from 100 to 3,000.
+    // The most puts in a gap that is not a sleep. The framework supports values from 100 to 3,000.
     public const int PutsBeforeResendMax = 300;
 
     // ---- Lists for all searches ----------------------------------------------------------------------------------------------
