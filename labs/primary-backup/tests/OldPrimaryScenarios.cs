@@ -1,24 +1,25 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: checks that a primary never answers without its backup's consent, so that a primary that doesn't know it was replaced
-/// can't return stale values or accept writes (a split brain).</summary>
+/// <summary>Part B: checks that a primary which was replaced without knowing it can't return stale values or accept writes (a split
+/// brain).</summary>
 /// <remarks>
-/// <para>A view service names the primary and the backup in numbered <i>views</i>, and replaces a server whose pings stop. The primary
-/// forwards each operation to its backup, which consents by <i>confirming</i> it. A client's <i>clerk</i> (client library) remembers the
-/// primary, and retries each operation until it returns.</para>
-/// <para>Most scenarios follow one pattern:</para>
+/// <para>A view service names the primary and the backup in numbered <i>views</i>, and replaces a server whose pings stop. That server may
+/// only be cut off, and still get requests. So a primary may answer only after its backup has <i>confirmed</i> the operation. The tests use
+/// the fact that a client's <i>clerk</i> (client library) remembers the primary, and keeps retrying. Most go like this:</para>
 /// <list type="number">
-/// <item><c>SettleAsync</c> waits until primary and backup both have the data. An operation lets each clerk find the primary.</item>
-/// <item>The primary is cut off from the view service, which promotes the backup. There, the client <c>writer</c> changes a value.</item>
-/// <item>The client <c>staleClient</c> reaches no server but the old primary (<c>ReachOnly</c>), and hears nothing from the view service.
-/// <c>StaysOpenAsync</c> waits for a few seconds, and fails the trial if this client's operation has returned.</item>
-/// <item><c>EndFaults</c> repairs the network, and restarts or resumes all nodes. <c>FinishAsync</c> demands that the operation
-/// returns.</item>
+/// <item>Primary A and backup B both have k = "old" (<c>SettleAsync</c>). An operation lets each clerk find A.</item>
+/// <item>A is cut off from the view service, which promotes B. The client <c>writer</c> puts k = "new" there.</item>
+/// <item>The client <c>staleClient</c> reaches only A, and gets k. A could only answer "old", so the get must stay unanswered, or
+/// <i>open</i>. <c>StaysOpenAsync</c> checks that for 3 s.</item>
+/// <item>All faults end, and the get must now return (<c>FinishAsync</c>).</item>
+/// <item><see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key, and checks that all results were
+/// linearizable.</item>
 /// </list>
-/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>PatienceRule</c> sets the time limit for
-/// operations that begin from then on, and <c>Patience = null</c> removes the limit. <see cref="Service.ConcludeAsync"/> crashes two
-/// primaries in turn, reads every key after each crash, and checks that all operations were linearizable.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>The stale client must get no reply from the view service, or its clerk would leave A. It is enough to cut that one direction
+/// (<c>Network.Cut</c>); cutting both (<c>service.Cut</c>) has the same effect on the clerk.</para>
+/// <para>Set <c>Patience = null</c> before an operation that must stay open, or the time limit for operations fails even a correct
+/// solution. Setting <c>PatienceRule</c> brings a limit back. After changing a scenario, set its <c>ChangedIn</c> to the next release,
+/// since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class OldPrimaryScenarios
 {
@@ -144,9 +145,10 @@ public sealed class OldPrimaryScenarios
         await service.ConcludeAsync();
     }
 
-    // Call this right after the new primary has answered a put, since from then on it confirms nothing for the old primary. A get that is
-    // still on its way must therefore stay unanswered. After a slow failover, however, the get may already have arrived, at a time when the
-    // old primary could rightly answer it. Then nothing is checked.
+    // Checks that the delayed get stays unanswered. Call it right after the new primary has answered a put, since from then on that server
+    // confirms nothing for the old primary. There are two cases:
+    // - The put has returned by earliestArrival, as it usually does. The get reaches the old primary after the put, and must stay open.
+    // - The failover was slower. The get may have arrived while the old primary could still rightly answer it, so nothing is checked.
     private static async Task CheckDelayedGetAsync(Service service, KvClient staleClient, Task get, TimeSpan earliestArrival)
     {
         var isGetStillInFlight = service.Cluster.World.Now <= earliestArrival;
@@ -155,9 +157,11 @@ public sealed class OldPrimaryScenarios
             service.CheckOpen(get, "its client could reach only an old primary", staleClient);
     }
 
-    // Catches a primary that answers a get with the confirmation of an earlier operation. A third client keeps the old primary busy, and
-    // the backup's replies are slow. So one confirmation can still be in flight while the backup is promoted and executes a put. The stale
-    // client's get begins after that put, so an answer based on that confirmation would be outdated.
+    // Catches a primary that answers a get with the confirmation of an earlier operation:
+    // 1. A third client keeps the old primary busy with appends, and the backup's confirmations are slow.
+    // 2. While a confirmation is in flight, the backup is promoted and executes the writer's put.
+    // 3. The stale client's get reaches the old primary.
+    // 4. The confirmation arrives. It is older than the put, so an answer to the get that relies on it would be outdated.
     private static async Task GetDuringSlowConfirmationAsync(PbCluster cluster, Service service, IReadOnlyList<KvClient> clients)
     {
         var (staleClient, writer, busyClient) = (clients[0], clients[1], clients[2]);
@@ -185,7 +189,7 @@ public sealed class OldPrimaryScenarios
             });
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // A restart makes the writer's clerk forget the old primary, so its put goes to the new one without first waiting for a
-            // timeout.
+            // timeout. Restart on a client's handle just calls Start on its crashed node.
             writer.Crash();
             writer.Restart();
             cluster.PatienceRule = Rules.Failover;
@@ -204,15 +208,23 @@ public sealed class OldPrimaryScenarios
 
     /// <summary>A primary that is cut off completes no operation, even if its former backup has crashed, or has restarted and can be
     /// reached again.</summary>
-    /// <remarks>Usual bugs: a primary that can't reach its backup assumes that the backup is dead, although the view service hasn't said
-    /// so; a server that is idle, or the backup of another primary, confirms the old primary's operations.</remarks>
+    /// <remarks>Each round uses three servers:
+    /// <list type="number">
+    /// <item>The first primary is cut off from the other servers and the view service. One client sends it an operation.</item>
+    /// <item>Its backup becomes the second primary, and then crashes. The third server takes over.</item>
+    /// <item>The crashed server restarts empty, and the first primary can reach it again. Another client asks the first primary.</item>
+    /// <item>Neither client may get an answer until all links are repaired.</item>
+    /// </list>
+    /// Usual bugs: a primary that can't reach its backup assumes that the backup is dead, although the view service hasn't said so; a
+    /// server that is idle, or the backup of another primary, confirms the old primary's operations.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_primary_that_is_cut_off_completes_no_operation(PbCluster cluster)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 3);
         var (staleClient, writer, latecomer) = (clients[0], clients[1], clients[2]);
-        var roundOffset = cluster.RandomFor(0).Next(2);
+        // The rounds alternate between two variants of the restart. This picks the variant of round 0, so either can meet any operation.
+        var variantOffset = cluster.RandomFor(0).Next(2);
         OperationKind[] firstOperations = [OperationKind.Get, OperationKind.Append, OperationKind.Get];
         foreach (var (round, firstOperation) in firstOperations.Index())
         {
@@ -244,7 +256,7 @@ public sealed class OldPrimaryScenarios
             await writer.AppendAsync("k", $"[c{round}]");
             // In alternate rounds, the restarted server never learns a view, or becomes the third server's backup. Either way, it must not
             // confirm anything for the first primary.
-            var missesViews = (round + roundOffset) % 2 == 0;
+            var missesViews = (round + variantOffset) % 2 == 0;
             cluster.World.Announce(missesViews
                 ? "clients ask a replaced primary whose former backup has restarted, and can't reach the view service"
                 : "clients ask a replaced primary whose former backup has restarted, and can be reached again");

@@ -1,19 +1,26 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>One running key/value service under test, with its view service, servers and clients. The scenarios of parts B and C use it to
-/// start nodes, wait for views, and check the clients' results.</summary>
+/// <summary>Lets a test run the student's replicated key/value store: start its nodes, break them, and check what its clients
+/// get.</summary>
 /// <remarks>
-/// <para>Servers ping the view service, which replies with the current <i>view</i>: its numbered choice of a primary and a backup. A
-/// synchronous primary (part B) answers a client only once its backup has the operation; an asynchronous one (part C) answers first.</para>
-/// <para>All of these nodes run the submission's code, and the tests can't look inside them. This class knows only what the view service
-/// answers, which pings the servers send, and what the clients' operations return. So a backup's data are checked by crashing the primary
-/// and reading from its successor.</para>
-/// <para>Servers have no disk. If a primary crashes before it has <i>acknowledged</i> its view, by pinging with the view's number once its
-/// backup has the data, even a correct service stops for good. Call <see cref="SettleAsync"/> before a crash that the service must
-/// survive.</para>
-/// <para>The cluster's <c>UntilAsync</c> and <c>WithinAsync</c> fail the trial if a wait exceeds the given rule's time limit. Several
-/// methods change the cluster's <c>Patience</c> or <c>PatienceRule</c>, the time limit for each client operation that begins afterwards.
-/// Null means no limit.</para>
+/// <para>Servers ping a view service, which replies with the current <i>view</i>: its numbered choice of a primary and a backup. A
+/// synchronous primary (part B) answers a client only once its backup has the operation; an asynchronous primary (part C) answers
+/// first.</para>
+/// <para>The tests can't look inside the student's nodes. They see only views, pings and the clients' results. So a backup's data are
+/// checked by crashing the primary and reading from its successor. A typical scenario goes like this:</para>
+/// <list type="number">
+/// <item><see cref="StartAsync"/> starts the servers and clients. From then on, <see cref="History"/> records every client
+/// operation.</item>
+/// <item><see cref="SettleAsync"/> waits until primary and backup both have the data.</item>
+/// <item>The scenario injects a fault, such as <c>Node(view.Primary).Crash()</c>, and waits for the next view.</item>
+/// <item>It ends the faults, and <see cref="FinishAsync"/> demands that the pending operations return.</item>
+/// <item><see cref="ConcludeAsync"/> tests the backups by two more crashes, and checks the whole history.</item>
+/// </list>
+/// <para>Don't skip step 2 before a crash that the service must survive. A backup is promoted only if its primary has <i>acknowledged</i>
+/// the view, by pinging with the view's number once the backup has the data. After an earlier crash, even a correct service stops for
+/// good.</para>
+/// <para>Adding or moving an await or a call to a node changes the runs that stored seeds give. After a change, instructors run <c>./lab
+/// mutants primary-backup</c>: faulty solutions must still fail and, with <c>--variants</c>, correct ones must still pass.</para>
 /// </remarks>
 public sealed partial class Service
 {
@@ -40,6 +47,7 @@ public sealed partial class Service
     {
         (Cluster, _subject, _observer, _mode) = (cluster, subject, observer, mode);
         _nameSuffix = number == 0 ? "" : $"-{number}";
+        // From now on, a client operation fails the trial if it exceeds this rule's time limit.
         cluster.PatienceRule = Rules.Operation;
         // With a model, the history checks linearizability at the end of every trial. Asynchronous mode doesn't promise that.
         History = new ClientHistory(World, mode == ReplicationMode.Synchronous ? SequentialModel.Kv : null, RuleOf);
@@ -104,6 +112,7 @@ public sealed partial class Service
         // Names this phase for a failure report, until the method ends. With line 0, the report points to the calling scenario.
         using var story = World.Announce("a new service starts, and its clients get the value of a first put", line: 0);
         AddClients(clients + 1);
+        // Lift the time limit on client operations, because the early get can't return before there is a primary.
         Cluster.Patience = null;
         var earlyGet = asksEarly ? _clients[1].GetAsync("greeting") : Task.CompletedTask;
         await Cluster.PassAsync(Pace.Ping);
@@ -113,7 +122,7 @@ public sealed partial class Service
         Cluster.PatienceRule = Rules.Operation;
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await Operator.PutAsync("greeting", value);
-        // Unlike GetAsync, GetsAsync fails the trial unless it gets this value.
+        // Read "GetsAsync" as an assertion: the client gets this value, or the trial fails.
         foreach (var client in _clients)
             await client.GetsAsync("greeting", value);
         return [.. _clients.Skip(1)];
@@ -140,6 +149,7 @@ public sealed partial class Service
     /// <param name="isRight">Whether a view meets the condition.</param>
     /// <param name="within">A time limit to use instead of the usual one, for when late pings may keep a dead server in the view.</param>
     public Task<View> ViewAsync(string what, Func<View, bool> isRight, TimeSpan? within = null) => Cluster.UntilAsync(
+        // Plus adds to a rule's limit. Adding the difference makes the limit equal to "within"; if that is null, nothing is added.
         Rules.NextViewAfterStep.Plus((within - Rules.NextViewAfterStep.Limit) ?? TimeSpan.Zero), what, ViewAsync, isRight);
 
     /// <summary>Waits for a stable view whose primary and backup both have the data. The network must be free of faults.</summary>
@@ -159,7 +169,8 @@ public sealed partial class Service
             hasBackup ? "a primary and a backup that answer requests" : "a primary that answers requests",
             ViewService.Address,
             settled.Task);
-        // Restore the limit. Each of the two setters overwrites the other property, so use only one.
+        // Restore the limit in the form in which it was set: as a bare time (Patience), or as a rule that a timeout cites (PatienceRule).
+        // Don't assign both, because setting Patience clears the rule, and setting the rule overwrites Patience.
         if (rule is null)
             Cluster.Patience = patience;
         else
@@ -172,6 +183,7 @@ public sealed partial class Service
         while (true)
         {
             var view = await ViewAsync();
+            // The second test reads as "(view.Backup is not null) == hasBackup": the view has a backup exactly if one is wanted.
             if (view.Primary is not null && view.Backup is not null == hasBackup)
             {
                 // Give the primary a few ping intervals to learn of the view, or it could answer the probe in the previous view.
@@ -244,7 +256,8 @@ public sealed partial class Service
 
     /// <summary>The final check of a scenario: ends all faults, and then twice crashes the primary and reads every key from its
     /// successor.</summary>
-    /// <remarks>The reads become part of the history, so the linearizability check at the end fails if a backup lacked an answered
+    /// <remarks>The first crash tests the backup that the scenario has left behind. The second tests a new backup, which has got all its
+    /// data in one copy from that successor. The reads join the history, so its check fails if either backup lacked an answered
     /// write.</remarks>
     public async Task ConcludeAsync()
     {

@@ -1,17 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks that a primary brings a new backup up to date on its own, while no client sends anything.</summary>
+/// <summary>Checks that a primary copies its data to a new backup on its own, without a client's request to prompt it.</summary>
 /// <remarks>
-/// <para>The view service names the primary and the backup in a <i>view</i>; other live servers are <i>idle</i>. When a server's pings
-/// stop, or it restarts (empty, and with a new identity), the next view replaces it. The primary must copy its data to a new backup.</para>
-/// <para>A client's operation makes most primaries contact their backup. That would hide a primary which transfers its data, or
-/// acknowledges the view, only when an operation prompts it. So these rounds must not use <see cref="Service.SettleAsync"/>, which sends a
-/// put. They only watch the pings: a primary <i>acknowledges</i> a view by pinging with its number, which declares that the backup has the
-/// data.</para>
-/// <para>Each round causes a different view change, and then crashes the primary to see what the new backup has. A round begins and ends
-/// with one live server, which is the primary.</para>
+/// <para>A primary that copies only at the next request passes any busy test, but loses data if it crashes in a quiet period. So each round
+/// keeps the client silent from the moment at which a new backup joins until the primary has crashed. The first round goes like
+/// this:</para>
+/// <list type="number">
+/// <item>Server A is the primary, and the only live server. B starts and becomes its backup. The client puts "1".</item>
+/// <item>C starts as a spare, and B crashes. The view service's next <i>view</i> (numbered choice of servers) makes C the backup.</item>
+/// <item>A must now copy its data to C, and then <i>acknowledge</i> the view by pinging with its number. The test only watches the
+/// pings.</item>
+/// <item>A crashes, and the client must get "1" from C. So C is the only live server when the next round begins.</item>
+/// </list>
+/// <para>The other rounds differ only in step 2. Send no operation between the new backup's arrival and the primary's crash, or the round
+/// tests nothing. In particular, don't wait with <see cref="Service.SettleAsync"/>, which sends a put.</para>
 /// </remarks>
-/// <param name="service">A synchronous service.</param>
+/// <param name="service">A service in synchronous mode (part B), whose primary answers a put only once the backup has it. It must have
+/// exactly one live server, the primary.</param>
 /// <param name="client">The client that writes before each change, and reads after it.</param>
 internal sealed class SilentViewChanges(Service service, KvClient client)
 {
@@ -49,11 +54,13 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
 
         Cluster.World.Announce($"{description}; then the primary of that view crashes, and a client gets its last value");
         service.Node(after.Primary).Crash();
-        // Fails the trial unless the new primary has the last value that was put. "lost" selects the hints that the report links to.
+        // Fails the trial unless the new primary has the last value that was put. The report then links to the section "lost" of
+        // FAILURES.md.
         await client.GetsAsync(Key, $"{_putCount}", "lost");
     }
 
-    // Adds a server, and gives the view service time to see it as idle, so that it can fill the gap that the crash leaves.
+    // Crashes a server while a spare is ready to fill the gap. The spare pings as soon as it starts, so waiting three ping intervals is
+    // just a generous margin for the view service to hear of it.
     private async Task<View> CrashWithSpareAsync(ServerId? server)
     {
         service.AddServers(1);
@@ -74,7 +81,8 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
     private async Task<View> LeaveAndReturnAsync(ServerId? server, bool missesPut)
     {
         Cluster.Network.Isolate(service.Node(server));
-        await service.ViewAsync("a primary without a backup", now => now.Backup is null);
+        await service.ViewAsync("a primary without a backup", view => view.Backup is null);
+        // This put makes the absent server's data stale. It can't prompt the copy under test, because there is no backup yet.
         if (missesPut)
             await PutAsync();
         Cluster.Network.Heal();
@@ -82,14 +90,14 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
     }
 
     // Waits for a view that has a backup, and doesn't contain the departing server (null if no server has to leave). The view service may
-    // first need the primary to acknowledge a view without a backup. So this polls with the time limit of Rules.Settled, which allows for
-    // the primary's work, instead of the shorter limit of service.ViewAsync(what, condition).
+    // have to wait for the primary, which must first acknowledge a view without a backup. So the time limit is the one for a whole recovery
+    // (Rules.Settled), and not the shorter one for the view service alone.
     private Task<View> WaitForNewBackupAsync(ServerId? departing) => Cluster.UntilAsync(
         Rules.Settled,
         "a view with a new backup",
-        service.ViewAsync,
-        now => now.Backup is not null && now.Backup != departing && now.Primary != departing,
-        ViewWatch.Describe);
+        ask: service.ViewAsync,
+        isRight: view => view.Backup is not null && view.Backup != departing && view.Primary != departing,
+        describe: ViewWatch.Describe);
 
     // service.AcknowledgedAsync returns once the acknowledging ping is sent, so wait a little longer for it to reach the view service.
     private async Task WaitForAcknowledgementAsync(View view)

@@ -1,15 +1,23 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks that a primary in asynchronous mode (part C) answers clients in time, whatever happens to the other servers and to the
-/// view service. This catches a primary that waits for its backup.</summary>
+/// <summary>Catches a primary that keeps clients waiting for its backup, although in asynchronous mode (part C) it should answer at
+/// once.</summary>
 /// <remarks>
-/// <para>The view service names the primary in a <i>view</i>, which servers learn from the replies to their pings. The tests poll that view
-/// during a trial with random faults, and call <see cref="RecordView"/> and then <see cref="Check"/> with the results.</para>
-/// <para>A correct solution can also be slow, for example while a client is looking for the primary. So an operation is judged only if its
-/// client certainly knows the primary: that primary answered the client's previous operation, and no fault has disturbed the two nodes'
-/// communication since that previous operation began.</para>
-/// <para>A primary that hears of a newer view from another server may stop answering until it has learned that view. So the time limit
-/// restarts with each new view, and doesn't run while a fault keeps the primary from learning the view.</para>
+/// <para>Under random faults, a correct solution is often slow too. So this class fails an operation only if no fault excuses the
+/// delay:</para>
+/// <list type="number">
+/// <item>At 3.0 s, primary A answers a client's put. So the client knows where to send its next request.</item>
+/// <item>At 3.1 s, the link from A to its backup is cut. That is no excuse, because A needs only the client.</item>
+/// <item>At 3.2 s, the client begins a get. If A is still the primary and hasn't answered after 4.2 s (the limit is 1 s), the trial
+/// fails.</item>
+/// </list>
+/// <para>There are two excuses. First, the client may be searching for the primary. So the get isn't judged if a fault has come between the
+/// client and A since the put began. Second, a primary may stop answering when another server tells it of a newer <i>view</i>, which is the
+/// view service's choice of a primary and a backup. So the time limit restarts with each new view, and doesn't run while a fault keeps the
+/// primary from learning that view.</para>
+/// <para>Report each fault's start and end to <see cref="RecordFaultChange"/>. After each poll of the view service, call
+/// <see cref="RecordView"/> and then <see cref="Check"/>. Narrowing an excuse can fail correct solutions, so check a change with <c>./lab
+/// mutants primary-backup --variants</c>.</para>
 /// </remarks>
 internal sealed class AnswerWatch(Service service)
 {
@@ -46,7 +54,8 @@ internal sealed class AnswerWatch(Service service)
         {
             foreach (var server in service.Servers)
             {
-                // Any fault of the client counts, but of the server's faults only a crash. CanReach covers cut links.
+                // Any fault of the client counts. Of the server's faults, a crash counts here, and a cut link through CanReach. A pause
+                // would have to count too, but part C never pauses servers.
                 var isDirectlyAffected = node == client.Node || (node == server && harm == Harm.Crash);
                 if (isDirectlyAffected || !CanReach(client.Node, server))
                     _lastDisturbedAt[(client.Node, server)] = World.Now;
@@ -56,9 +65,9 @@ internal sealed class AnswerWatch(Service service)
 
     /// <summary>Fails the run if a pending operation is overdue, although its client knows the primary and can reach it.</summary>
     /// <param name="primary">The primary of the current view.</param>
-    /// <param name="from">The time from which no other server can have answered a client.</param>
-    /// <param name="to">The last time at which the primary certainly had its role. Delays are measured up to this time.</param>
-    public void Check(SimulatedNode primary, TimeSpan from, TimeSpan to)
+    /// <param name="solePrimarySince">The time from which all earlier primaries know that they were replaced, and so answer nobody.</param>
+    /// <param name="stillPrimaryAt">The last time at which the primary certainly had its role. Delays are measured up to then.</param>
+    public void Check(SimulatedNode primary, TimeSpan solePrimarySince, TimeSpan stillPrimaryAt)
     {
         foreach (var operation in service.History.Operations.Skip(_operationsSeen))
             _lastTwoOperations[operation.Client] = (_lastTwoOperations.GetValueOrDefault(operation.Client).Latest, operation);
@@ -68,9 +77,10 @@ internal sealed class AnswerWatch(Service service)
         var limit = Rules.Operation.ApplyIn(service.Cluster.World) + service.Cluster.Grace;
         foreach (var (previous, latest) in _lastTwoOperations.Values)
         {
-            var isLate = latest is { Returned: null } && to - latest.Called > limit && to - _excusedUntil > limit;
-            // If the previous answer came after "from", it came from this primary, so the client knows where to ask.
-            if (isLate && previous?.Returned >= from && IsUndisturbedSince(previous, primary))
+            var isLate = latest is { Returned: null }
+                && stillPrimaryAt - latest.Called > limit && stillPrimaryAt - _excusedUntil > limit;
+            // If the previous answer came after solePrimarySince, it came from this primary, so the client knows where to ask.
+            if (isLate && previous?.Returned >= solePrimarySince && IsUndisturbedSince(previous, primary))
             {
                 var time = TraceText.Seconds(limit);
                 // Makes the report show the operation's remote calls.
@@ -84,13 +94,16 @@ internal sealed class AnswerWatch(Service service)
     // Keeps moving _excusedUntil forward while the primary can't learn the current view. Call it whenever the view or the faults change.
     private void UpdateExcuse()
     {
-        // The time since the previous call is excused, even if the contact has just been restored.
+        // 1. Account for the past: if the primary couldn't learn the view at the previous call, excuse all the time since then.
         if (_cannotLearnView)
             _excusedUntil = World.Now;
+        // 2. Decide whether the time until the next call is excused.
         var primary = service.Servers.FirstOrDefault(server => server.Address == _view.Primary?.Address);
         var isInContact = primary is null || (!service.ViewService.IsPaused && World.Network.IsConnected(primary, service.ViewService));
-        // A primary that has been able to ping for Pace.Death (five pings) knows the view, so losing contact after that is no excuse.
+        // Now - _excusedUntil is how long the primary has had to learn the view. After Pace.Death (five pings), it knows the view, so
+        // losing contact is no excuse. If step 1 applied, that time is zero, so the excuse lasts for as long as there is no contact.
         _cannotLearnView = !isInContact && World.Now - _excusedUntil < Pace.Death;
+        // 3. If an excuse begins with this call, restart the time limit.
         if (_cannotLearnView)
             _excusedUntil = World.Now;
     }

@@ -1,16 +1,19 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Scripted checks of the README's limits on time and requests, in synchronous (part B) and asynchronous (part C) mode.</summary>
+/// <summary>Checks that a key/value service which gives right answers is also fast enough, and doesn't flood the network with
+/// requests.</summary>
 /// <remarks>
-/// <para>A search (randomized test) runs them after its faults, to find a solution that still answers correctly but has become slow or
-/// wasteful. Each public method needs a service that works and has no pending operation. <see cref="Service.Operator"/> is the client that
-/// the tests use for their own operations.</para>
-/// <para>Servers ping a view service, which names the primary and the backup in a <i>view</i>. It replaces a server that is silent for
-/// <see cref="Pace.Death"/>, within <see cref="Rules.NextView"/>. Servers have no disk, so a restart empties them.</para>
-/// <para>Setting the cluster's <c>PatienceRule</c> makes later operations fail the trial if they exceed that rule's time limit, and setting
-/// <c>Patience</c> to null removes the limit. <c>service.FinishAsync</c> awaits operations within the generous
-/// <see cref="Rules.AfterFaults"/>. The counts and periods in the messages are also in the sentences of the <see cref="Rules"/>, so change
-/// both together.</para>
+/// <para>Random faults can leave a solution slow or wasteful, for example with a retry loop that never stops. But time and traffic can't be
+/// judged amid random faults. So these scripts measure them afterwards, each in one known situation. Most go like this:</para>
+/// <list type="number">
+/// <item>End all faults, and wait until primary and backup both have the data (<see cref="RepairAndSettleAsync"/>).</item>
+/// <item>Inject one fault, such as a lossy network.</item>
+/// <item>Run operations. To limit their time, set <c>PatienceRule</c>: each later operation fails the trial if it exceeds that rule's
+/// limit. To limit traffic, read a node's count of requests (<c>Calls</c>) before and after, and check the difference.</item>
+/// </list>
+/// <para>Each public method needs a service that works and has no pending operation. The counts and periods in the messages also appear in
+/// the sentences of the <see cref="Rules"/>, so change both together. Then run <c>./lab mutants primary-backup --variants</c>, to see that
+/// correct solutions still pass.</para>
 /// </remarks>
 internal static class ServiceLimits
 {
@@ -19,14 +22,14 @@ internal static class ServiceLimits
     public static async Task CheckRequestsAsync(Service service, KvClient client)
     {
         var cluster = service.Cluster;
-        // SettleAsync waits for a stable view whose servers have the data.
+        // Wait until the view, which is the view service's choice of a primary and a backup, is stable and its servers have the data.
         var view = await service.SettleAsync(hasBackup: service.Servers.Count > 1);
         // First measure the view service without operations, as a baseline. Turns counts the times that a node's code has run.
-        var idleTurns = service.ViewService.Turns;
+        var baselineTurns = service.ViewService.Turns;
         await cluster.PassAsync(10.Seconds());
-        idleTurns = service.ViewService.Turns - idleTurns;
+        baselineTurns = service.ViewService.Turns - baselineTurns;
 
-        // Calls counts the requests that a node has sent.
+        // 50 puts and 50 gets make the 100 operations. The allowances below, 100 for the client and 200 for a server, depend on that count.
         var (serverCallsBefore, start) = (service.Servers.ToDictionary(node => node, node => node.Calls), cluster.World.Now);
         var (clientCallsBefore, turnsBefore) = (client.Node.Calls, service.ViewService.Turns);
         for (var number = 0; number < 50; number++)
@@ -41,11 +44,12 @@ internal static class ServiceLimits
         // The servers' limit and the baseline are per 10 s, so measure for at least that long.
         var left = 10.Seconds() - (cluster.World.Now - start);
         await cluster.PassAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero);
-        // Slow operations can take longer than 10 s, and the pings go on meanwhile. So the counts are scaled to the actual time.
-        var time = cluster.World.Now - start;
+        // Slow operations can take longer than 10 s, and the pings go on meanwhile. If the measurement took 20 s, for example, the view
+        // service's baseline is doubled, and each server's count is halved to get its requests per 10 s.
+        var elapsed = cluster.World.Now - start;
         Rules.ViewServiceWork.Check(
             cluster.World,
-            Math.Max(0, service.ViewService.Turns - turnsBefore - (idleTurns * time.Ticks / 10.Seconds().Ticks)),
+            Math.Max(0, service.ViewService.Turns - turnsBefore - (baselineTurns * elapsed.Ticks / 10.Seconds().Ticks)),
             "extra events on the view service during 100 operations");
         foreach (var server in service.Servers)
         {
@@ -54,12 +58,13 @@ internal static class ServiceLimits
             var allowedForOperations = server == service.Node(view.Primary) || server == service.Node(view.Backup) ? 200 : 0;
             Rules.ServerRequests.Check(
                 cluster.World,
-                Math.Max(0, server.Calls - serverCallsBefore[server] - allowedForOperations) * 10.Seconds().Ticks / time.Ticks,
+                Math.Max(0, server.Calls - serverCallsBefore[server] - allowedForOperations) * 10.Seconds().Ticks / elapsed.Ticks,
                 "requests from a server in 10 s, not counting two per operation");
         }
     }
 
     /// <summary>Slows down the link between primary and backup, and returns the average time of an append. The link stays slow.</summary>
+    /// <remarks>It also fails the trial if a single append exceeds <see cref="Rules.Operation"/>.</remarks>
     public static async Task<TimeSpan> TimeAppendsAsync(Service service)
     {
         var cluster = service.Cluster;
@@ -103,6 +108,7 @@ internal static class ServiceLimits
     /// service forever. <c>CheckHistory</c> then checks that all operations were linearizable.</remarks>
     public static async Task CheckFaultLimitsAsync(Service service)
     {
+        // Only the limit on each single append matters here. The average is limited only in asynchronous mode.
         await TimeAppendsAsync(service);
         await CheckPingsAsync(service);
         await CheckLossesAsync(service);
@@ -113,7 +119,8 @@ internal static class ServiceLimits
         service.CheckHistory();
     }
 
-    // Ends all faults, removes the time limit, and waits until primary and backup both have the data. The operator then knows the primary.
+    // Ends all faults, removes the time limit, and waits until primary and backup both have the data. The operator, which is the tests' own
+    // client, then knows the primary.
     private static async Task<(SimulatedNode Primary, SimulatedNode Backup)> RepairAndSettleAsync(Service service)
     {
         service.Cluster.EndFaults();
@@ -171,11 +178,13 @@ internal static class ServiceLimits
         var (oldPrimary, backup) = await RepairAndSettleAsync(service);
         // After this get, both clients know the old primary.
         await service.FinishAsync(writer.GetAsync("lossy"));
+        // service.Cut cuts both directions of a link.
         service.Cut(oldPrimary, service.ViewService);
-        // ReachOnly cuts the client off from the other servers, but not from the view service.
+        // Keep the client from finding the new primary: cut it off from the other servers, and drop the view service's replies to it.
         staleClient.ReachOnly(oldPrimary);
-        cluster.Network.Cut(service.ViewService, staleClient.Node);
-        await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) == backup);
+        cluster.Network.Cut(source: service.ViewService, target: staleClient.Node);
+        // With a condition, ViewAsync polls until the view meets it, and fails the trial if that takes too long.
+        await service.ViewAsync("the backup to become the primary", isRight: view => service.Node(view.Primary) == backup);
         // Give the backup time to learn of its promotion. Until then, it may rightly confirm the old primary's operations.
         await cluster.PassAsync(3 * Pace.Ping);
         cluster.PatienceRule = Rules.Failover;

@@ -1,14 +1,20 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks every view that the student's view service returns in part A against the safety rules in the lab's README.</summary>
+/// <summary>Fails a trial as soon as the student's view service, which picks the primary and the backup, makes a choice that the README
+/// forbids.</summary>
 /// <remarks>
-/// <para>A <i>view</i> has a number, and names a primary and perhaps a backup. The primary <i>acknowledges</i> a view by pinging with its
-/// number, which means that the backup has all data. A server that restarts has lost its data, and pings with a new
-/// <see cref="ServerId"/>.</para>
-/// <para>In part A, the tests play the servers, so they know each ping that is sent (<see cref="RecordPing"/>) and each view that comes
-/// back (<see cref="RecordAndCheckView"/>). A view is checked by itself, and against the views numbered just before and after it.</para>
-/// <para>Replies can be lost or overtake each other, so views may be seen out of order, or never. A change is checked as soon as both of
-/// its views are known. A ping counts from the moment it is sent, because it may have arrived even if no reply comes.</para>
+/// <para>Each choice is a numbered <i>view</i>. The primary <i>acknowledges</i> a view by pinging with its number, which says that the
+/// backup has all data. In part A, the tests play the servers, and report each ping to <see cref="RecordPing"/> and each reply to
+/// <see cref="RecordAndCheckView"/>. Suppose that view 2 has primary A and backup B, and a reply shows view 3 with primary B:</para>
+/// <list type="number">
+/// <item>The number must fit: no view 4 was seen before the request was sent, and no different view 3 has been seen.</item>
+/// <item>The view must make sense by itself (<see cref="CheckWellFormed"/>): it has a primary, and B has pinged.</item>
+/// <item>The change must keep the data safe (<see cref="CheckChange"/>): B was in view 2, and A has acknowledged view 2.</item>
+/// <item>The change must have a cause (<see cref="LifeWatch"/>): it is wrong if A's pings have certainly kept arriving.</item>
+/// </list>
+/// <para>Replies can be lost or overtake each other, so views may be seen out of order, or never. Only views with consecutive numbers are
+/// compared. A ping counts from the moment it is sent, because it may have arrived even if no reply comes. A new check must be just as
+/// lenient; <c>./lab mutants primary-backup --variants</c> shows whether correct solutions still pass.</para>
 /// </remarks>
 internal sealed class ViewWatch(World world)
 {
@@ -55,6 +61,7 @@ internal sealed class ViewWatch(World world)
     {
         // Pass on even a known view, because LifeWatch uses these times to narrow down when each view changed.
         LifeWatch.RecordView(view, askedAt);
+        // WithHints only selects the section of FAILURES.md to which the report points.
         if (view.Number < highestAtRequest)
             throw Broken(
                 $"{caller} got view {view.Number}, but the service had already returned view {highestAtRequest}",
@@ -62,7 +69,8 @@ internal sealed class ViewWatch(World world)
         if (_views.TryGetValue(view.Number, out var known))
         {
             if (known != view)
-                throw Broken($"two views have the number {view.Number}: {SayServers(known)} and {SayServers(view)}", Rules.ViewNumbers);
+                throw Broken(
+                    $"two views have the number {view.Number}: {DescribeServers(known)} and {DescribeServers(view)}", Rules.ViewNumbers);
             return;
         }
 
@@ -75,10 +83,11 @@ internal sealed class ViewWatch(World world)
         {
             CheckChange(before, view);
             if (LifeWatch.FindMistake(before, view) is var (mistake, rule))
-                throw Broken($"{SayChange(before, view)}, but {mistake}", rule);
+                throw Broken($"{DescribeChange(before, view)}, but {mistake}", rule);
         }
 
-        // The next view is already known if this reply was overtaken.
+        // If this reply was overtaken, the next view is already known, so check that change too. Its timing isn't judged: FindMistake is
+        // meant for the moment at which the newer view is first seen, which has passed. Skipping it can only miss a bug.
         if (_views.TryGetValue(view.Number + 1, out var after))
             CheckChange(view, after);
     }
@@ -106,7 +115,7 @@ internal sealed class ViewWatch(World world)
         // Any server that pings may become the first primary.
         if (before.Number == 0)
             return;
-        var change = SayChange(before, after);
+        var change = DescribeChange(before, after);
         if (before.Primary == after.Primary && before.Backup == after.Backup)
             throw Broken($"{change}, but neither server has changed", Rules.Reason);
         if (after.Primary != before.Primary && after.Primary != before.Backup)
@@ -124,27 +133,28 @@ internal sealed class ViewWatch(World world)
     }
 
     /// <summary>Whether a change gives a backup to a primary that had none.</summary>
+    /// <remarks>Checks treat this change specially, because the README allows it even if the primary is dead.</remarks>
     public static bool OnlyAddsBackup(View before, View after) =>
         before.Backup is null && after.Backup is not null && after.Primary == before.Primary;
 
     /// <summary>Describes a view as a sentence: "view 2 is (primary ..., backup ...)".</summary>
-    public static string Describe(View view) => $"view {view.Number} is {SayServers(view)}";
+    public static string Describe(View view) => $"view {view.Number} is {DescribeServers(view)}";
 
-    /// <summary>Returns a view's number and servers, for use inside a sentence.</summary>
-    internal static string Name(View view) => $"view {view.Number} {SayServers(view)}";
+    /// <summary>Describes a view as a noun phrase, for use inside a sentence: "view 2 (primary ..., backup ...)".</summary>
+    internal static string Name(View view) => $"view {view.Number} {DescribeServers(view)}";
 
-    private static string SayChange(View before, View after) => $"{Name(before)} changed to {Name(after)}";
+    private static string DescribeChange(View before, View after) => $"{Name(before)} changed to {Name(after)}";
 
-    private static string SayServers(View view) => $"({SayRole("primary", view.Primary)}, {SayRole("backup", view.Backup)})";
+    private static string DescribeServers(View view) => $"({DescribeRole("primary", view.Primary)}, {DescribeRole("backup", view.Backup)})";
 
-    private static string SayRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Describe(server)}";
+    private static string DescribeRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Describe(server)}";
 
     /// <summary>Describes a server by its address and its life, the random number that it picks at each start. Failure reports shorten that
     /// number.</summary>
     public static string Describe(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life}";
 
-    // Creates the failure to throw. A rule's WithHints only selects the section of FAILURES.md to which the report points.
-    // This uses Rule.Fail, because a wrong view is a bug under any faults. A failed Rule.Check may not count when a trial is rerun with
-    // fewer faults, to find those that matter.
+    // Creates the failure to throw. Keep Rule.Fail here, and don't use Rule.Check. A failed trial is rerun with fewer faults to simplify
+    // it, and such a rerun may discard a failed Check as inconclusive. Fail always counts, which is right, because no fault excuses a wrong
+    // view.
     private FailureException Broken(string what, Rule rule) => rule.Fail(world, what);
 }

@@ -1,16 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The probabilities, counts and times with which <see cref="ServiceSearch"/> generates random steps, and the bugs that they aim
-/// at.</summary>
+/// <summary>Tunes the randomized test of the primary/backup service: how often each fault happens, and how long it lasts.</summary>
 /// <remarks>
+/// <para><see cref="ServiceSearch"/> reads these values while it generates a trial:</para>
+/// <list type="number">
+/// <item>The servers start. A few <i>rounds</i> follow, each with one pattern of faults.</item>
+/// <item>The most common pattern is a <i>series</i> of one to three view changes, each of which is meant to replace the primary or the
+/// backup. For example: cut the primary off, write to its successor, and then let a client that has missed all this ask the old
+/// primary.</item>
+/// <item>Other patterns disturb a <i>transfer</i>, which is the copy of all data to a new backup.</item>
+/// <item>The trial may end with <i>failovers</i>: the primary crashes, so that the final reads show what its backup lacked.</item>
+/// </list>
 /// <para>A number is a probability in percent, unless its name or comment gives a unit or a count. From an array, one element is picked at
-/// random, so a repeated element is more likely. Changing a value changes the steps that a seed generates. So update <c>ChangedIn</c> in
-/// <see cref="SearchScenarios"/>, and check that the suite still fails the known faulty solutions (see Labs' CONTRIBUTING.md).</para>
-/// <para>A trial consists of a few <i>rounds</i>, each with one pattern of faults, and then final checks. A <i>transfer</i> is the copy of
-/// all data to a new backup. A <i>failover</i> crashes the primary, so that the backup takes over. Servers ping every 100 ms
-/// (<see cref="Pace.Ping"/>), and count as dead after 500 ms of silence (<see cref="Pace.Death"/>).</para>
-/// <para>Part B of the lab is synchronous mode. Part C is asynchronous mode, in which a primary answers before its backup has the
-/// operation. There, a value whose name begins with "Asynchronous" replaces the value that is declared just before it.</para>
+/// random, so a repeated element is more likely. In part C, a primary answers before its backup has the operation. There, a value named
+/// "Asynchronous..." replaces the value just above it, which is for part B.</para>
+/// <para>The odds are heuristics: making one pattern more likely leaves fewer trials for the others. Any change gives old seeds other
+/// trials. So update <c>ChangedIn</c> in <see cref="SearchScenarios"/>, and check with <c>./lab mutants primary-backup</c> that the known
+/// faulty solutions still fail.</para>
 /// </remarks>
 internal static class ServiceOdds
 {
@@ -20,7 +26,8 @@ internal static class ServiceOdds
     public const int MovesMin = 6;
     public const int MovesMax = 16;
 
-    // The most gets while a write is held back, and the most operations of a client that has been idle through several view changes.
+    // Limits two counts: the gets while a write's message to the backup is delayed, and the operations that a client sends to the old
+    // primary after it has missed a series of view changes.
     public const int LateOperationsMax = 2;
 
     // How many times to wait for a backup that can take over. Each wait lasts for ViewReactionTime.
@@ -64,18 +71,21 @@ internal static class ServiceOdds
     public const int AsynchronousReplicationRoundPercent = 45;
 
     // What happens after a round.
-    public const int Recovery = 90; // For each node with faults: its faults end.
-    public const int Reads = 30; // A client reads all keys.
+    public const int Recovery = 90; // In percent, for each node with faults: its faults end.
+    public const int Reads = 30; // In percent: a client reads all keys.
     public const int AsynchronousReadsPercent = 80; // Higher, because in part C only reads show which writes were lost.
 
     // A random fault of a node hits a server, and otherwise the view service.
     public const int FaultHitsServerPercent = 80;
 
-    // How the first view change of a series comes about. If neither of the first two is chosen, see ReplacedByCrashPercent.
-    public const int PrimaryMissesViewsPercent = 45; // The primary is cut off from the view service, and replaced without knowing it.
-    public const int ViewDuringOperationPercent = 30; // Otherwise: the same, but a server learns of the new view during an operation.
-    public const int ViewSurprisesBackupPercent = 80; // In that second case: the server is the backup, and otherwise a random one.
-    public const int FailoverAfterSurprisePercent = 50; // In that second case, in part B: a failover follows.
+    // The first view change of a series comes about in one of three ways, which are tried in this order:
+    // 1. The primary is cut off from the view service, and is replaced without knowing it.
+    // 2. A "surprise": the same cut, but one server hears of the new view in the middle of an operation of the old view.
+    // 3. A server crashes or is cut off, as in all later changes of the series (see ReplacedByCrashPercent).
+    public const int PrimaryMissesViewsPercent = 45; // Way 1.
+    public const int ViewDuringOperationPercent = 30; // Way 2, if way 1 was not chosen.
+    public const int ViewSurprisesBackupPercent = 80; // The surprised server is the backup, and otherwise a random one.
+    public const int FailoverAfterSurprisePercent = 50; // Part B: a failover follows the surprise.
 
     // A primary that is cut off from the view service is also cut off from all other servers.
     public const int PrimaryAlonePercent = 10;
@@ -84,17 +94,18 @@ internal static class ServiceOdds
     // What happens around each view change.
     public const int WaitAtChangePercent = 40; // A random wait comes before the change, or after the last change of a series.
     public const int OperationDuringChangePercent = 30; // An operation begins between the fault and the new view.
-    public const int LateView = 20; // The view service's replies to one server are delayed.
+    public const int LateView = 20; // In percent: the view service's replies to one server are delayed, so it learns the view late.
     public const int LateConfirmationPercent = 30; // The old backup's confirmations to the old primary are delayed.
     public const int OldMessagesAtChangePercent = 25; // A server gets duplicates or delayed messages after the change.
     public const int NewClientWritesPercent = 80; // A client restarts, so that it has to look up the new primary, and writes.
     public const int NewClientReadsFirstPercent = 60; // That client reads before it writes.
 
-    // How a server is made to leave the view. Only after a cut can it go on in its old role.
-    public const int ReplacedByCrashPercent = 55; // It crashes, and otherwise is cut off from the view service.
+    // How a server is made to leave the view. Only after a cut from the view service can it go on in its old role.
+    public const int ReplacedByCrashPercent = 55; // It crashes (DownTimes), and otherwise is cut off (ViewServiceCutTimes).
     public const int AlsoCutFromServerPercent = 15; // With such a cut, for each other server: that link is cut, too.
 
     // A fault on a link of the primary hits the link to its backup, and otherwise the link to a random server.
+    // LinkFaultPercents says how often such a fault comes before a view change, and LinkCutTimes how long a cut lasts.
     public const int FaultHitsBackupLinkPercent = 50;
 
     // Before a failover, reads establish what the backup must have, and old messages may trick the backup into overwriting it.
@@ -105,7 +116,7 @@ internal static class ServiceOdds
     // a get has seen a write which only the primary had.
     public const int WriterCrashPercent = 70;
 
-    // The first requests of a transfer are delayed, so that writes fall between them.
+    // The first requests of a transfer are delayed by RequestDelayMilliseconds, so that writes fall between them.
     public const int SlowTransferPercent = 70;
 
     // Part C: the most writes that an isolated primary answers before it is replaced.
@@ -153,7 +164,8 @@ internal static class ServiceOdds
     // How long a server stays crashed. Zero is an immediate restart. Forever lasts until a later step or the final repair ends it.
     public static readonly TimeSpan[] DownTimes = [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1.Seconds(), SearchFaults.Forever];
 
-    // How long a server stays cut off from the view service. Each time must exceed Pace.Death to cause a view change.
+    // How long a server stays cut off from the view service. To cause a view change, each time must exceed Pace.Death, the 500 ms of
+    // silence after which a server counts as dead.
     public static readonly TimeSpan[] ViewServiceCutTimes =
         [700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever];
 
@@ -161,7 +173,7 @@ internal static class ServiceOdds
     public static readonly TimeSpan[] LinkCutTimes =
         [150.Milliseconds(), 900.Milliseconds(), 2.Seconds(), SearchFaults.Forever, SearchFaults.Forever];
 
-    // The usual time in which the servers learn of a view and act on it.
+    // The usual time in which the servers learn of a view and act on it. Servers ping every 100 ms (Pace.Ping).
     public static readonly TimeSpan ViewReactionTime = 3 * Pace.Ping;
 
     // The usual time in which a new backup gets its data.
