@@ -1,18 +1,21 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Part B: tests that the coordinator reassigns a task once its ten-second timeout has run out, and no earlier, when workers crash
-/// or are slow.</summary>
+/// <summary>Tests that a MapReduce job still finishes, without needless work, when workers crash or are slow (part B).</summary>
 /// <remarks>
-/// <para>A job has a map task for each input file, and then a reduce task for each partition of the keys. Workers ask the coordinator for a
-/// task, write its result to a shared folder, and report it as done. An <i>attempt</i> is one run of a task on a worker.</para>
-/// <para>A <see cref="JobPlan"/> describes the job: <c>DrawFull</c> generates random input in which no partition is empty, <c>MapTime</c>
-/// is how long the map of a file takes (1 to 3 s by default), and <c>KeyTime</c> is how long the reduce function takes for one key. There
-/// are three workers unless <c>Servers</c> says otherwise. <c>RandomFor(n)</c> gives an independent random sequence for each n.</para>
-/// <para><see cref="JobCluster"/> compares each call of the map and reduce functions, and each output file, with a sequential run of the
-/// same job. <c>cluster.Watch</c> records those calls. <c>WhenAsync</c> and <c>FirstWorkerAsync</c> wait for a condition, and
-/// <c>FinishAsync</c> for the end of the job; all three fail the trial on a timeout. <c>Announce</c> only names the current phase for
-/// failure reports.</para>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the coming release, because old seeds may give other runs.</para>
+/// <para>The coordinator can't tell a crashed worker from a slow one. So it must give a task to another worker after ten seconds, and no
+/// earlier. For example, worker 0 begins a map at 0 s and crashes. Between 10 s and 12.5 s, an idle worker must begin the same map. Each
+/// such run of a task is an <i>attempt</i>.</para>
+/// <para>Each scenario goes through these steps, with three workers unless <c>Servers</c> says otherwise:</para>
+/// <list type="number">
+/// <item>Start a job with random input, and set how long a map and the reduce of one key take. A map takes 1 to 3 s by default.</item>
+/// <item>Inject faults. Meanwhile, <see cref="JobCluster"/> compares all calls of the map and reduce functions, and all output, with a
+/// sequential run.</item>
+/// <item>Wait for the end of the job. The trial fails if that exceeds the time limit of the given rule from the README.</item>
+/// <item>In some scenarios, count the attempts, to catch a coordinator that reassigns too early or too late.</item>
+/// </list>
+/// <para>Many task times lie just below or above the timeout, so a small change can fail correct solutions or let bugs pass. Instructors
+/// check both with <c>./lab mutants map-reduce</c>, with and without <c>--variants</c>. Also set a changed scenario's <c>ChangedIn</c> to
+/// the next release, because old seeds may give other runs.</para>
 /// </remarks>
 public sealed class CrashScenarios
 {
@@ -29,8 +32,9 @@ public sealed class CrashScenarios
         cluster.World.Announce("two of three workers crash during their maps, and stay down until the first reduce");
         foreach (var worker in crashed)
             worker.Crash();
-        // Both lost maps time out after ten seconds, and the surviving worker must then run them back to back. NextWorker's limit is for
-        // one lost task, so extend it to Limits.TwoCrashes. That is too short for a coordinator that waits out two timeouts in a row.
+        // Both lost maps time out after ten seconds, and the surviving worker must then run them back to back. The sum below replaces the
+        // limit of the rule NextWorker, which is for one lost task, with Limits.TwoCrashes (18 s). That is too short for a coordinator that
+        // waits out two timeouts in a row.
         await cluster.WhenAsync(
             Rules.NextWorker.Plus(Limits.TwoCrashes - Limits.NextWorker), "the first reduce", () => cluster.Watch.HasReduced);
         cluster.World.Announce("the two workers that crashed during maps restart; then a worker crashes for good during a reduce");
@@ -38,9 +42,9 @@ public sealed class CrashScenarios
             worker.Restart();
         (await cluster.FirstWorkerAsync("a reduce", worker => worker.IsReducing)).Crash();
         await cluster.FinishAsync(Rules.Job);
-        cluster.World.Announce("");
+        cluster.World.Announce(""); // Failure reports quote the last announcement, which no longer applies.
         // Allow at most two attempts at each map. The two workers restarted only after their maps had been redone, so a third is needless.
-        cluster.CheckMaps(2, "only its first worker had crashed");
+        cluster.CheckMaps(most: 2, why: "only its first worker had crashed");
     }
 
     /// <summary>A worker that needs nine seconds for a map, or eight for a reduce, keeps its task.</summary>
@@ -57,7 +61,7 @@ public sealed class CrashScenarios
         cluster.Start(plan with
         {
             MapTime = file => slow.Contains(file) ? 9.Seconds() : 2.Seconds(),
-            // A reduce has up to 13 keys, so it stays below the timeout.
+            // JobPlan's fixed vocabulary puts at most 13 words into one of four partitions, so a reduce stays below the timeout.
             KeyTime = _ => 650.Milliseconds(),
         });
         await cluster.PassAsync(3.Seconds());
@@ -83,7 +87,7 @@ public sealed class CrashScenarios
             worker.Restart();
 
         await cluster.FinishAsync(Rules.JobWithFaults);
-        cluster.CheckMaps(1, "it takes less than ten seconds");
+        cluster.CheckMaps(most: 1, why: "it takes less than ten seconds");
     }
 
     /// <summary>A map or reduce that takes longer than ten seconds counts as done as soon as any worker finishes it, even if it has been
@@ -101,8 +105,11 @@ public sealed class CrashScenarios
         // One task is slow: either the map of this file, or the reduce with this key. In most trials, its first worker restarts after a few
         // seconds, and may get the task again. That must not extend the task's timeout.
         bool isRestarted = random.Next(4) > 0;
-        // The task must outlast the 12.5 s within which Rules.NextWorker demands a reassignment. With a restart, the task still ends before
-        // a second timeout at 20 s, so both bounds below come to exactly three attempts.
+        // The task must outlast the 12.5 s within which Rules.NextWorker demands a reassignment. With a restart, the times are chosen so
+        // that there are three attempts, whichever of these the coordinator does:
+        // - It gives the task back to the restarted worker. Attempts begin at 0 s, at the restart, and at 10 s. The second ends before
+        //   20 s.
+        // - It waits for the timeout. Attempts begin at about 0, 10 and 20 s. The second ends before 30 s.
         var taskTime = random.Between(13.Seconds(), isRestarted ? 13500.Milliseconds() : 25.Seconds());
         var timeUntilRestart = isRestarted ? random.Between(4.Seconds(), 5.Seconds()) : TimeSpan.Zero;
         bool isMap = random.Next(2) == 0;
@@ -127,28 +134,28 @@ public sealed class CrashScenarios
 
         // Lower bound on the attempts: after ten seconds, an idle worker must get the task even though the first worker is still busy with
         // it. A restart wastes an attempt, so one more is due.
-        int starts = isMap ? cluster.Watch.Maps.GetValueOrDefault(file) : cluster.Watch.Reduces.GetValueOrDefault(key);
-        if (starts == 0)
+        int attempts = isMap ? cluster.Watch.Maps.GetValueOrDefault(file) : cluster.Watch.Reduces.GetValueOrDefault(key);
+        if (attempts == 0)
             throw JobCluster.NeverCalled(isMap ? $"the map function for '{file}'" : $"the reduce function for \"{key}\"");
-        int startsMin = isRestarted ? 3 : 2;
-        if (starts < startsMin)
+        int attemptsMin = isRestarted ? 3 : 2;
+        if (attempts < attemptsMin)
         {
-            string seen = $"{slowTask} takes longer than ten seconds, but had only {starts} of the {startsMin} attempts that were due";
+            string seen = $"{slowTask} takes longer than ten seconds, but had only {attempts} of the {attemptsMin} attempts that were due";
             // A failed trial is rerun with faults left out, to simplify it. The count relies on the restart, so the flag makes a rerun
             // without that fault inconclusive instead of failed.
             throw new FailureException(FailureKind.Liveness, Rules.NextWorker.Describe(seen)) { DependsOnEarlierFaults = true };
         }
 
         // Upper bound: the first worker's attempts, plus one for each timeout that runs out before the task is reported. The extra second
-        // allows for writing the result and reporting it. OneWorker allows one attempt, so Times(n) allows n. JobCluster.Search builds a
-        // hint for the message.
-        long startsMax = (isRestarted ? 2 : 1) + ((timeUntilRestart + taskTime + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
-        Rules.OneWorker.Times(startsMax).Check(
-            cluster.World, starts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slowTask));
+        // allows for writing the result and reporting it.
+        long attemptsMax = (isRestarted ? 2 : 1) + ((timeUntilRestart + taskTime + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
+        // Fail if there were more than attemptsMax. The last argument tells the student how to find the attempts in the trace.
+        Rules.OneWorker.Times(attemptsMax).Check(
+            cluster.World, attempts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slowTask));
         // The extra attempts at a slow map are reported after the reduces are done. Those reports must not start the reduces again, so
         // check that each key was reduced only once.
         if (isMap)
-            cluster.CheckReduces("each takes less than a second");
+            cluster.CheckReduces(why: "each takes less than a second");
     }
 
     /// <summary>The output is right although workers crash just before or after they write, rename or send something, and restart with an
@@ -164,8 +171,8 @@ public sealed class CrashScenarios
         {
             var random = cluster.RandomFor(round);
             var victim = others[random.Next(others.Count)];
-            // Plan a crash just before or after one of the victim's next few writes, renames or other effects; null stands for any kind.
-            victim.CrashAt(null, random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            // Plan a crash just before or after one of the victim's next few actions of any kind, such as a write or a rename.
+            victim.CrashAt(kind: null, ordinal: random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 3.Seconds()));
             // Restart crashed workers only now and then (Restart ignores a worker that is up). Some stay down past the timeout, so that
             // another worker redoes their task while their unfinished files are still in the folder.

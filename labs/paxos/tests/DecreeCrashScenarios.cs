@@ -5,21 +5,20 @@ namespace Labs.PaxosLab.Tests;
 /// <remarks>
 /// <para>In each <i>ballot</i>, a proposer asks a majority for promises (phase 1), and then for votes for a value (phase 2). An acceptor
 /// must keep its promises and votes across a restart: see 2.2 and 2.5 of Lamport's <i>Paxos Made Simple</i>. So the scenarios restart a
-/// server, and let a later ballot depend on what the server remembers. The main assertion is implicit: after every event, the cluster
-/// checks that no two different values are decided. So a changed delay can disarm a scenario without failing it. After changing a scenario,
-/// set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
-/// <list type="bullet">
-/// <item><c>StartAsync</c> makes each given server propose a new value, without waiting. An argument of 0 is the number of the Paxos
-/// instance.</item>
-/// <item><c>DecidesAsync</c> fails unless the servers learn the decision in time. <c>PassUntilAsync</c> just returns at its limit.</item>
-/// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
-/// <item><c>Renew</c> replaces the servers with a fresh group. Short waits after it, and after <c>Restart</c>, let servers boot.</item>
+/// server, and let a later ballot depend on what the server remembers. For example:</para>
+/// <list type="number">
+/// <item>Servers 0 and 1 vote for A, and server 0 decides A. Server 2 is cut off.</item>
+/// <item>Server 1 crashes and restarts, and is then connected only to server 2.</item>
+/// <item>Server 2 proposes B. If server 1 has forgotten its vote, server 2 decides B.</item>
 /// </list>
+/// <para>The main assertion is implicit: after every event, the cluster checks that no two different values are decided. So after a change
+/// to a delay, a scenario may still pass but no longer catch its bug. Instructors check that with <c>./lab mutants paxos</c>. Also set a
+/// changed scenario's <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class DecreeCrashScenarios
 {
-    // The effects (actions of a server) at which a crash can be scheduled; null means any kind. The order matters, because the scenarios
-    // pick from the first two, or from all but the first.
+    // The actions of a server at which a crash can be scheduled; null means any kind. Keep the order: an acceptor crashes at one of the
+    // first two (Reply or Save), and a proposer at one of the last three (Save, Send or any).
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
 
     /// <summary>An acceptor that crashes just before or after it replies keeps the promises and accepted values that its replies
@@ -37,14 +36,15 @@ public sealed class DecreeCrashScenarios
             cluster.World.Announce("a proposer reaches only one other acceptor, which is set to crash at a save or a reply");
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
-            await cluster.PassAsync(10.Milliseconds());
+            await cluster.PassAsync(10.Milliseconds()); // Lets the servers boot.
             // servers[0] proposes, servers[1] is the acceptor that crashes, and servers[2] hears nothing for now.
             cluster.ConnectOnly(servers[0], servers[1]);
             // Schedule a crash just before or after the first or second reply or save from now: normally that of the promise or the vote.
             servers[1].CrashAt(
                 Kinds[random.Next(2)], random.Next(1, 3), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
-            await cluster.StartAsync([servers[0]]);
-            await cluster.PassUntilAsync(50.Milliseconds(), () => !servers[1].IsUp || servers[0].HasDecided(0));
+            await cluster.StartAsync([servers[0]]); // Proposes a new value, without waiting for a decision.
+            // An undisturbed ballot takes up to 2 ms. The limits of such waits are generous guesses, and reaching one is no failure.
+            await cluster.PassUntilAsync(50.Milliseconds(), () => !servers[1].IsUp || servers[0].HasDecided(sequence: 0));
             // Let the acceptor's last replies arrive, because the proposer may count them.
             await cluster.PassAsync(Durations.InFlight);
             // If the acceptor is still up, crash it now. This also cancels the scheduled crash.
@@ -55,8 +55,8 @@ public sealed class DecreeCrashScenarios
             await cluster.PassAsync(1.Milliseconds());
             await cluster.StartAsync([servers[2]]);
             await cluster.DecidesAsync([servers[2]]);
-            await cluster.ConvergeAsync();
-            cluster.Renew();
+            await cluster.ConvergeAsync(); // Ends all faults, makes undecided servers propose, and waits until all know the decision.
+            cluster.Renew(); // The next round gets a fresh group of servers.
         }
 
         cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
@@ -84,7 +84,7 @@ public sealed class DecreeCrashScenarios
                 servers[0].CrashAt(
                     Kinds[random.Next(1, Kinds.Length)], random.Next(1, 13), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
                 // No check relies on this proposal (isNeeded), so it may be dropped when a failed trial is shrunk to its essentials.
-                await cluster.StartAsync([servers[0]], 0, isNeeded: false);
+                await cluster.StartAsync([servers[0]], sequence: 0, isNeeded: false);
                 await cluster.PassUntilAsync(20.Milliseconds(), () => !servers[0].IsUp);
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Milliseconds()));
                 // If the proposer never reached that effect, it stays up, and the crash must not hit it later.
@@ -95,17 +95,18 @@ public sealed class DecreeCrashScenarios
 
             // A majority without the proposer now has to make sense of the votes that these attempts left behind.
             cluster.ConnectOnly([.. servers.Skip(1).OrderBy(_ => random.Next()).Take(3)]);
-            await cluster.StartAsync(servers.Skip(1), 0, isNeeded: false);
-            await cluster.PassAsync(30.Milliseconds());
+            await cluster.StartAsync(servers.Skip(1), sequence: 0, isNeeded: false);
+            await cluster.PassAsync(30.Milliseconds()); // Time for several ballots. No decision is demanded yet.
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
     }
 
     /// <summary>A proposer that restarts doesn't use one of its ballots again for another value (2.5).</summary>
-    /// <remarks>The proposer and one voter accept a value in the first ballot. The proposer then tries higher ballots, and promises them
-    /// itself. If it reuses the first ballot after a restart, its own acceptor refuses that ballot instead of reporting the vote. So the
-    /// same ballot gets a second value. Usual bug: a server keeps its ballot counter only in memory.</remarks>
+    /// <remarks>A proposer that reuses a ballot gets two values decided, as follows. First, the proposer and one voter accept A in ballot
+    /// 1. Second, the proposer is cut off, tries higher ballots, and promises them itself. Third, it restarts and offers B in ballot 1. Its
+    /// own acceptor refuses that old ballot, so nobody reports A, and the other three servers choose B. Last, another proposer finds votes
+    /// for both A and B in ballot 1, and may adopt A. Usual bug: a server keeps its ballot counter only in memory.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task A_ballot_is_not_used_again_after_a_restart(PaxosCluster cluster)
     {
@@ -118,14 +119,14 @@ public sealed class DecreeCrashScenarios
             // A SplitBallot's phase 1 reaches only the 'promising' servers, and its phase 2 only the 'voting' servers, after the given
             // delay. ProposeAsync returns while phase 2 is in flight, and leaves the proposer's outgoing links cut.
             var ballot = new SplitBallot(cluster);
-            await ballot.ProposeAsync(proposer, promising: [voter, servers[2]], voting: [voter], 1.Milliseconds());
+            await ballot.ProposeAsync(proposer, promising: [voter, servers[2]], voting: [voter], delay: 1.Milliseconds());
             // The proposer tries higher ballots, but reaches no other server.
             await cluster.PassAsync(1.Seconds());
             proposer.Crash();
             proposer.Restart();
             await cluster.PassAsync(1.Milliseconds());
             // The restarted proposer offers a new value to the three servers that have not voted.
-            await ballot.ProposeAsync(proposer, promising: servers[2..], voting: servers[2..], 1.Milliseconds());
+            await ballot.ProposeAsync(proposer, promising: servers[2..], voting: servers[2..], delay: 1.Milliseconds());
             await cluster.PassAsync(Durations.InFlight);
             // Connect voters of both values. If both votes have the same ballot, the next proposer may adopt either value, depending on the
             // order of the promises. So the rounds alternate between a proposer from each side.
@@ -156,7 +157,7 @@ public sealed class DecreeCrashScenarios
                 foreach (var server in up)
                     server.Restart();
                 await cluster.PassAsync(100.Microseconds());
-                await cluster.StartAsync(up.Take(random.Next(1, 4)), 0, isNeeded: false);
+                await cluster.StartAsync(up.Take(random.Next(1, 4)), sequence: 0, isNeeded: false);
                 // An undisturbed ballot takes up to 2 ms, so the short wait often interrupts one, and the long wait usually lets it finish.
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 4.Milliseconds() : 60.Milliseconds()));
                 cluster.CrashAll();
@@ -171,7 +172,7 @@ public sealed class DecreeCrashScenarios
     // ballots then arrive, the older one first. If the acceptor has forgotten the newer promise, both values are chosen.
     internal static async Task CrashAfterAPromiseAsync(PaxosCluster cluster, Random random, int sequence = 0)
     {
-        var phase2Delay = 20.Milliseconds();
+        var phase2Delay = 20.Milliseconds(); // Must outlast the phase 1 of both ballots, and the restart.
         // Proposers picks two servers such that older's first ballot should be lower than newer's.
         var (older, newer, others) = DecreeOrderScenarios.Proposers(cluster, random);
         var acceptor = others[0];
@@ -180,8 +181,10 @@ public sealed class DecreeCrashScenarios
         await ballot.ProposeAsync(older, promising: others, voting: others, phase2Delay);
         acceptor.CrashAt(EffectKind.Reply, 1, Boundary.After);
         var proposal = cluster.RunAsync(() => ballot.ProposeAsync(newer, promising: others, voting: others, phase2Delay));
-        // The proposal runs in the background, and SplitBallot makes each message take 1 ms. So the acceptor replies and crashes after
-        // 1 ms, and must be up again before the proposer sends phase 2, after 2 ms.
+        // The proposal runs in the background, and SplitBallot makes each message take 1 ms. Counted from now:
+        // 1. At 1 ms, the acceptor promises the newer ballot, and crashes.
+        // 2. At 1.2 ms, it restarts. The exact time doesn't matter, as long as it lies between steps 1 and 3.
+        // 3. At 2 ms, the proposer gets the promise, and sends phase 2.
         await cluster.PassAsync(1200.Microseconds());
         acceptor.Node.CancelPlannedCrash();
         acceptor.Restart();

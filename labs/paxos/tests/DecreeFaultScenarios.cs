@@ -4,20 +4,12 @@ namespace Labs.PaxosLab.Tests;
 /// <remarks>
 /// <para>In each <i>ballot</i>, a proposer asks a majority, itself included, for promises (phase 1) and then for votes (phase 2). It must
 /// adopt the value of the highest-ballot vote that the promises report. Most scenarios leave votes on a few servers, and then connect a
-/// majority in which a typical bug leads to a second value. The main assertion is implicit: after every event, the cluster checks that no
-/// two different values are decided. So a changed delay can disarm a scenario without failing it. After changing a scenario, set its
-/// <c>ChangedIn</c> to the next release, since old seeds may give other runs. Numbers such as 2.2 refer to Lamport's <i>Paxos Made
-/// Simple</i>.</para>
-/// <list type="bullet">
-/// <item><c>StartAsync</c> makes servers propose new values, and keep trying until they learn the decision or crash. An argument of 0 is
-/// the number of the Paxos instance. <c>isNeeded: false</c> marks a proposal that no check relies on, so shrinking a failed trial may drop
-/// it.</item>
-/// <item><c>DecidesAsync</c> fails unless the servers learn the decision in time. <c>PassUntilAsync</c> just returns at its limit.</item>
-/// <item><c>ConnectOnly</c> and <c>Partition</c> replace all earlier cuts. Messages in flight still arrive. On a fast link, waiting for
-/// <c>Durations.InFlight</c> gets them out of the way.</item>
-/// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
-/// <item><c>Renew</c> replaces the servers with a fresh group. Each round first gives them 10 ms to boot.</item>
-/// </list>
+/// majority in which a typical bug leads to a second value. For example, servers 0, 1 and 2 choose A. Then only 2, 3 and 4 are connected,
+/// and 3 proposes B. If it ignores the vote that 2 reports, it decides B.</para>
+/// <para>The main assertion is implicit: after every event, the cluster checks that no two different values are decided. So after a change
+/// to a delay, a scenario may still pass but no longer catch its bug. Instructors check that with <c>./lab mutants paxos</c>. Also set a
+/// changed scenario's <c>ChangedIn</c> to the next release, since old seeds may give other runs. Numbers such as 2.2 are sections of
+/// Lamport's <i>Paxos Made Simple</i>.</para>
 /// </remarks>
 public sealed class DecreeFaultScenarios
 {
@@ -39,10 +31,10 @@ public sealed class DecreeFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var minority = cluster.Draw(random, 2);
-            await cluster.PassAsync(10.Milliseconds());
+            await cluster.PassAsync(10.Milliseconds()); // Lets the servers boot.
             // Announce tells failure reports what the scenario is doing. With "using", the text is withdrawn at the end of the block.
             using var story = cluster.World.Announce("only two of four servers are connected, and one or both of them propose");
-            cluster.ConnectOnly(minority);
+            cluster.ConnectOnly(minority); // Replaces all earlier cuts. Messages in flight still arrive.
             // Use one proposer in the long outage, because a second one could hide that the first backs off for too long.
             await cluster.StartAsync(minority.Take(outage == Outage.Long ? 1 : random.Next(1, 3)));
             await cluster.StaysUndecidedAsync(outage == Outage.Long ? 2 * Durations.LongFault : Durations.NoDecision);
@@ -53,10 +45,10 @@ public sealed class DecreeFaultScenarios
             foreach (var server in minority)
                 server.Node.JumpClock(-3600.Seconds());
             cluster.EndFaults();
-            // The proposers continue without another Start.
+            // A proposer must keep trying until it learns the decision or crashes, so no new proposal is needed.
             await cluster.DecidesAsync(
-                Rules.DecisionAfterFaults, cluster.Servers, 0, "every server to learn the decision after the faults");
-            cluster.Renew();
+                Rules.DecisionAfterFaults, cluster.Servers, sequence: 0, "every server to learn the decision after the faults");
+            cluster.Renew(); // The next round gets a fresh group of servers.
         }
     }
 
@@ -82,8 +74,8 @@ public sealed class DecreeFaultScenarios
             await cluster.StartAsync(deaf);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 200.Milliseconds()));
             await cluster.StartAsync([others[random.Next(3)]]);
-            await cluster.PassUntilAsync(Rules.Decision.Limit, () => cluster.Decided() is not null);
-            await cluster.ConvergeAsync();
+            await cluster.PassUntilAsync(Rules.Decision.Limit, () => cluster.Decided() is not null); // Doesn't fail at its limit.
+            await cluster.ConvergeAsync(); // Ends all faults, makes undecided servers propose, and waits until all know the decision.
             cluster.Renew();
         }
     }
@@ -106,8 +98,8 @@ public sealed class DecreeFaultScenarios
             // Both majorities share servers[2]. Schedule its crash after its second reply from now, normally its vote, so that it doesn't
             // learn the decision. Another design may never send that reply, so the crash is canceled afterwards.
             servers[2].CrashAt(EffectKind.Reply, 2, Boundary.After);
-            await servers[0].StartAsync(0, cluster.NextValue());
-            await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
+            await servers[0].StartAsync(sequence: 0, cluster.NextValue());
+            await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(sequence: 0)); // Ample: a ballot takes 2 ms.
             servers[2].Node.CancelPlannedCrash();
             servers[2].Restart();
             cluster.World.Announce("another value is proposed in a second majority, which shares only one server with the first");
@@ -144,7 +136,7 @@ public sealed class DecreeFaultScenarios
         // The proposer adopts A, and gets it chosen. The shared server crashes after its vote, so it doesn't learn the decision.
         shared.CrashAt(EffectKind.Reply, 2, Boundary.After);
         await cluster.StartAsync([proposer]);
-        await cluster.PassUntilAsync(100.Milliseconds(), () => proposer.HasDecided(0));
+        await cluster.PassUntilAsync(100.Milliseconds(), () => proposer.HasDecided(sequence: 0));
         shared.Node.CancelPlannedCrash();
         shared.Restart();
         cluster.ConnectOnly(shared, rival, partner);
@@ -165,7 +157,7 @@ public sealed class DecreeFaultScenarios
             await cluster.PassAsync(10.Milliseconds());
             // Each turn connects a random bare majority, crashes some of its servers, and lets one or two of them propose briefly.
             for (var turn = 0; turn < 25; turn++)
-                await Rotation.TurnAsync(cluster, cluster.RandomFor((100 * round) + turn), 0);
+                await Rotation.TurnAsync(cluster, cluster.RandomFor((100 * round) + turn), sequence: 0);
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
@@ -205,16 +197,18 @@ public sealed class DecreeFaultScenarios
         }
     }
 
-    // Each triple is a majority whose first server proposes, and crashes as soon as it has saved its own vote. The votes are, in order:
-    // server 0 for A, server 3 for B, server 1 for A, and server 2 for A. The fifth proposal sees three votes for A, but they are from
-    // different ballots, so A is not chosen. In the last majority, server 3's vote outranks server 0's, and B is chosen.
+    // Each triple is a majority whose first server proposes, and crashes as soon as it has saved its own vote:
+    // 1. Server 0 votes for A. Then server 3, whose majority knows no vote, votes for B.
+    // 2. Servers 1 and 2, one after the other, adopt A and vote for it.
+    // 3. Server 2 proposes again, hence the repeated triple. It sees three votes for A, but from different ballots, so A is not chosen.
+    // 4. In the last majority, server 3's vote outranks server 0's, so B is chosen.
     private static async Task AcceptOneByOneAsync(PaxosCluster cluster, PaxosServer[] servers)
     {
         await cluster.PassAsync(10.Milliseconds());
         foreach (var (proposer, other, third) in new[] { (0, 1, 2), (3, 4, 1), (1, 0, 2), (2, 0, 1), (2, 0, 1) })
         {
             cluster.ConnectOnly(servers[proposer], servers[other], servers[third]);
-            await CrashInPhase2Async(cluster, victim: servers[proposer], Boundary.After, servers[proposer]);
+            await CrashInPhase2Async(cluster, victim: servers[proposer], Boundary.After, proposer: servers[proposer]);
         }
 
         cluster.ConnectOnly(servers[0], servers[3], servers[4]);
@@ -303,7 +297,7 @@ public sealed class DecreeFaultScenarios
             await cluster.PassAsync(10.Milliseconds());
             cluster.Profile = cluster.Unreliable;
             await cluster.StartAsync(cluster.Servers);
-            await cluster.DecidesAsync(Rules.DecisionAfterFaults, cluster.Servers, 0, "a decision on an unreliable network");
+            await cluster.DecidesAsync(Rules.DecisionAfterFaults, cluster.Servers, sequence: 0, "a decision on an unreliable network");
             cluster.Renew();
         }
     }
@@ -332,7 +326,8 @@ public sealed class DecreeFaultScenarios
                 }
 
                 await cluster.PassAsync(1.Milliseconds());
-                await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), 0, isNeeded: false);
+                // No check relies on these proposals (isNeeded), so they may be dropped when a failed trial is simplified.
+                await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence: 0, isNeeded: false);
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 400.Milliseconds()));
             }
 
@@ -378,19 +373,21 @@ public sealed class DecreeFaultScenarios
         };
         // A SplitBallot's phase 1 reaches only the 'promising' servers, and its phase 2 only the 'voting' servers, after the given delay.
         // ProposeAsync returns while phase 2 is in flight, and leaves the proposer's outgoing links cut until Join or a new partition.
-        await new SplitBallot(cluster).ProposeAsync(proposer, promising: [voter, others[0]], voting: [voter], 1.Milliseconds());
+        await new SplitBallot(cluster).ProposeAsync(proposer, promising: [voter, others[0]], voting: [voter], delay: 1.Milliseconds());
         cluster.Partition([proposer, voter], others);
         cluster.Network.SetLatency(voter.Node, proposer.Node, 100.Milliseconds(), 300.Milliseconds());
         await cluster.PassAsync(500.Milliseconds()); // Longer than the delay of the vote.
         await cluster.StartAsync([others[1]]);
         // This rule allows more time than the default. Any ballot can fail here, because the refusal of a duplicated request can overtake
         // the promise, and a proposer may back off for a second after each failure.
-        await cluster.DecidesAsync(Rules.DecisionAfterFaults, [others[1]], 0, "a decision");
+        await cluster.DecidesAsync(Rules.DecisionAfterFaults, [others[1]], sequence: 0, "a decision");
     }
 
-    // Tests that a late vote is not counted for a later ballot. Each of the proposer's two ballots gets two votes: its own and one more.
-    // The other vote for the first ballot arrives only during the second ballot. The rival's ballot lies between the two, so the final
-    // majority chooses the rival's value.
+    // Tests that a late vote is not counted for a later ballot:
+    // 1. The proposer and firstVoter vote for A. An acceptor may vote without having promised. The reply of firstVoter is delayed.
+    // 2. In a higher ballot, only the rival votes, for B.
+    // 3. In a still higher ballot, the proposer and secondVoter vote for A. A proposer that adds the late reply wrongly decides A.
+    // 4. The last majority holds only the votes of steps 1 and 2, so it chooses B.
     private static async Task VoteLateAsync(PaxosCluster cluster, Random random)
     {
         var (proposer, rival, others) = DecreeOrderScenarios.Proposers(cluster, random);
@@ -400,39 +397,43 @@ public sealed class DecreeFaultScenarios
         // Calls to unreachable servers fail within 100 ms, so the first ballot has failed by the time the vote arrives.
         var voteDelay = random.Between(110.Milliseconds(), 150.Milliseconds());
         cluster.Network.SetLatency(firstVoter.Node, proposer.Node, voteDelay, voteDelay);
-        await ballot.ProposeAsync(proposer, promising: [secondVoter, nonVoter], voting: [firstVoter], 1.Milliseconds());
-        await ballot.ProposeAsync(rival, promising: [secondVoter, nonVoter], voting: [], 1.Milliseconds());
+        await ballot.ProposeAsync(proposer, promising: [secondVoter, nonVoter], voting: [firstVoter], delay: 1.Milliseconds());
+        await ballot.ProposeAsync(rival, promising: [secondVoter, nonVoter], voting: [], delay: 1.Milliseconds());
         // The proposer retries by itself. Two servers promise its second ballot, but one of them crashes before it can vote.
         cluster.Network.Join(proposer.Node, secondVoter.Node);
         cluster.Network.Join(proposer.Node, nonVoter.Node);
         nonVoter.CrashAt(EffectKind.Reply, 1, Boundary.After);
-        await cluster.PassAsync(500.Milliseconds());
+        await cluster.PassAsync(500.Milliseconds()); // Outlasts voteDelay, with a generous margin for the retry.
         nonVoter.Node.CancelPlannedCrash();
         nonVoter.Restart();
         cluster.ConnectOnly(rival, firstVoter, nonVoter);
         await cluster.DecidesAsync([rival]);
     }
 
-    // Tests that a late promise doesn't change the value of a ballot. The promise, which reports an older vote, arrives when one server has
-    // already accepted the proposer's own value. If the proposer repeats phase 2 in the same ballot, it must keep that value.
+    // Tests that a late promise doesn't change the value of a ballot:
+    // 1. Only the older proposer votes, for A.
+    // 2. The proposer gets a majority of promises that report no vote. It and firstVoter vote for B.
+    // 3. The older proposer's promise arrives late, and reports A. A faulty proposer repeats phase 2 with A in the same ballot, and decides
+    //    A.
+    // 4. In the last majority, firstVoter proposes. It finds no vote with a higher ballot than its own vote for B, so it may decide B.
     private static async Task PromiseLateAsync(PaxosCluster cluster, Random random)
     {
         var (older, proposer, others) = DecreeOrderScenarios.Proposers(cluster, random);
         var (firstVoter, secondVoter, last) = (others[0], others[1], others[2]);
         await cluster.PassAsync(10.Milliseconds());
         var ballot = new SplitBallot(cluster);
-        await ballot.ProposeAsync(older, promising: [firstVoter, secondVoter], voting: [], 1.Milliseconds());
+        await ballot.ProposeAsync(older, promising: [firstVoter, secondVoter], voting: [], delay: 1.Milliseconds());
         // Open the older proposer's link just long enough for its slow promise to be sent.
         cluster.Network.Join(older.Node, proposer.Node);
         cluster.Network.SetLatency(older.Node, proposer.Node, 20.Milliseconds(), 20.Milliseconds());
-        await ballot.ProposeAsync(proposer, promising: [older, firstVoter, secondVoter], voting: [firstVoter], 1.Milliseconds());
+        await ballot.ProposeAsync(proposer, promising: [older, firstVoter, secondVoter], voting: [firstVoter], delay: 1.Milliseconds());
         cluster.CutOneWay(older, proposer);
         // Let the proposer reach two more servers, so that a repeated phase 2 can win a majority.
         cluster.Network.Join(proposer.Node, secondVoter.Node);
         cluster.Network.Join(proposer.Node, last.Node);
         // The second voter crashes after its next reply, so it doesn't learn a decision.
         secondVoter.CrashAt(EffectKind.Reply, 1, Boundary.After);
-        await cluster.PassUntilAsync(500.Milliseconds(), () => proposer.HasDecided(0));
+        await cluster.PassUntilAsync(500.Milliseconds(), () => proposer.HasDecided(sequence: 0)); // A guess at the time to retry.
         await cluster.PassAsync(Durations.InFlight);
         secondVoter.Node.CancelPlannedCrash();
         secondVoter.Restart();
@@ -458,7 +459,7 @@ public sealed class DecreeFaultScenarios
             {
                 await faults.InjectAsync(cluster.RandomFor((1000 * round) + fault));
                 // RandomFor gives the same numbers for the same key. Negating the key makes the proposer independent of the fault.
-                await cluster.StartAsync(cluster.Draw(cluster.RandomFor(-((1000 * round) + fault)), 1), 0, isNeeded: false);
+                await cluster.StartAsync(cluster.Draw(cluster.RandomFor(-((1000 * round) + fault)), 1), sequence: 0, isNeeded: false);
             }
 
             await cluster.ConvergeAsync();
@@ -486,7 +487,7 @@ public sealed class DecreeFaultScenarios
     {
         victim.CrashAt(EffectKind.Save, 2, boundary);
         await cluster.PassAsync(1.Milliseconds());
-        await cluster.StartAsync([proposer], 0, isNeeded: false);
+        await cluster.StartAsync([proposer], sequence: 0, isNeeded: false);
         await cluster.PassUntilAsync(1.Seconds(), () => !victim.IsUp);
         await cluster.PassAsync(Durations.InFlight);
         victim.Node.CancelPlannedCrash();

@@ -1,14 +1,15 @@
 namespace Labs.KvServerLab.Tests;
 
-/// <summary>The tuning of this lab's searches (randomized scenarios): how often each random choice is made, and which bugs it is meant to
-/// find.</summary>
+/// <summary>The probabilities and limits from which the key/value lab's randomized tests make up client operations and faults.</summary>
 /// <remarks>
-/// <para>A probability is a percentage, unless its name says otherwise. From an array, one entry is picked at random, so a repeated entry
-/// is more likely. Changing a value changes which trial a seed produces.</para>
-/// <para>A trial has several <i>rounds</i>, each with its own mix of faults. A round is a series of <i>moves</i>, such as starting an
-/// operation, waiting, or injecting a fault. An <i>ending</i> is an extra check that some trials run after their last round.</para>
-/// <para>Parts A and B search for bugs in gets and puts, which go through the student's client library, the <i>clerk</i>. Part C searches
-/// for bugs in locks. A <i>holder</i> is one lock object, whether it has the lock or still waits for it.</para>
+/// <para>A test plays a few <i>rounds</i>, each with its own mix of faults. A round is a series of random <i>moves</i>, for example: client
+/// 0 starts a put, client 0 is cut off for 250 ms, a second passes. Some trials then run an extra check, called an <i>ending</i>. Parts A
+/// and B of the lab test gets and puts through the student's client library, the <i>clerk</i>. Part C tests locks.</para>
+/// <para>A chance is in percent, unless its name says otherwise. From an array, one entry is picked, so a repeated entry is more
+/// likely.</para>
+/// <para>The values are heuristics: more trials for one kind of bug leave fewer for the others. After a change, run <c>./lab mutants
+/// kv-server</c> to check that known bugs are still found, and add <c>--variants</c> to check that correct solutions pass. Old seeds then
+/// give other trials, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the next release.</para>
 /// </remarks>
 internal static class Odds
 {
@@ -25,15 +26,17 @@ internal static class Odds
     public const int OperationsMax = 40;
     public const int PendingPerClientMax = 4;
 
-    // Caps that keep the waiting clients few: acquisitions per trial, and holders that are acquiring, holding or releasing at once.
+    // Caps that keep the waiting clients few: acquisitions per trial, and holders at once. A holder is a lock object that is acquiring,
+    // holding or releasing its lock.
     public const int AcquisitionsMax = 30;
     public const int BusyHoldersMax = 4;
 
-    // After a round, the search recovers one faulty node with this chance, and repeats that until the roll fails. The value is high so that
-    // the clients still get answers in later rounds.
+    // The chance that a faulty node recovers after a round. After each recovery, the same chance decides on another. The value is high so
+    // that the clients still get answers in later rounds.
     public const int Recovery = 80;
 
-    // The chance that a round picks anew how callers learn of a loss. Some clerks treat a timeout differently from an immediate failure.
+    // The chance that a round picks anew when the call of a lost message fails: at once, soon, or only at its timeout. Some clerks treat a
+    // timeout differently from an immediate failure.
     public const int NewLossNoticePercent = 40;
 
     // The chance per round of adding a final check that the clerk's pauses between resends are neither missing nor too long.
@@ -45,7 +48,8 @@ internal static class Odds
     // The chance of the ending in which one client's link stays slow or lossy. It finds timeouts that are too short.
     public const int BadLinkPercent = 6;
 
-    // The chance of the ending that checks the budgets of a fault-free system. It finds needless requests or timers.
+    // The chance of the ending that checks, after all faults are repaired, that the system is back within its normal limits, such as on
+    // requests. It finds needless requests or timers.
     public const int HealthyAgain = 4;
 
     // The chance of the ending in which holders keep their locks. It finds holders that keep sending requests. This ending and those of
@@ -75,18 +79,22 @@ internal static class Odds
     // Multiplied by the number of holders, including those that wait, this is the chance that client work releases a held lock.
     public const int ReleasePercentPerHolder = 30;
 
-    // These find a leftover of a release, such as a resent request, that frees the lock after its holder has acquired it again. The first
-    // two are the chance of acquiring again right after a release, without and with other holders. The third is the chance of aiming a lost
-    // message at that release.
+    // The next six values stage a race, which finds a leftover of a release, such as a resent request:
+    // 1. A holder releases its lock, and one message may be lost.
+    // 2. The same holder acquires the lock again.
+    // 3. The leftover wrongly frees the lock, and a rival takes it too.
+    // The chance that a release starts this race, if the holder is the only one, and if there are other holders.
     public const int ReacquireAlonePercent = 70;
     public const int ReacquireContendedPercent = 15;
+
+    // The chance that step 1 makes a lost message likely.
     public const int LossInReleasePercent = 60;
 
-    // Before it acquires again, the holder waits for its release in this many short waits at most: long enough for a resend.
+    // Before step 2, the test waits for the release to return, in this many short waits at most: long enough for a resend.
     public const int ReleaseWaitsMax = 8;
     public const int ReleaseWaitMilliseconds = 30;
 
-    // After the holder has begun to acquire again, a rival gets this long to take the same lock wrongly.
+    // How long the rival gets for step 3.
     public static readonly int[] RivalMilliseconds = [150, 400];
 
     // The chance of starting more client work in the middle of a move, as when a message is about to arrive. Overlapping calls find a clerk
@@ -97,16 +105,15 @@ internal static class Odds
     // lab allows at most 2 s, and a larger value would be ignored.
     public static readonly int[] LinkMilliseconds = [1, 10, 40, 40, 700, 2000];
 
-    // A round's time scale in milliseconds, for parts A, B and C, in this order. Its faults last about that long, so the values are near
-    // the timeouts that solutions use.
-    public static readonly int[] ReliableScaleMilliseconds = [20, 500];
-    public static readonly int[] ClerkScaleMilliseconds = [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000];
-    public static readonly int[] LockScaleMilliseconds = [30, 100, 100, 1000];
+    // Each round picks a time scale. Its faults last about that long, so the values are near the timeouts that solutions use.
+    public static readonly int[] ReliableScaleMilliseconds = [20, 500]; // Part A.
+    public static readonly int[] ClerkScaleMilliseconds = [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000]; // Part B.
+    public static readonly int[] LockScaleMilliseconds = [30, 100, 100, 1000]; // Part C.
 
     // The chance of a fault at a message or another effect of a node. Keep the highest value last: LockSearch uses it to make a loss
     // likely.
     public static readonly int[] FaultsPerMille = [40, 100, 200, 400];
 
     // The upper bounds for a random wait, given the round's time scale. They let the wait end before, around or after the round's faults.
-    public static TimeSpan[] WaitUpperBounds(TimeSpan timeout) => [120.Milliseconds(), timeout, 3 * timeout];
+    public static TimeSpan[] WaitUpperBounds(TimeSpan timeScale) => [120.Milliseconds(), timeScale, 3 * timeScale];
 }

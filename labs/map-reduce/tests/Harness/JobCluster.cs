@@ -1,15 +1,19 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Runs a student's coordinator and workers on one job, and lets a scenario inject faults and wait for progress.</summary>
+/// <summary>Runs a student's MapReduce coordinator and workers on one job, and lets a test inject faults and wait for progress.</summary>
 /// <remarks>
-/// <para>A scenario calls <c>Start</c> with a job, injects its faults, and ends with <c>FinishAsync</c>. The coordinator, the workers and
-/// <c>Watch</c> exist only after <c>Start</c>.</para>
-/// <para>Students design their own messages, so the tests can't read them. Instead, <see cref="JobWatch"/> observes the calls of the
-/// application (the map and reduce functions) and the changes to the shared folder. It compares them with a sequential run throughout every
-/// trial.</para>
-/// <para>The waits are built on the inherited <c>UntilAsync</c>, which polls a condition and fails the trial when the time limit of a rule
-/// runs out. Its two strings only go into the failure message. Every await that waits is an event of the simulation, so adding or moving
-/// one changes the trials of stored seeds.</para>
+/// <para>A typical scenario goes like this. The coordinator, the workers and <see cref="Watch"/> exist only after its first line.</para>
+/// <code>
+/// cluster.Start(plan);
+/// (await cluster.FirstWorkerAsync("a map", worker => worker.IsMapping)).Crash();
+/// await cluster.FinishAsync(Rules.Job); // Fails unless the job ends within this rule's time limit.
+/// cluster.CheckMaps(most: 2, why: "only one worker has crashed");
+/// </code>
+/// <para>Students design their own messages, so the tests can't read them. Instead, <see cref="Watch"/> observes the calls of the
+/// application (the map and reduce functions) and the changes to the shared folder. A difference from a sequential run fails the trial at
+/// once, so a scenario needn't check the output itself.</para>
+/// <para>Every await that waits is an event of the simulation, so adding or moving one changes the trials of stored seeds. To see whether
+/// an edit does, run <c>./lab record map-reduce before.txt</c> before it, and <c>./lab compare map-reduce before.txt</c> after it.</para>
 /// </remarks>
 public sealed class JobCluster : Cluster
 {
@@ -22,7 +26,7 @@ public sealed class JobCluster : Cluster
     {
         Size = trial.Servers;
         Files = new SharedFolder(World);
-        ShownState.Show(this);
+        ShownState.Show(this); // Makes the diagram of a run show each worker's task, and whether the job is done.
     }
 
     /// <summary>The folder that all nodes share.</summary>
@@ -85,7 +89,7 @@ public sealed class JobCluster : Cluster
     public override void EndFaults()
     {
         base.EndFaults();
-        Files.Latency = 1.Milliseconds();
+        Files.Latency = 1.Milliseconds(); // Must match the default of SharedFolder.Latency.
     }
 
     /// <summary>Picks a random worker.</summary>
@@ -94,23 +98,22 @@ public sealed class JobCluster : Cluster
     /// <summary>Creates a fault injector that mixes faults of all kinds. The coordinator never crashes.</summary>
     public FaultInjector Faults()
     {
-        // The repairs in the first list are always in the mix. Of the faults in the second list, each trial uses a random subset. CrashAt
-        // plans a crash around one of the worker's next actions, such as a send or a write (null: of any kind). Clock drift is in parts per
-        // million. On LabrpcSilent, a caller learns of a lost message only when its call times out.
+        // The two repairs are always in the mix. RandomFor(0) picks which of the faults in the second list this trial uses.
         return new FaultInjector(this, RandomFor(0), [Heal, RestartAll],
         [
             random => Draw(random).Crash(),
-            random => Draw(random).CrashAt(null, random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After),
+            // Crash just before or after one of the worker's next few actions of any kind, such as a send or a write.
+            random => Draw(random).CrashAt(kind: null, ordinal: random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After),
             random => Draw(random).PauseOrResume(),
             random => Draw(random).CutRequests(),
             random => Draw(random).CutAnswers(),
-            random => Draw(random).ClockDrift = random.Next(-100_000, 100_001),
+            random => Draw(random).ClockDrift = random.Next(-100_000, 100_001), // In parts per million, so up to 10 %.
             random => Files.Latency = random.Between(1.Milliseconds(), 500.Milliseconds()),
             random => Profile = random.Next(4) switch
             {
                 0 => Reliable,
                 1 => Unreliable,
-                2 => NetworkProfile.LabrpcSilent,
+                2 => NetworkProfile.LabrpcSilent, // A caller learns of a lost message only when its call times out.
                 _ => Networks.TwiceAndLate,
             },
         ]);
@@ -167,7 +170,7 @@ public sealed class JobCluster : Cluster
     /// <paramref name="extraTimeForFiles"/> extends the limit for that, to allow for a slow folder.</remarks>
     internal async Task FinishAsync(TimeRule rule, TimeSpan extraTimeForFiles)
     {
-        await UntilAsync(rule, "the job to finish", "IsDone", () => IsDone);
+        await UntilAsync(rule, what: "the job to finish", of: "IsDone", () => IsDone);
         Watch.CheckOutputComplete();
         if (DemandsEndOfWorkers)
             await UntilAsync(Rules.WorkersEnd.Plus(extraTimeForFiles), "all workers to exit", "after the end of the job", AllEndedOrDown);
@@ -228,12 +231,12 @@ public sealed class JobCluster : Cluster
     // Returns a copy of the rule whose limit is the given time, which may also be shorter than the usual limit.
     private static TimeRule JobRuleWithLimit(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
 
-    // This invariant and the next run after each event, and get the node whose code ran. IsDone may become true only once the output is
-    // complete, which CheckOutputComplete verifies, and must then stay true.
-    // Don't read IsDone before the first map. The starter code's IsDone throws "not written yet", which would hide the failures that guide
-    // a student through the earlier steps.
+    // Runs after each event, with the node whose code ran. Checks that IsDone becomes true only once the output is complete, and then stays
+    // true.
     private void CheckIsDone(SimulatedNode node)
     {
+        // Skip the check until a map has begun. A student who has just started hasn't written IsDone yet, so it throws "not written yet".
+        // That failure would hide the ones that guide the student through the earlier steps.
         if (node != Coordinator || Watch.Maps.Count == 0)
             return;
         bool isDone = IsDone;

@@ -1,23 +1,26 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks that the coordinator never gives out a task that it knows to be done, whatever the faults.</summary>
+/// <summary>Checks that a MapReduce coordinator never gives out a task that a worker has already reported as done.</summary>
 /// <remarks>
-/// <para>A worker asks the coordinator for a task, calls the application (the map or reduce function), writes the result, and reports the
-/// task. The tests can't read a solution's messages, so this class infers what the coordinator knows by counting requests and
-/// replies.</para>
-/// <para>A task has certainly been reported if its worker has written the result, has got a reply to every request since beginning the
-/// task, and has moved on to another task or to polling. A worker that asks after that must not get the task. When in doubt, the check
-/// stays silent, because it must never fail a correct solution.</para>
-/// <para>For example, worker 1 renames the files of map 0 at 1.0 s, sends a request, gets a reply, and begins map 1 at 1.1 s. So the
-/// coordinator has known since 1.1 s at the latest that map 0 is done. Worker 2 is busy until 1.2 s, asks, and begins map 0. It can't have
-/// asked before 1.2 s, so that breaks the rule.</para>
-/// <para>The inference assumes that a worker does one thing at a time. Once any worker is seen to overlap its tasks or requests, this check
-/// stays off for the rest of the trial. Only the checks that count attempts then enforce the rule.</para>
+/// <para>The tests can't read a solution's messages. They see only that a worker sends requests, gets replies, changes files, and calls the
+/// application (the map or reduce function). From these, this class infers what the coordinator knows:</para>
+/// <list type="number">
+/// <item>At 1.0 s, worker 1 renames the files of map 0, so the result is written (<see cref="Changed"/>).</item>
+/// <item>Worker 1 gets a reply to every request, and begins map 1 at 1.1 s. So it has reported map 0 by then
+/// (<see cref="NoteReportIfCertain"/>). The same follows if it keeps polling for a task instead.</item>
+/// <item>Worker 2 is busy until 1.2 s, so it can't have asked for its next task earlier (<see cref="End"/>).</item>
+/// <item>Worker 2 begins map 0. It asked after the report had arrived, so the trial fails (<see cref="Check"/>).</item>
+/// </list>
+/// <para>The inference assumes that a worker does one thing at a time. Once any worker overlaps its tasks or requests, the check stays off
+/// for the rest of the trial.</para>
+/// <para>The check must never fail a correct solution. So when in doubt, assume that a report came late and a request came early. <c>./lab
+/// mutants map-reduce --variants</c> checks that correct solutions of different designs still pass.</para>
 /// </remarks>
 internal sealed class DoneTaskWatch(World world, SharedFolder files)
 {
-    // A worker may need several requests to report a task or to get one. After this many answered requests with no work in between, it is
-    // taken to be polling for a task.
+    // After this many answered requests with no work in between, a worker is taken to be polling. The value is a heuristic bound on the
+    // requests that it takes to report a task, or to get one. A smaller value could fail a correct solution, and a larger one misses more
+    // bugs.
     private const int RequestsUntilIdle = 4;
 
     private readonly Dictionary<(SimulatedNode Node, int Life), Worker> _workers = [];
@@ -94,17 +97,20 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     }
 
     // Records a reply, and detects a worker that is polling. Such a worker has reported its last task even though it hasn't begun another.
-    // Its next task can only come from one of its last RequestsUntilIdle requests, or from a later one.
     private void NoteReply(Worker worker)
     {
+        // Queue the time at which the answered request was sent. If that time is no longer known, use the lower bound instead.
         worker.AnsweredRequests.Enqueue(worker.WaitsSince ?? worker.EarliestRequestForTask);
         worker.WaitsSince = null;
         if (worker.AnsweredRequests.Count < RequestsUntilIdle)
             return;
         var oldestRequestAt = worker.AnsweredRequests.Dequeue();
-        // If the folder is slower than its default, the requests may instead be heartbeats of a worker that is still reading or writing.
+        // If the folder is slower than the default of SharedFolder.Latency, which is repeated here, the worker may not be polling. The
+        // requests may be heartbeats while it is still reading or writing.
         if (files.Latency > 1.Milliseconds())
             return;
+        // The next task can only come from one of the last RequestsUntilIdle requests, or from a later one. For example, after polls at
+        // 2.0, 2.2, 2.4 and 2.6 s, the bound is 2.0 s. The next poll moves it to 2.2 s.
         worker.EarliestRequestForTask = oldestRequestAt;
         NoteReportIfCertain(worker);
     }
@@ -120,8 +126,9 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     // because it would pass through the student's code.
     private void Check(RunningTask task, Worker worker)
     {
-        // Nothing is wrong if the task isn't known to be reported, or if a worker other than the reporter may have asked before the report
-        // reached the coordinator.
+        // Nothing is wrong in either of two cases:
+        // - The task isn't known to be reported.
+        // - Another worker did the task, and this worker may have asked before that report reached the coordinator.
         if (!_reported.TryGetValue(task.Name, out var done) || (done.By != task.Worker && worker.EarliestRequestForTask <= done.KnownBy))
             return;
         _ = Rules.OneWorker.Fail(

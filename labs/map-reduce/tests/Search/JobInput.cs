@@ -1,16 +1,18 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>A special kind of job that the search (the randomized test) sometimes runs instead of its usual small one, to find bugs that
-/// depend on the size or the content of the input.</summary>
+/// <summary>A recipe for a large or awkward MapReduce input, with which the randomized test finds bugs that its usual small jobs
+/// miss.</summary>
 /// <remarks>
-/// <para>The search records a trial as a list of steps in text form, which can be saved, replayed, and shrunk by dropping steps. The choice
-/// of a special input is one such step. It names only the kind of input, and the texts and sizes are generated again from the seed.</para>
-/// <para>A <see cref="JobPlan"/> describes the job: its functions, its files, and the time of each map and of each key's reduce.
-/// <c>JobPlan.Draw</c> fills the files with random words. <see cref="Dice"/> makes the random choices: <c>Chance</c> takes a percentage,
-/// and <c>Magnitude</c> picks a roughly log-uniform number from a range.</para>
+/// <para>For example, the test generates a usual job of two small files, and then picks "the input has many keys". That recipe replaces the
+/// text of the first file with up to 2,500 keys. A failed trial is saved with only that sentence and its seed. A replay finds the recipe by
+/// the sentence, and runs it again with the same random numbers.</para>
+/// <para>So changing a recipe's sizes, or the order of its random choices, changes the input of saved failures too. Adding to
+/// <see cref="Large"/> or reordering it changes only which recipe a seed picks. In both cases, set <c>ChangedIn</c> in
+/// <see cref="SearchScenarios"/> to the next release. <c>./lab mutants map-reduce</c> checks that known bugs are still found, and with
+/// <c>--variants</c> that correct solutions pass.</para>
 /// </remarks>
-/// <param name="Sentence">The text of the step. Saved trials are matched against it, so it must not change.</param>
-/// <param name="Draw">Generates the special job from the usual one.</param>
+/// <param name="Sentence">The recipe's name in saved trials, so it must not change.</param>
+/// <param name="Draw">Takes a source of random choices and the usual job, and returns the job to run instead.</param>
 internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Draw)
 {
     // The lab's README tells students roughly how large a job can get, so keep it in step with these maximums.
@@ -20,8 +22,8 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     private const int ValuesMax = 20_000;
     private const int TextLengthMax = 100_000;
     private const int MapSecondsMax = 200;
-    private const int MiddlingKeysMin = 150;
-    private const int MiddlingKeysMax = 300;
+    private const int HundredsOfKeysMin = 150;
+    private const int HundredsOfKeysMax = 300;
 
     // For the job with many maps and many reduces. Both numbers reach two digits, so a file name without a separator is ambiguous:
     // "map-111" can mean map 1 and reduce 11, or map 11 and reduce 1.
@@ -40,15 +42,16 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     /// <summary>Inputs that are large in some respect, to find limits that a solution has built in.</summary>
     public static IReadOnlyList<JobInput> Large { get; } =
     [
+        // JobPlan.Draw ignores the usual input, and generates new files of random words.
         new("the job has many input files", (dice, job) =>
-            Quick(JobPlan.Draw(dice.Random, job.Functions, Size(dice, FilesMax), reduces: 1, words: 2))),
+            Quick(JobPlan.Draw(dice.Random, job.Functions, files: Size(dice, FilesMax), reduces: 1, words: 2))),
         new("the job has many reduces", (dice, job) =>
-            Quick(JobPlan.Draw(dice.Random, job.Functions, files: 1, Size(dice, ReducesMax), words: ReducesMax))),
+            Quick(JobPlan.Draw(dice.Random, job.Functions, files: 1, reduces: Size(dice, ReducesMax), words: ReducesMax))),
         new("the job has many input files and many reduces", (dice, job) => Quick(JobPlan.Draw(
             dice.Random,
             job.Functions,
-            dice.Between(TasksPerPhaseMin, TasksPerPhaseMax),
-            dice.Between(TasksPerPhaseMin, TasksPerPhaseMax),
+            files: dice.Between(TasksPerPhaseMin, TasksPerPhaseMax),
+            reduces: dice.Between(TasksPerPhaseMin, TasksPerPhaseMax),
             words: TasksPerPhaseMax))),
         new("the input has many keys", (dice, job) =>
             WithFirstFile(job, Enumerable.Range(0, Size(dice, KeysMax)).Select(number => new Pair($"key{number}", "1")))),
@@ -62,7 +65,7 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     /// <summary>An input with enough keys to need several batches or chunks, yet cheap enough to be combined with faults in many
     /// trials.</summary>
     public static JobInput HundredsOfKeys { get; } = new("the input has hundreds of keys", (dice, job) => WithFirstFile(
-        job, Enumerable.Range(0, dice.Between(MiddlingKeysMin, MiddlingKeysMax)).Select(number => new Pair($"key{number}", "1"))));
+        job, Enumerable.Range(0, dice.Between(HundredsOfKeysMin, HundredsOfKeysMax)).Select(number => new Pair($"key{number}", "1"))));
 
     /// <summary>An input whose first map takes from two timeouts up to a few minutes, so that it is reassigned again and again.</summary>
     public static JobInput LongMap { get; } = new("one map takes a long time", (dice, job) =>
@@ -72,7 +75,8 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     });
 
     // Picks the maximum often, because it exceeds every built-in limit that a smaller size would, and grading runs only a few trials of
-    // each kind.
+    // each kind. Other sizes are roughly log-uniform. The divisor is a heuristic that leaves out tiny sizes. Keep max at 64 or more,
+    // because Magnitude needs a lower bound of at least 1.
     private static int Size(Dice dice, int max) => dice.Chance(Odds.LargestSizePercent) ? max : dice.Magnitude(max / 64, max);
 
     // Puts the given pairs into the first file, and a single pair into each other file.

@@ -1,16 +1,18 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The probabilities and ranges from which the lab's randomized test, <see cref="JobSearch"/>, generates its jobs and faults,
-/// with the bugs that each choice is meant to expose.</summary>
+/// <summary>The probabilities and ranges from which the MapReduce lab's randomized test makes up its jobs and faults.</summary>
 /// <remarks>
-/// <para>A trial generates a MapReduce job, and runs it in a few <i>steps</i>, each of which lets some time pass. Meanwhile, it injects
-/// faults at <i>points</i>: just before a message arrives, or just after a worker's action, such as a write or a call of the map function.
-/// An <i>attempt</i> is one worker's run of a task. A task that isn't done within the <i>task timeout</i> of 10 s is reassigned.</para>
-/// <para>A single number is a chance in percent for each trial, unless its name or comment says otherwise. From a list, one value is
-/// picked, so a repeated value is more likely. The suffixes WithoutFaults, WithCrashes and WithAllFaults refer to the lab's parts A, B and
-/// C, and WithFaults to both B and C.</para>
-/// <para>Changing a value changes the trials of existing seeds, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the next
-/// release. A value that shapes the job also affects saved failures, whose job is generated again from the seed.</para>
+/// <para><see cref="JobSearch"/> generates a job, and runs it in a few <i>steps</i>, each of which lets some time pass. Meanwhile, it
+/// injects faults at <i>points</i>: just before a message arrives, or just after a worker's action. For example, worker 0 is paused after
+/// its first write. The task times out after 10 s, and worker 1 begins a second <i>attempt</i> at it. A few points later, worker 0 resumes,
+/// so both workers write the task's files.</para>
+/// <para>A Percent value is a chance for each trial, unless its comment says otherwise. From a list, one value is picked, so a repeated
+/// value is more likely. WithoutFaults, WithCrashes and WithAllFaults mean the lab's parts A, B and C, and WithFaults means both B and
+/// C.</para>
+/// <para>The values are heuristics. After a change, run <c>./lab mutants map-reduce</c> to check that known bugs are still found, and add
+/// <c>--variants</c> to check that correct solutions pass. Old seeds then give other trials, so set <c>ChangedIn</c> in
+/// <see cref="SearchScenarios"/> to the next release. A value that shapes the job also affects saved failures, whose job is generated again
+/// from the seed.</para>
 /// </remarks>
 internal static class Odds
 {
@@ -20,7 +22,7 @@ internal static class Odds
     // matches "map-10".
     public const int TwelveTasksPercent = 6;
 
-    // Some input files are empty or identical, which exposes a solution that skips their maps.
+    // The chance of a job in which each file may be empty or a copy of the first. It exposes a solution that skips the maps of such files.
     public const int EmptyOrEqualFilesPercent = 25;
 
     // One word occurs FrequentWordCount times, which exposes a reduce that passes the values of a key in batches.
@@ -42,9 +44,10 @@ internal static class Odds
     // A trial gets at most one special job. The chances are tried in this order: a large input, an unusual input, a BusyJob, hundreds of
     // keys.
 
-    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFilePercent is the
-    // chance for each file of such an input.
+    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders.
     public const int UnusualInputPercent = 15;
+
+    // Only in such an unusual input: the chance for each file that it is empty.
     public const int EmptyFilePercent = 15;
 
     // An input with hundreds of keys exposes a task that is saved in batches and resumed wrongly.
@@ -100,25 +103,30 @@ internal static class Odds
     // behind, which a later attempt may wrongly trust.
     public const int CrashAtWritePercent = 60;
 
-    // A trial without such a series may get one fault at a random time instead of at a point, so that idle workers are hit too. That fault
-    // is a long cut, or else a jump of the clock, or else a random fault of a worker.
+    // A trial without such a series may get one fault at a random time instead of at a point, so that idle workers are hit too. The time is
+    // at most FaultTimeMax. The kind of fault is decided in this order:
+    // 1. In part C, with the chance LongCutPercent, a long cut.
+    // 2. Otherwise, with the chance ClockJumpPercent, a jump of the clock.
+    // 3. Otherwise, a random fault of a worker.
     public const int FaultAtAnyTimePercent = 25;
 
     // The coordinator's clock jumps by one of JumpSeconds, which exposes timeouts that are measured by the time of day.
     public const int ClockJumpPercent = 40;
 
-    // In part C, a worker is cut off for LongCutTime, which exposes workers that give up, or that pause for longer and longer.
+    // A worker is cut off for LongCutTime, which exposes workers that give up, or that pause for longer and longer.
     public const int LongCutPercent = 15;
 
-    // An old attempt should interfere with a new one. So at most this many points after a worker has begun to repeat a task, a paused
-    // worker resumes. If no worker is paused, a delayed message is delivered instead.
+    // An old attempt should interfere with a new one. So when a worker repeats a task, a countdown of at most this many points starts. At
+    // its end, the first of these that is possible happens:
+    // 1. A paused worker returns to its old attempt.
+    // 2. A delayed message is delivered.
+    // 3. The worker at the current point, often the one that repeats the task, may be paused, so that its own attempt becomes late.
     public const int PointsUntilReturnMax = 8;
 
-    // If a worker resumes, the chance that the worker at the current point is paused in exchange, so that the two attempts overlap.
+    // In case 1, the chance that the worker at the current point is paused in exchange, so that the two attempts overlap.
     public const int PauseAtReturnPercent = 50;
 
-    // If there is neither a paused worker nor a delayed message, the chance that the worker at the current point is paused for
-    // RepeaterPauseTime, so that its own attempt may become late.
+    // In case 3, the chance of the pause. It lasts for RepeaterPauseTime.
     public const int RepeaterPausePercent = 40;
 
     // ---- Sizes and times -----------------------------------------------------------------------------------------------------
