@@ -1,19 +1,22 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Tests that the key/value service never executes an operation twice or loses an acknowledged one when servers and clients crash
-/// and restart (part C).</summary>
+/// <summary>Part C: checks that crashes never make the replicated key/value service execute an operation twice, or lose one that it has
+/// answered.</summary>
 /// <remarks>
-/// <para>The servers order the operations by deciding each in a numbered Paxos <i>instance</i>. From time to time, a server passes a
-/// snapshot of its state to Paxos's <c>Done</c>. Once all servers are done with an instance, they forget it. A client's library, the
-/// <i>clerk</i>, retries a request whose answer is lost. So the servers must recognize duplicates even after a restart from a snapshot.
-/// Appends make a second execution visible.</para>
-/// <para>The cluster records every operation. <c>ConcludeAsync</c> ends all faults, reads each key from each server, and checks that the
-/// history is linearizable.</para>
-/// <para><see cref="StressRun"/> keeps clients busy, with up to <c>PauseMax</c> between operations. Meanwhile, it calls <c>Round</c> to
-/// inject faults: at least <c>Rounds</c> times, and until the clients have done the work that <c>Rules.WorkDuringFaults</c> demands. So the
-/// faults must leave time for progress. The run ends with <c>ConcludeAsync</c>. With <c>ForcesRetry</c>, it first drops the answer to one
-/// append, because the random faults don't always cause a retry.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>The servers order the operations in a log, whose entries are Paxos <i>instances</i>. A server passes a snapshot of its state to
+/// Paxos's <c>Done</c>, and an instance is forgotten once all servers are done with it. A client's library, the <i>clerk</i>, retries each
+/// request until it gets an answer. Together, these can go wrong as follows:</para>
+/// <list type="number">
+/// <item>A client appends "0;". The servers execute the append, but the answer is lost.</item>
+/// <item>The servers take snapshots, forget the append's instance, crash and restart.</item>
+/// <item>The clerk retries. Servers that no longer recognize the request execute it again, and a get returns "0;0;".</item>
+/// </list>
+/// <para>One scenario stages exactly this. The others use a <see cref="StressRun"/>, whose clients do random operations while it repeatedly
+/// calls <c>Round</c> to inject faults. Every scenario finally ends the faults, reads each key from each server, and checks that all
+/// recorded operations are linearizable.</para>
+/// <para>The clients of a stress run must complete some operations during the faults, so a <c>Round</c> must leave time for progress. After
+/// changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run <c>./lab
+/// soak paxos</c> (the reference solution must pass) and <c>./lab mutants paxos</c> (known bugs must still be caught).</para>
 /// </remarks>
 public sealed class ServiceCrashScenarios
 {
@@ -35,7 +38,9 @@ public sealed class ServiceCrashScenarios
         cluster.World.Announce("clients work on an unreliable network, while all servers crash and restart again and again");
         return new StressRun(cluster)
         {
+            // Random faults don't always cause a retry, so first drop the answer to one append.
             ForcesRetry = true,
+            // The longest pause between two operations of a client.
             PauseMax = 40.Milliseconds(),
             Round = async random =>
             {
@@ -63,8 +68,8 @@ public sealed class ServiceCrashScenarios
             {
                 cluster.RestartAll();
                 var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;
-                // Schedule a crash just before or after one of a server's next 19 effects of any kind (null), such as saves and replies.
-                cluster.Draw(random, 1)[0].CrashAt(null, random.Next(1, 20), boundary);
+                // Schedule a crash just before or after one of a server's next 19 effects of any kind, such as saves and replies.
+                cluster.Draw(random, count: 1)[0].CrashAt(kind: null, ordinal: random.Next(1, 20), boundary: boundary);
                 return cluster.PassAsync(random.Between(10.Milliseconds(), 200.Milliseconds()));
             },
         }.RunAsync();
@@ -78,8 +83,9 @@ public sealed class ServiceCrashScenarios
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
-        // StartAsync starts the clients, and also puts the key "greeting".
-        var clients = await cluster.StartAsync(25);
+        // Each round makes two clients wait, and uses all the others, to catch a server that remembers only its most recent clients. The
+        // number 25 is a heuristic: more clients would catch a longer memory, but take more time. Starting also puts "greeting".
+        var clients = await cluster.StartAsync(clients: 25);
         var appended = "";
         Retry[] retries = [Retry.AfterLongCut, Retry.AfterManyClients, Retry.Soon];
         foreach (var (round, retry) in retries.Index())
@@ -87,47 +93,46 @@ public sealed class ServiceCrashScenarios
             cluster.World.Announce("two clients begin an append and a get, and the servers' replies are lost");
             var (writer, reader) = (clients[2 * round], clients[(2 * round) + 1]);
             var others = clients.Where(client => client != writer && client != reader).ToList();
+            // 1. Lose the answers. Only the direction from server to client is cut, so the servers still execute both operations.
             foreach (var server in cluster.Servers)
             {
                 cluster.Network.Cut(server.Node, writer.Node);
                 cluster.Network.Cut(server.Node, reader.Node);
             }
 
-            // Patience is the time limit of operations that begin from now on. Lift it for these two, which can't return until the faults
-            // end.
+            // These two operations can't return until step 4, so they get no time limit.
             cluster.Patience = null;
             var append = writer.AppendAsync("k", $"{round};");
             var get = reader.GetAsync("greeting");
-            // Requests still arrive, so this gives the servers time to execute both operations.
             await cluster.PassAsync(200.Milliseconds());
             cluster.World.Announce(Describe(retry));
-            // Cut both clients off from all servers, so that no retry gets through. PatienceRule sets a time limit again.
+            // 2. Let the servers forget both instances. Meanwhile, the two clients reach no server at all, so no retry gets through.
             writer.ReachOnly();
             reader.ReachOnly();
+            // The other clients' operations must return within this rule's 20 s.
             cluster.PatienceRule = Rules.AnswerAfterFaults;
             if (retry == Retry.AfterManyClients)
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 25; i++)
             {
-                // Pause once, so that the servers can call Done. Servers may hear of each other's Done only through Paxos messages, so the
-                // remaining puts are needed before the instances of the two pending operations can be forgotten.
+                // Pause once, so that the servers can call Done. They may hear of each other's Done only through Paxos messages, which the
+                // last ten puts provide. The exact split is a heuristic.
                 if (i == 15)
                     await cluster.PassAsync(retry == Retry.AfterLongCut ? Durations.LongFault : 300.Milliseconds());
-                // Use many different clients, to catch a server that remembers only the most recent clients and drops the two that wait.
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}");
             }
 
             await cluster.PassAsync(Durations.InFlight);
             cluster.World.Announce("all servers crash and restart; then two clients whose answers were lost can ask again");
-            // No requests arrive any more, so a server's next save, if there is one, is its next snapshot.
+            // 3. Crash each server just after its next save. No requests arrive any more, so that save, if there is one, is a snapshot.
             foreach (var server in cluster.Servers)
-                server.CrashAt(EffectKind.Save, 1, Boundary.After);
+                server.CrashAt(EffectKind.Save, ordinal: 1, Boundary.After);
             await cluster.PassAsync(300.Milliseconds());
             cluster.CrashAll();
+            // 4. Restart the servers and repair the links. The retries now get through, and both operations must return in time.
             cluster.EndFaults();
-            // EndFaults has restarted the servers, and the clerks' retries now get through. ReturnAsync fails unless both return in time.
             await cluster.ReturnAsync(append, get);
-            // Unlike GetAsync, GetsAsync also fails unless it gets this value, which contains each round's append exactly once.
+            // Fail the trial unless "k" has each round's append exactly once.
             await clients[1].GetsAsync("k", appended += $"{round};");
         }
 
@@ -171,7 +176,7 @@ public sealed class ServiceCrashScenarios
                 client.Node.Start();
             var victim = cluster.Clients[random.Next(cluster.Clients.Count)].Node;
             // Schedule a crash just before or after one of the client's next five requests. The next round restarts the client.
-            _ = victim.CrashAtEffect(EffectKind.Send, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            _ = victim.CrashAtEffect(EffectKind.Send, ordinal: random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             return cluster.PassAsync(random.Between(50.Milliseconds(), 200.Milliseconds()));
         },
     }.RunAsync();

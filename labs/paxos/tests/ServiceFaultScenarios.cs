@@ -1,19 +1,25 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part C: the key/value service stays correct and keeps answering while links fail, and messages are lost, late or
-/// duplicated.</summary>
+/// <summary>Part C: checks that a key/value service on several servers behaves like a single copy, and keeps answering, while links fail
+/// and messages are lost, late or duplicated.</summary>
 /// <remarks>
-/// <para>The servers order the operations in Paxos <i>instances</i>, each of which decides one value. A <i>clerk</i> is the student's
-/// client library, which asks one server after the other until it gets an answer.</para>
-/// <para>The cluster records the clients' operations, and <c>ConcludeAsync</c> ends all faults, reads each key from each server, and checks
-/// that the operations are linearizable. A <see cref="StressRun"/> starts its own clients, demands that they complete <c>Least</c> random
-/// operations during its rounds of faults, and ends with the same check.</para>
-/// <para><c>PatienceRule</c> sets the time limit for operations that begin afterwards. <c>Patience = null</c> removes the limit, for
-/// operations that may block; <c>ReturnAsync</c> then demands that they return in time after the faults.</para>
-/// <para><c>Partition</c> and <c>ConnectOnly</c> set the links between servers, and <c>ReachOnly</c> sets a client's links. Without
-/// arguments, <c>ConnectOnly</c> and <c>ReachOnly</c> cut all of these links.</para>
-/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course. <c>ChangedIn</c> is the last
-/// release of Labs that changed what a scenario does, and so what its seeds produce.</para>
+/// <para>The servers order the operations in a log, whose entries are Paxos <i>instances</i>. A client's library, the <i>clerk</i>, asks
+/// one server after the other until it gets an answer. The first scenario shows the common pattern:</para>
+/// <list type="number">
+/// <item>Inject a fault: split five servers into two and three.</item>
+/// <item>Start operations that must block, at the two servers. They get no time limit (<c>Patience = null</c>).</item>
+/// <item>Run operations that must succeed, at the three. Assigning <c>PatienceRule</c> gives all later operations a limit from the
+/// README.</item>
+/// <item>End the faults. The blocked operations must now return in time.</item>
+/// <item>Conclude: read each key from each server, and check that all recorded operations are linearizable.</item>
+/// </list>
+/// <para>A <see cref="StressRun"/> is the random form of this pattern. Its clients (by default, four) do random operations while it calls
+/// <c>Round</c> to inject faults. It runs at least <c>Rounds</c> rounds, and goes on for up to a minute until enough operations (by
+/// default, ten) have completed.</para>
+/// <para>Demand an answer only from a client that can reach a connected majority. After changing a scenario, set its <c>ChangedIn</c> to
+/// the next release, since old seeds may give other runs. Instructors then run <c>./lab soak paxos</c> (the reference solution must pass)
+/// and <c>./lab mutants paxos</c> (known bugs must still be caught).</para>
+/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
 /// </remarks>
 public sealed class ServiceFaultScenarios
 {
@@ -33,23 +39,26 @@ public sealed class ServiceFaultScenarios
         clients[0].ReachOnly(minority);
         clients[1].ReachOnly(minority);
         clients[2].ReachOnly(majority);
+        // Let the messages that were sent before the split arrive.
         await cluster.PassAsync(Durations.InFlight);
 
         // The two operations at the minority must block, while those at the majority complete.
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("k", "by a minority");
+        // This limit (8 s) allows for a clerk that first asks the two servers that can't answer.
         cluster.PatienceRule = Rules.OtherServer;
         await clients[2].PutAsync("k", "by a majority");
         await clients[2].AppendAsync("k", ", and more");
         await clients[2].GetAsync("k");
+        // Give a faulty minority another second to answer.
         await cluster.PassAsync(Durations.NoDecision);
         cluster.World.Announce("two clients that have asked a minority can reach no server for half a minute or more");
-        // A clerk must keep retrying even if it can't reach any server.
+        // An empty list cuts a client off from all servers. Its clerk must keep retrying nevertheless.
         clients[0].ReachOnly();
         clients[1].ReachOnly();
-        // The length of the outage is random. With a fixed length, a backoff that has grown far too long could end just after the repair,
-        // and pass by luck.
+        // The outage lasts 30 to 120 s. With a fixed length, a backoff that has grown far too long could end just after the repair, and
+        // pass by luck.
         await cluster.PassAsync(Durations.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, 3 * Durations.LongFault));
         // Skip the check in a rerun that simplifies a failure by leaving out faults, because the partition may be among them.
         Rules.Minority.Check(
@@ -75,7 +84,7 @@ public sealed class ServiceFaultScenarios
             Clients = 6,
             PauseMax = 20.Milliseconds(),
             Rounds = 4,
-            // The README demands three times as many completed operations when lost messages are the only fault.
+            // The number of operations that must complete during the faults. The README triples it when lost messages are the only fault.
             Least = 3 * (int)Rules.WorkDuringFaults.Limit,
             Round = _ =>
             {
@@ -99,8 +108,8 @@ public sealed class ServiceFaultScenarios
             Rounds = 4,
             Round = random =>
             {
-                // Each message has a chance of 10 to 40 % of arriving twice, and the same chance of being late.
-                cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400));
+                // Each message has a chance of 100 to 400 in 1,000 of arriving twice, and the same chance of being late.
+                cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(perMille: random.Next(100, 400));
                 return cluster.PassAsync(300.Milliseconds());
             },
         }.RunAsync();
@@ -114,29 +123,29 @@ public sealed class ServiceFaultScenarios
     public async Task A_request_that_waits_at_every_server_is_executed_once(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(clients: 2);
-        var (other, wanderer) = (clients[0], clients[1]);
+        var (rival, retrier) = (clients[0], clients[1]);
         for (var round = 0; round < 4; round++)
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
-            // Cut all links between servers. One server gets another client's request first, so the wanderer's request may end up in a
-            // different instance there than at the other servers.
+            // 1. Cut all links between servers (the list of connected servers is empty). One server gets the rival's request first, so the
+            // retrier's request may end up in a different instance there than at the other servers.
             cluster.ConnectOnly();
-            other.ReachOnly(servers[0]);
+            rival.ReachOnly(servers[0]);
             cluster.Patience = null;
-            var otherAppend = other.AppendAsync("k", $"other {round};");
+            var rivalAppend = rival.AppendAsync("k", $"other {round};");
             await cluster.PassAsync(Durations.InFlight);
-            // The wanderer's clerk gets no answer, and goes from server to server. Wait until it can have asked them all.
-            var callsBefore = wanderer.Node.Calls;
-            var wandererAppend = wanderer.AppendAsync("k", $"wanderer {round};");
-            await cluster.PassUntilAsync(Durations.Faults, () => wanderer.Node.Calls - callsBefore > cluster.Servers.Count);
+            // 2. The retrier's clerk gets no answer, and wanders from server to server. Wait until it can have asked them all.
+            var callsBefore = retrier.Node.Calls;
+            var retriedAppend = retrier.AppendAsync("k", $"wanderer {round};");
+            await cluster.PassUntilAsync(Durations.Faults, () => retrier.Node.Calls - callsBefore > cluster.Servers.Count);
             Rules.Minority.Check(
-                (!otherAppend.IsCompleted && !wandererAppend.IsCompleted) || cluster.World.IsFaultSuppressed,
-                $"an operation returned, but no server could reach another: {cluster.History.LastAnswer(other, wanderer)}");
-            // Now any server can get the request chosen. The get shows whether the value was appended more than once.
+                (!rivalAppend.IsCompleted && !retriedAppend.IsCompleted) || cluster.World.IsFaultSuppressed,
+                $"an operation returned, but no server could reach another: {cluster.History.LastAnswer(rival, retrier)}");
+            // 3. Now any server can get the request chosen. The get shows whether the value was appended more than once.
             cluster.EndFaults();
-            await cluster.ReturnAsync(otherAppend, wandererAppend);
+            await cluster.ReturnAsync(rivalAppend, retriedAppend);
             cluster.PatienceRule = Rules.AnswerAfterFaults;
-            await wanderer.GetAsync("k");
+            await retrier.GetAsync("k");
         }
 
         await cluster.ConcludeAsync();
@@ -212,6 +221,7 @@ public sealed class ServiceFaultScenarios
         for (var i = 0; i < 6; i++)
         {
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{i};")));
+            // The pause is a heuristic. Six of them last about as long as the delay of 3 to 4 s, so the first slow messages arrive.
             await cluster.PassAsync(600.Milliseconds());
         }
 

@@ -1,19 +1,24 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Part C: the key/value service on top of Paxos gives correct answers, and stays within its limits on time, messages and disk
-/// space.</summary>
+/// <summary>Part C: checks that the replicated key/value service gives correct answers, and stays within its limits on time, messages and
+/// disk space.</summary>
 /// <remarks>
-/// <para>The servers order the operations in Paxos <i>instances</i>. A server calls <c>Done</c> for the instances that it has executed, and
-/// passes a <i>snapshot</i> of its data. Once all servers have done so, Paxos must drop these instances from its <i>saved state</i> on
-/// disk. A server without clients has to keep up, too, and may propose an <i>empty operation</i> (a no-op) to learn a missed
-/// decision.</para>
-/// <para>Each client uses the student's client library, the <i>clerk</i>. <c>ConcludeAsync</c> ends all faults, reads each key from each
-/// server, and checks that the operations of all clients together are linearizable. <c>PatienceRule</c> sets the time limit for later
-/// operations.</para>
-/// <para><c>SettleAsync</c> does ten short operations at each of the given servers, so that the Done values spread. It then fails the trial
-/// unless the saved state of these servers is small. <c>PutLongAsync</c> puts more bytes in total than that check allows.</para>
-/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course. <c>AddedIn</c> and
-/// <c>ChangedIn</c> are the releases of Labs that added a scenario, and that last changed what it does.</para>
+/// <para>The servers order the operations in a log, whose entries are Paxos <i>instances</i>. Clients use the student's client library, the
+/// <i>clerk</i>. Every scenario concludes by reading each key from each server, and checking that all recorded operations are
+/// linearizable.</para>
+/// <para>The longer scenarios check that the log doesn't grow forever. For example:</para>
+/// <list type="number">
+/// <item>A client puts 48 KB of long values at one server. That is more than the 20 KB that a server may keep on disk besides its
+/// snapshot.</item>
+/// <item>Each server executes the puts, and calls <c>Done</c> with a snapshot. A server without clients must keep up, too, and may propose
+/// an <i>empty operation</i> (a no-op) to learn a decision that it has missed.</item>
+/// <item>The client does ten short operations, whose Paxos messages spread the Done values. Paxos must then forget the executed
+/// instances.</item>
+/// <item>The trial fails unless the server is back under 20 KB. <c>SettleAsync</c> does both this check and step 3.</item>
+/// </list>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run
+/// <c>./lab soak paxos</c> (the reference solution must pass) and <c>./lab mutants paxos</c> (known bugs must still be caught).</para>
+/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -32,7 +37,7 @@ public sealed class ServiceScenarios
             var isPut = random.Next(3) == 0;
             await (isPut ? writer.PutAsync($"key {key}", text) : writer.AppendAsync($"key {key}", text));
             expected[key] = isPut ? text : expected[key] + text;
-            // Unlike GetAsync, GetsAsync fails the trial unless it gets the given value.
+            // Read this as the assertion "the client gets this value": any other value fails the trial.
             await clients[random.Next(3)].GetsAsync($"key {key}", expected[key]);
         }
 
@@ -84,6 +89,7 @@ public sealed class ServiceScenarios
         cluster.World.Announce("all servers crash and restart, and a client gets the empty and unusual keys");
         cluster.CrashAll();
         cluster.RestartAll();
+        // Raise the time limit of each later operation from 5 s to this rule's 20 s.
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         foreach (var (key, value) in expected)
             await clients[0].GetsAsync(key, value);
@@ -130,13 +136,14 @@ public sealed class ServiceScenarios
     public async Task Executed_instances_free_memory(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(clients: 1))[0];
+        // This longer time limit also applies without faults if a client reaches only one server, because its clerk must find that server.
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         for (var round = 0; round < 2; round++)
         {
             var asked = cluster.Draw(cluster.RandomFor(round), count: 1);
             client.ReachOnly(asked);
-            // Slow down one server's replies, so that they always arrive after the proposer has its majority. The other links take at most
-            // 0.5 ms.
+            // Slow down the replies of one of the two other servers: the first in round 0, and the second in round 1. They then always
+            // arrive after the proposer has its majority, because the other links take at most 0.5 ms.
             cluster.Network.SetLatency(cluster.Except(asked)[round].Node, asked[0].Node, 3.Milliseconds(), 3.Milliseconds());
             var beginsIdle = round == 1;
             cluster.World.Announce(beginsIdle
@@ -146,7 +153,7 @@ public sealed class ServiceScenarios
             if (beginsIdle)
                 await cluster.PassAsync(45.Seconds());
             // The puts follow each other without a pause, so an idle server that executes only one operation per poll falls behind.
-            await ServiceLimits.PutLongAsync(client, 40, round);
+            await ServiceLimits.PutLongAsync(client, count: 40, round);
             await ServiceLimits.SettleAsync(cluster, client, asked);
             cluster.World.Announce("after long values at one server, the client puts ten short ones at each server");
             await ServiceLimits.SettleAsync(cluster, client, cluster.Servers);
@@ -181,7 +188,7 @@ public sealed class ServiceScenarios
             else
                 absent.Crash();
             client.ReachOnly(others);
-            await ServiceLimits.PutLongAsync(client, 12, round);
+            await ServiceLimits.PutLongAsync(client, count: 12, round);
             cluster.EndFaults();
             // No client asks the returned server yet. The others' saved state can shrink only if it catches up by itself.
             await ServiceLimits.SettleAsync(cluster, client, others);
@@ -240,6 +247,7 @@ public sealed class ServiceScenarios
         await ServiceLimits.SettleAsync(cluster, clients[0], cluster.Servers);
         // Put more values until every server has forgotten an instance, and so depends on its snapshot.
         await ServiceLimits.ForceSnapshotsAsync(cluster, clients[0]);
+        // The three values are those of "k", "greeting" (put by StartAsync) and "short" (put by SettleAsync).
         foreach (var server in cluster.Servers)
             Rules.SnapshotSize.CheckDisk(
                 server.Node,

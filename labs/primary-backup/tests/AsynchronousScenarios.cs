@@ -1,17 +1,21 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part C: checks asynchronous mode, in which the primary answers a client before its backup has the operation.</summary>
+/// <summary>Part C: checks asynchronous replication, in which the primary server answers a client before its backup has the
+/// operation.</summary>
 /// <remarks>
-/// <para>This mode is faster, but a failover can lose the latest writes, and a replaced primary can return old values. The first three
-/// scenarios run the same steps in both modes, and <i>require</i> these differences. The others check the guarantees that remain. To be
-/// sure that the backup has an operation, a scenario first waits for <see cref="Durations.Lag"/>, the longest replication lag allowed
-/// without faults.</para>
-/// <para>The view service names a primary and a backup in each <i>view</i>. A server whose pings have been missing for <c>Pace.Death</c>
-/// counts as dead. A backup is promoted only if its primary has <i>acknowledged</i> the view. <c>SettleAsync</c> waits for an acknowledged
-/// view whose backup has the data. <c>ViewAsync</c> gets the current view, or waits for one that meets a condition.</para>
-/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
-/// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
-/// limit; <c>FinishAsync</c> later demands that such operations return.</para>
+/// <para>Suppose that a client appends 1, 2 and 3, gets three answers, and the primary crashes at once. The backup may take over with
+/// "123", "12", "1" or nothing, but never with "13" or "122". If a second (<c>Durations.Lag</c>) passes without faults before the crash,
+/// only "123" is right. The first three scenarios run the same steps in both modes, and <i>require</i> the differences: faster answers,
+/// lost writes and stale reads. The others check the guarantees that remain.</para>
+/// <para>Servers ping a view service every 100 ms. It replies with the <i>view</i>, its choice of a primary and a backup, and replaces a
+/// server after 500 ms of silence. It promotes a backup only if the primary has <i>acknowledged</i> the view, which means that the backup
+/// has the data. So a crash before that stops even a correct service forever: wait for the acknowledgement first, usually with
+/// <c>SettleAsync</c>. Waits of three or five pings are generous heuristics for news to travel by ping.</para>
+/// <para>Each client operation fails the trial if it exceeds the time limit that was in force when it began. <c>PatienceRule</c> sets that
+/// limit to one from the README, and <c>Patience = null</c> removes it. The later assignment wins.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run
+/// <c>./lab soak primary-backup</c> (the reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must still be
+/// caught).</para>
 /// </remarks>
 public sealed class AsynchronousScenarios
 {
@@ -26,7 +30,7 @@ public sealed class AsynchronousScenarios
         var averageAppendTimes = new List<TimeSpan>();
         foreach (var mode in new[] { ReplicationMode.Synchronous, ReplicationMode.Asynchronous })
         {
-            using var story = cluster.World.Announce($"{In(mode)}, a client appends while the link to the backup is slow");
+            using var phase = cluster.World.Announce($"{In(mode)}, a client appends while the link to the backup is slow");
             var service = cluster.NewService(mode);
             var client = (await service.StartAsync(servers: 2, clients: 1))[0];
             var view = await service.SettleAsync();
@@ -47,6 +51,7 @@ public sealed class AsynchronousScenarios
 
         var (synchronous, asynchronous) = (averageAppendTimes[0], averageAppendTimes[1]);
         cluster.World.Note($"an append takes {synchronous.TotalMilliseconds:0.0} ms synchronously and {asynchronous.TotalMilliseconds:0.0} ms asynchronously");
+        // Consent is the rule that a synchronous primary answers only after its backup has confirmed the operation.
         Rules.Consent.Check(
             synchronous >= 2 * OneWayDelay,
             $"a synchronous append returned after {synchronous.TotalMilliseconds:0.0} ms, but a round trip to the backup takes {2 * OneWayDelay.TotalMilliseconds} ms");
@@ -78,6 +83,7 @@ public sealed class AsynchronousScenarios
             var valueBefore = await writer.GetAsync("before");
             await cluster.PassAsync(Durations.Lag + random.Between(TimeSpan.Zero, 200.Milliseconds()));
             cluster.World.Announce($"{In(mode)}, a client appends while the primary can't reach its backup");
+            // Network.Cut cuts only this direction, whereas service.Cut cuts both.
             cluster.Network.Cut(primary, backup);
             var isAsynchronous = mode == ReplicationMode.Asynchronous;
             cluster.PatienceRule = isAsynchronous ? Rules.Operation : null;
@@ -102,12 +108,13 @@ public sealed class AsynchronousScenarios
                 continue;
             }
 
-            // The answered append must be lost, so the history must not be linearizable. WithHints names a section of FAILURES.md.
+            // The answered append must be lost, so the history must not be linearizable. The string picks the hints in FAILURES.md.
             Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
                 $"the new primary returns \"{value}\", although the old primary could not have sent it that append");
-            // GetsAsync fails the trial unless it gets the given value. Its third argument also names a section of FAILURES.md.
-            await reader.GetsAsync("before", valueBefore, "hole");
+            // The earlier appends must survive: GetsAsync fails the trial on any other value. Its anchor picks the hints, too. "hole" is
+            // for a failover that loses or revives the wrong operations, and "lost" for an answered write that is missing.
+            await reader.GetsAsync("before", valueBefore, anchor: "hole");
         }
     }
 
@@ -144,7 +151,7 @@ public sealed class AsynchronousScenarios
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             writer.ReachOnly(service.Node(view.Backup));
             cluster.PatienceRule = Rules.Failover;
-            await writer.GetsAsync("k", "old", mode == ReplicationMode.Asynchronous ? "hole" : "lost");
+            await writer.GetsAsync("k", "old", anchor: mode == ReplicationMode.Asynchronous ? "hole" : "lost");
             await writer.PutAsync("k", "new");
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 500.Milliseconds()));
             if (mode == ReplicationMode.Asynchronous)
@@ -161,7 +168,7 @@ public sealed class AsynchronousScenarios
                 // Give the old primary time to learn that it is idle. From then on, it must refuse clients.
                 await cluster.PassAsync(3 * Pace.Ping);
                 cluster.PatienceRule = Rules.Failover;
-                await staleClient.GetsAsync("k", "new", "old-primary");
+                await staleClient.GetsAsync("k", "new", anchor: "old-primary");
                 continue;
             }
 
@@ -185,6 +192,8 @@ public sealed class AsynchronousScenarios
     /// one; the backup executes a repeated message again; a new backup gets all the data, and then operations that the data already
     /// includes; the backup gets operations without their request numbers, or only the last operation for each key, or nothing until the
     /// clients pause.</para>
+    /// <para>Three staged cases follow: a retry at the new primary, a crash before the first backup has the data, and crashes under
+    /// load.</para>
     /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Only_the_last_appends_can_be_lost(PbCluster cluster)
@@ -201,7 +210,7 @@ public sealed class AsynchronousScenarios
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             cluster.Network.SetLatency(primary, backup, 1.Milliseconds(), 60.Milliseconds());
             var isUnreliable = random.Next(2) == 0;
-            using var story = cluster.World.Announce(isUnreliable
+            using var phase = cluster.World.Announce(isUnreliable
                 ? "a client appends on an unreliable network, and messages to the backup can overtake each other"
                 : "a client appends while messages to the backup can overtake each other");
             if (isUnreliable)
@@ -274,8 +283,16 @@ public sealed class AsynchronousScenarios
     /// <summary>Appends that only a replaced primary had are lost, and don't come back when that server becomes the backup and then the
     /// primary again.</summary>
     /// <remarks>
-    /// <para>The writer's last appends are answered by a primary that is cut off, so they are lost. The retrier's append is lost in the
-    /// same way, but was never answered, so its retry must be executed like a new operation.</para>
+    /// <para>In each round, server A begins as the primary, and B as its backup:</para>
+    /// <list type="number">
+    /// <item>A is cut off. It answers the writer's writes, and executes the retrier's append, whose answer is lost. B gets none of
+    /// these.</item>
+    /// <item>B takes over, and A returns as its backup. The writes of step 1 must be gone.</item>
+    /// <item>B crashes, so A takes over again. The writes must still be gone.</item>
+    /// <item>The retrier asks again. A must execute the append like a new operation.</item>
+    /// <item>A crashes and restarts at once, so B takes over, and the roles are swapped for the next round.</item>
+    /// </list>
+    /// <para>A last case checks that A doesn't pass a lost append on to a third server.</para>
     /// <para>Usual bugs: a server that becomes the primary again sends messages that were left over from its earlier time as primary; a
     /// former primary keeps its own data, or its clients' request numbers, when it becomes the backup.</para>
     /// </remarks>
@@ -312,7 +329,7 @@ public sealed class AsynchronousScenarios
             await cluster.PassAsync(10.Milliseconds());
             service.Cut(retrier.Node, [service.ViewService, .. service.Servers]);
             cluster.PatienceRule = Rules.Failover;
-            for (var lost = cluster.RandomFor(round).Next(1, 5); lost > 0; lost--)
+            for (var remaining = cluster.RandomFor(round).Next(1, 5); remaining > 0; remaining--)
                 await writer.AppendAsync(key, Appends.Text(writer.Id, ++number));
             // Only the old primary ever has this key. The key survives if that server merges a state transfer into its old data.
             await writer.PutAsync($"lost {round}", "lost");
@@ -324,25 +341,25 @@ public sealed class AsynchronousScenarios
             // The retrier stays cut off until the old primary has taken over again.
             service.Cut(retrier.Node, [service.ViewService, .. service.Servers]);
             await service.SettleAsync();
-            await reader.GetsAsync(key, kept, "hole");
+            await reader.GetsAsync(key, kept, anchor: "hole");
 
             cluster.World.Announce("the second primary crashes and restarts, so the first takes over again, and a client reads");
             successor.Crash();
             await service.ViewAsync("the first primary to take over again", now => now.Primary == view.Primary);
             successor.Start();
             await service.SettleAsync();
-            await reader.GetsAsync(key, kept, "hole");
-            await reader.GetsAsync($"lost {round}", "", "hole");
+            await reader.GetsAsync(key, kept, anchor: "hole");
+            await reader.GetsAsync($"lost {round}", "", anchor: "hole");
             cluster.World.Announce("a client whose append reached the primary while that was cut off can now ask again");
             // The first primary once executed this append, but the effect was lost, so it must not dismiss the retry as a duplicate.
             cluster.EndFaults();
             await service.FinishAsync(retriedAppend);
-            await reader.GetsAsync($"repeated {round}", "once", "lost");
+            await reader.GetsAsync($"repeated {round}", "once", anchor: "lost");
             cluster.World.Announce("the primary crashes and restarts at once, and a client reads");
             // The reader's clerk first asks the restarted server, which is empty, and must not answer.
             oldPrimary.Crash();
             oldPrimary.Start();
-            await reader.GetsAsync(key, kept, "hole");
+            await reader.GetsAsync(key, kept, anchor: "hole");
             cluster.EndFaults();
         }
 
@@ -352,7 +369,8 @@ public sealed class AsynchronousScenarios
 
     /// <summary>As long as the primary stays the same, operations are linearizable in asynchronous mode, too.</summary>
     /// <remarks>
-    /// <para>The backup must also catch up soon, even after a long cut or a large transfer, so that a later failover loses nothing.</para>
+    /// <para>Each round replaces the backup while clients work. Three staged cases follow, in which the backup must catch up in time for a
+    /// failover: after a long cut, over a slow link, and during a large transfer.</para>
     /// <para>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer never
     /// reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup; a
     /// server doesn't wait long enough for the reply to a ping.</para>

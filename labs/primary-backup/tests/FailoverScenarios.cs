@@ -2,18 +2,22 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Part B: checks that no answered operation is lost or repeated when servers crash and others take their place.</summary>
 /// <remarks>
-/// <para>Servers ping a view service, which names the primary and the backup in numbered <i>views</i>, and replaces a server after 500 ms
-/// of silence. A client's <i>clerk</i> (client library) asks the view service for the primary, remembers the answer, and retries each
-/// operation until it returns.</para>
-/// <para>A server has no disk, so it is empty after a restart. Even a correct service therefore stops forever if the primary crashes before
-/// it has acknowledged that its backup has the data. To avoid that, a round begins with <see cref="Service.SettleAsync"/>, which waits for
-/// a stable view whose primary and backup both have the data.</para>
-/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network, restarts
-/// crashed nodes, and cancels planned crashes. An operation fails the trial if it exceeds the limit of the <c>PatienceRule</c> under which
-/// it began, at first <c>Rules.Operation</c>. <c>Patience = null</c> removes the limit, and <c>FinishAsync</c> later demands that such
-/// operations return. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that
-/// all operations were linearizable.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>A view service names a primary and a backup in each <i>view</i>, and replaces a server after 500 ms of silence. A client's
+/// library, the <i>clerk</i>, remembers the primary, and retries each operation until it returns. A typical round with servers A, B and C
+/// goes like this:</para>
+/// <list type="number">
+/// <item><c>SettleAsync</c> waits until the primary A and its backup B both have the data.</item>
+/// <item>A crashes while clients work. B takes over, and copies the data to C, its new backup.</item>
+/// <item><c>EndFaults</c> repairs the network, cancels planned crashes, and restarts A. Servers have no disk, so A returns empty.</item>
+/// </list>
+/// <para>After the rounds, <c>ConcludeAsync</c> crashes two more primaries in turn, and reads every key after each crash, to see what the
+/// backups really had. It then checks that all recorded operations are linearizable.</para>
+/// <para>Each client operation fails the trial if it exceeds the time limit that was in force when it began. <c>PatienceRule</c> sets that
+/// limit to one from the README, and <c>Patience = null</c> removes it. The later assignment wins.</para>
+/// <para>Keep step 1 before each crash, and crash only one server at a time, or even a correct service may stop forever. Unless a comment
+/// says otherwise, the ranges of the random waits are heuristics that vary how far a failover has got at the next step. After changing a
+/// scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run <c>./lab soak
+/// primary-backup</c> (the reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must still be caught).</para>
 /// </remarks>
 public sealed class FailoverScenarios
 {
@@ -40,18 +44,19 @@ public sealed class FailoverScenarios
             // This get lets the clerk find the primary, so that its append below goes straight there.
             await otherClient.GetAsync("k");
             await client.AppendAsync("k", Appends.Text(client.Id, round));
-            // The other client's append reaches the primary, which can't forward it.
+            // 1. The other client's append reaches the primary, which can't forward it. Network.Cut cuts only this direction.
             cluster.Network.Cut(primary, backup);
             cluster.Patience = null;
             var append = otherClient.AppendAsync("k", Appends.Text(otherClient.Id, round));
             await cluster.PassAsync(cluster.RandomFor(round).Between(1.Milliseconds(), 10.Milliseconds()));
-            // Cut that client off from all servers (ReachOnly with none listed) and from the view service, so that it can't resend the
-            // append until the end of the round.
+            // 2. Cut that client off from all servers (none is listed) and from the view service, so that no retry can restore its append.
             otherClient.ReachOnly();
             service.Cut(otherClient.Node, service.ViewService);
+            // 3. Repair the link to the backup, and read. The result is unused here, but is recorded for the linearizability check.
             cluster.Network.Join(primary, backup);
             cluster.PatienceRule = Rules.Failover;
             await client.GetAsync("k");
+            // 4. Crash the primary, and read again. If the get in step 3 showed the pending append, this get must show it, too.
             primary.Crash();
             // CheckAppends demands that the value has every answered append once, and each client's appends in order. It needs unique texts
             // in the format of Appends.Text.
@@ -87,14 +92,14 @@ public sealed class FailoverScenarios
             node.Start();
         cluster.World.Announce("clients ask two services: one has lost both servers with its data, and one never had a server");
         var serviceWithoutServers = cluster.NewService();
-        // The only client of this service is its Operator, the extra client that every service has for the tests' own requests.
+        // A service's first client is called Operator. Its get never returns here, and only serves to count the clerk's retries.
         serviceWithoutServers.AddClients(1);
         cluster.Patience = null;
         _ = serviceWithoutServers.Operator.GetAsync("k");
         var (get, callsBefore) = (clients[0].GetAsync("k"), clients[1].Node.Calls);
         var append = clients[1].AppendAsync("k", "more");
         await cluster.PassAsync(10.Seconds());
-        // WithHints picks the section of FAILURES.md that the report links to.
+        // The rule Consent also forbids any answer once the data are lost. The string picks the hints in FAILURES.md.
         Rules.Consent.WithHints("answer-without-data").Check(
             !get.IsCompleted && !append.IsCompleted,
             $"an operation returned, but both servers with the data had crashed: {service.History.LastAnswer(clients)}");
@@ -198,9 +203,10 @@ public sealed class FailoverScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var victim = service.Node(crashesPrimary ? view.Primary : view.Backup);
-            // CrashAtEffect plans a crash at the nth next request (Send) or reply of the server. Its task completes when the crash happens.
+            // Plan a crash at one of the server's next four requests (Send) or replies. Pending appends of the previous round may trigger
+            // it. That is safe: the view has settled, so the survivor has every answered append, and the clerks retry the others.
             var kind = random.Next(2) == 0 ? EffectKind.Send : EffectKind.Reply;
-            var crash = victim.CrashAtEffect(kind, random.Next(1, 5), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            var crash = victim.CrashAtEffect(kind, ordinal: random.Next(1, 5), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             // A client runs one operation at a time, so its appends from the previous round must return first.
             await Task.WhenAll(pendingAppends);
             pendingAppends = [.. clients.Select(client => cluster.RunAsync(async () =>
@@ -210,6 +216,7 @@ public sealed class FailoverScenarios
             }))];
             // The wait is limited, because the server may never send enough messages of this kind to trigger the crash.
             await Task.WhenAny(crash, cluster.PassAsync(1.Seconds()));
+            // The server restarts either before or after the 500 ms that make it count as dead.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 1.Seconds()));
             cluster.EndFaults();
         }
@@ -234,11 +241,11 @@ public sealed class FailoverScenarios
             var victimId = random.Next(2) == 0 ? view.Primary : view.Backup;
             var victim = service.Node(victimId);
             var crash = Task.CompletedTask;
-            // Crash now, or at one of the server's next few effects, such as sending a request or a reply. Null counts every kind.
+            // Crash now, or at one of the server's next few effects, such as sending a request or a reply.
             if (random.Next(2) == 0)
                 victim.Crash();
             else
-                crash = victim.CrashAtEffect(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+                crash = victim.CrashAtEffect(kind: null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             // Messages may be lost only once the crashed server has left the view. Otherwise lost pings could make the view service remove
             // the survivor, which has the only copy of the data, and even a correct service would stop forever.
             if (isUnreliable)

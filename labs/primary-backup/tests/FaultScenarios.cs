@@ -1,18 +1,24 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: checks that the service stays correct under random faults: one-way link failures, duplicated, late or silently lost
-/// messages, client crashes, and all of these together.</summary>
+/// <summary>Part B: checks that a key/value service with a primary and a backup stays correct under random faults: one-way link failures,
+/// duplicated, late or silently lost messages, client crashes, and all of these together.</summary>
 /// <remarks>
-/// <para>Servers ping a view service, which names the primary and the backup in numbered <i>views</i>, and replaces a server after 500 ms
-/// of silence. A client's <i>clerk</i> (client library) retries each operation until it returns.</para>
-/// <para>Each scenario keeps several clients busy in the background while it injects faults, mostly with a <see cref="KvWorkload"/> of
-/// random gets, puts and appends. Operations have no time limit meanwhile (<c>Patience = null</c>), because even a correct service may be
-/// unable to answer. Once the faults end, <c>FinishAsync</c> fails the trial unless all pending operations return in time.
-/// <c>Network.Heal</c> repairs only the links; <c>EndFaults</c> also restores the reliable network profile, and restarts or resumes all
-/// nodes.</para>
-/// <para>Finally, <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
-/// operations were linearizable. This shows whether each backup had everything that the clients were told.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>A view service names the primary and the backup in each <i>view</i>, and replaces a server after 500 ms of silence. So a network
+/// fault alone can cause a failover, while the old primary lives on and still gets requests. A client's library, the <i>clerk</i>, retries
+/// each operation until it returns. Every scenario has the same steps:</para>
+/// <list type="number">
+/// <item>Start clients that work in the background. Their operations have no time limit (<c>Patience = null</c>), because even a correct
+/// service may be unable to answer during faults.</item>
+/// <item>Inject faults, usually in rounds.</item>
+/// <item>End the faults. <c>FinishAsync</c> then fails the trial unless the pending operations return in time.</item>
+/// <item><c>ConcludeAsync</c> crashes two primaries in turn, and reads every key after each crash, to see what the backups really had. It
+/// then checks that all recorded operations are linearizable.</item>
+/// </list>
+/// <para>Two servers suffice where a scenario doesn't aim at failovers. A third is a spare that can become the next backup. Otherwise, the
+/// numbers of nodes and rounds are heuristics: more give more interleavings, but slower trials.</para>
+/// <para>Never crash a server amid other faults: it has no disk, and may hold the only copy of the data. After changing a scenario, set its
+/// <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run <c>./lab soak primary-backup</c> (the
+/// reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must still be caught).</para>
 /// </remarks>
 public sealed class FaultScenarios
 {
@@ -90,7 +96,7 @@ public sealed class FaultScenarios
         cluster.EndFaults();
         isOver = true;
         await service.FinishAsync(loops);
-        // Give the remaining gets a time limit. CheckAppends demands every append exactly once, and each client's appends in order.
+        // Give operations a time limit again, that of this rule. The value must have every append once, and each client's in order.
         cluster.PatienceRule = Rules.AfterFaults;
         service.CheckAppends("k", await clients[0].GetAsync("k"));
         // Check again once the last delayed message has arrived, because it could still repeat an append.
@@ -113,8 +119,8 @@ public sealed class FaultScenarios
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
-        // The rule demands a number of operations (Rules.SilentLosses.Limit) within a period (Durations.SilentLosses). Nearly all trials
-        // have enough after minimumDuration. The others go on until they do, or until the period is over.
+        // The clients must complete 20 operations (Rules.SilentLosses.Limit) in 30 s (Durations.SilentLosses). The "30 s" in the message
+        // below must be kept in step by hand. Nearly all trials have enough operations after minimumDuration; the others get the rest.
         var minimumDuration = 20.Seconds();
         await cluster.PassAsync(minimumDuration);
         await cluster.PassUntilAsync(Durations.SilentLosses - minimumDuration, () => load.Done >= Rules.SilentLosses.Limit);
@@ -146,6 +152,7 @@ public sealed class FaultScenarios
             await cluster.PassAsync(random.Between(50.Milliseconds(), 500.Milliseconds()));
         }
 
+        // Each round has restarted its victim, so there are no faults left to end.
         await load.FinishAsync();
         await service.ConcludeAsync();
     }

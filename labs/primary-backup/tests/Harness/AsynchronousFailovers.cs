@@ -1,15 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Phases of the scenarios of part C that test what survives the crash of an asynchronous primary.</summary>
+/// <summary>Stages crashes of a primary server that answers clients before its backup has their writes, and checks what survives.</summary>
 /// <remarks>
-/// <para>An asynchronous primary answers a client first, and sends the operation to its backup later. So a crash may lose the latest
-/// operations, but never an operation that had time to reach the backup, and never an earlier one while a later one survives.</para>
-/// <para>Each method ends the previous phase's faults, starts a new service, and crashes its primary in one particular situation. A
-/// <i>view</i> is the view service's choice of a primary and a backup. A new backup first gets a copy of all data: the <i>state
+/// <para>Such a crash may lose the latest writes, but never a write that had time to reach the backup, and never an earlier write while a
+/// later one survives. Each public method is an independent case that a scenario in <see cref="AsynchronousScenarios"/> runs after its own
+/// rounds:</para>
+/// <list type="number">
+/// <item>End earlier faults, and start a new service. That also resets the time limit for each client operation to 1 s.</item>
+/// <item>Stage a situation, such as 600 appends while the backup is cut off.</item>
+/// <item>Give the backup the time that the README allows: 1 s without faults (<c>Durations.Lag</c>), or 15 s after faults
+/// (<c>Rules.Settled</c>). A shorter wait would fail correct solutions, unless the check tolerates lost writes.</item>
+/// <item>Crash the primary, and read from its successor. <c>PatienceRule = Rules.Failover</c> raises the time limit to 8 s for these reads.
+/// <c>Patience = null</c> removes the same limit; the later assignment wins.</item>
+/// </list>
+/// <para>A <i>view</i> is the view service's choice of a primary and a backup. A new backup first gets a copy of all data: the <i>state
 /// transfer</i>.</para>
-/// <para>Two limits from the README decide how long to wait before a crash. Without faults, the backup must have an operation within
-/// <c>Durations.Lag</c> (1 s). After faults, it must catch up within <c>Rules.Settled</c> (15 s). Client operations have a time limit, too:
-/// <c>PatienceRule = Rules.Failover</c> raises it so that a client can find the new primary, and <c>Patience = null</c> removes it.</para>
+/// <para>After a change, set the calling scenario's <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants
+/// primary-backup</c> (known bugs must still be caught), and the same with <c>--variants</c> (correct solutions must pass).</para>
 /// </remarks>
 internal static class AsynchronousFailovers
 {
@@ -22,6 +29,7 @@ internal static class AsynchronousFailovers
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
         // SettleAsync waits for a view whose two servers have the data.
         var view = await service.SettleAsync();
+        // This get makes sure that the client knows the primary, so that its append goes straight there.
         await client.GetAsync("k");
         // Network.Cut cuts one direction, here that of the replies. So the primary still gets the append, well within the 10 ms below.
         cluster.Network.Cut(service.Node(view.Primary), client.Node);
@@ -33,6 +41,7 @@ internal static class AsynchronousFailovers
         await cluster.PassAsync(Durations.Lag);
         await FailOverAsync(service, view);
         cluster.EndFaults();
+        // The client's retry now reaches the new primary, and must return in time.
         await service.FinishAsync(append);
         cluster.PatienceRule = Rules.Failover;
         // CheckAppends fails the trial unless the value contains every answered append to the key once, and in order.
@@ -68,7 +77,7 @@ internal static class AsynchronousFailovers
     public static async Task CrashUnderLoadAsync(PbCluster cluster)
     {
         // Announce only names the current phase for a failure report.
-        using var story = cluster.World.Announce("a client appends about every 25 ms, sixty times; then the primary crashes");
+        using var phase = cluster.World.Announce("a client appends about every 25 ms, sixty times; then the primary crashes");
         cluster.EndFaults();
         var service = cluster.NewService(ReplicationMode.Asynchronous);
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
@@ -82,7 +91,7 @@ internal static class AsynchronousFailovers
         await FailOverAsync(service, view);
         cluster.PatienceRule = Rules.Failover;
         var value = await client.GetAsync("k");
-        // More than 55 pauses of at least 20 ms followed the fifth append. Their sum must stay above Durations.Lag.
+        // The first five appends must survive. At least 55 pauses of 20 ms or more followed them, which exceeds the allowed lag of 1 s.
         var requiredPrefix = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
         Rules.OnlyLatestLost.Check(
             value.StartsWith(requiredPrefix, StringComparison.Ordinal),
@@ -96,15 +105,16 @@ internal static class AsynchronousFailovers
         cluster.World.Announce("a client puts two keys in turn while the link to the backup is slow; then the primary crashes");
         cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 11.Milliseconds());
         cluster.Network.SetLatency(backup, primary, 10.Milliseconds(), 11.Milliseconds());
-        // The length of a value is the number of its write. After any prefix of x, y, x, y, ..., x is level with y or one ahead.
+        // Write x = "|", y = "|", x = "||", y = "||", and so on. After any prefix of these writes, x is as long as y, or longer by one. A
+        // primary that sends all writes of x first gives, for example, x = "|||||" and y = "|".
         for (var number = 1; number <= 5; number++)
         {
             await client.PutAsync("x", new string('|', number));
             await client.PutAsync("y", new string('|', number));
         }
 
-        // Crash in the middle of the backlog. A round trip takes about 20 ms, so a primary that forwards one operation at a time has sent
-        // the second write by then, but not the third.
+        // Crash while the backup has only some of the writes. A round trip takes about 20 ms, so after 25 ms a primary that forwards one
+        // write at a time has sent two. In the right order, these are the first writes of x and y.
         await cluster.PassAsync(25.Milliseconds());
         await FailOverAsync(service, view);
         var (x, y) = (await client.GetAsync("x"), await client.GetAsync("y"));
@@ -140,8 +150,14 @@ internal static class AsynchronousFailovers
 
     /// <summary>A primary executes many appends alone, and then gets its first backup over a slow link. The next append must reach the
     /// backup in the usual time.</summary>
-    /// <remarks>The state transfer already covers the earlier appends. A primary that forwards them as well, one at a time, needs 300 round
-    /// trips of 90 ms, or 27 s. The next append waits behind them, and is lost in the crash.</remarks>
+    /// <remarks>This catches two bugs:
+    /// <list type="bullet">
+    /// <item>The primary forwards the earlier appends one at a time, although the state transfer covers them. At 45 ms each way, 300 round
+    /// trips take 27 s. The next append waits behind them, and is lost in the crash.</item>
+    /// <item>A server stops waiting for a ping's reply when it sends the next ping. If replies are slow, it never learns of the new
+    /// view.</item>
+    /// </list>
+    /// </remarks>
     public static async Task AppendBeforeTheBackupAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -154,8 +170,7 @@ internal static class AsynchronousFailovers
         var (primary, backup) = (service.Servers[0], service.Servers[1]);
         cluster.Network.SetLatency(primary, backup, Durations.SlowLink, Durations.SlowLink + 1.Milliseconds());
         cluster.Network.SetLatency(backup, primary, Durations.SlowLink, Durations.SlowLink + 1.Milliseconds());
-        // A round trip to the view service takes just over the ping interval of 100 ms. This catches another bug: a server that stops
-        // waiting for a ping's reply when it sends the next ping never learns of the new view.
+        // For the second bug, make a round trip to the view service take just over the ping interval of 100 ms.
         foreach (var server in service.Servers)
         {
             cluster.Network.SetLatency(server, service.ViewService, 52.Milliseconds(), 55.Milliseconds());

@@ -1,21 +1,32 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <content>Random faults for long scenarios. Only the two servers in the current <i>view</i>, the primary and its backup, have the data,
-/// and the view service drops a server whose pings stop. Servers have no disk, so a crash at the wrong moment destroys the only copy of the
-/// data, and stops even a correct service for good. Server crashes are therefore kept apart from all other faults.</content>
+/// <content>
+/// <para>Injects random faults without destroying the only copy of the data. Servers have no disk, and only two have the data: the primary
+/// and the backup, which a view service names in its current <i>view</i>. Suppose that the primary crashes while the backup's pings are
+/// lost. The view service may drop the backup first, and then even a correct service stops for good.</para>
+/// <para>So a long scenario keeps server crashes apart from all other faults, by repeating these steps:</para>
+/// <list type="number">
+/// <item><see cref="CrashOneAsync"/> crashes a server on a healthy network, and waits until the view service has dropped it.</item>
+/// <item>The injector from <see cref="Faults"/> causes other faults, which pile up.</item>
+/// <item>The cluster's <c>EndFaults</c> undoes them all, and restarts the crashed server.</item>
+/// </list>
+/// <para>After adding or changing a fault, instructors check with <c>./lab soak primary-backup</c> that the reference solution still
+/// passes.</para>
+/// </content>
 public sealed partial class Service
 {
     /// <summary>Creates an injector for a random mix of network faults, pauses, clock drift and client crashes.</summary>
-    /// <remarks>Each call of the injector runs one action of the mix. A fault lasts until a later action happens to undo it, so end with
-    /// <c>EndFaults</c>. It never crashes a server: use <see cref="CrashOneAsync"/> for that.</remarks>
+    /// <remarks>Each call of the injector causes one fault or repair, and never crashes a server. The service needs a client besides the
+    /// <see cref="Operator"/>, because only the other clients are crashed.</remarks>
     public FaultInjector Faults()
     {
-        // The mix has the first list, whose Heal repairs cut and slow links, and a random subset of the second. CutOneWay is listed twice
-        // to make it more likely. RandomFor(0) chooses the subset, so reordering the list changes the trials of existing seeds.
+        // Every trial can heal cut and slow links, and uses a random subset of the kinds of fault. CutOneWay is listed twice to make it
+        // more likely. The subset is drawn in the order of the list, so editing the list changes the trials of existing seeds.
         return new FaultInjector(
             Cluster,
             Cluster.RandomFor(0),
-            [_ => Cluster.Network.Heal()],
+            always: [_ => Cluster.Network.Heal()],
+            kinds:
             [
                 CutOffSome, CutOneWay, CutOneWay, random => RandomServerOrViewService(random).PauseOrResume(),
                 DriftClocks, SlowDown, ChangeNetwork, CrashOrRestartClient
@@ -49,7 +60,8 @@ public sealed partial class Service
                 Cluster.Network.SetLatency(from, to, minLatency, minLatency + random.Between(0.Milliseconds(), 300.Milliseconds()));
         }
 
-        // Unreliable loses messages. LabrpcSilent does too, but a caller learns of the loss only when its call times out.
+        // Unreliable loses one message in ten. LabrpcSilent (after labrpc, the network of MIT's labs) does too, but a caller learns of the
+        // loss only when its call times out.
         void ChangeNetwork(Random random) => Cluster.Profile = random.Next(4) switch
         {
             0 => Cluster.Reliable,
@@ -60,7 +72,7 @@ public sealed partial class Service
 
         void CrashOrRestartClient(Random random)
         {
-            // Spare client 0, through which the harness sends its own operations.
+            // Spare client 0, the Operator, through which the harness sends its own operations.
             var client = Clients[random.Next(1, Clients.Count)];
             if (client.IsUp)
                 client.Crash();
@@ -68,8 +80,9 @@ public sealed partial class Service
                 client.Restart();
         }
 
+        // All are equally likely: a choice of 0 is the view service, and a choice of n is the nth server.
         SimulatedNode RandomServerOrViewService(Random random) =>
-            random.Next(Servers.Count + 1) is > 0 and var number ? Servers[number - 1] : ViewService;
+            random.Next(Servers.Count + 1) is > 0 and var choice ? Servers[choice - 1] : ViewService;
     }
 
     /// <summary>Waits until the primary and the backup both have the data, crashes one of them, and waits until it has left the
@@ -81,23 +94,25 @@ public sealed partial class Service
     {
         var view = await SettleAsync();
         var victim = Node(random.Next(2) == 0 ? view.Primary : view.Backup);
-        // CrashAtEffect only plans the crash, just before or after the nth effect from now. Null means effects of any kind.
+        // CrashAtEffect only plans the crash, just before or after the nth effect from now.
         if (random.Next(2) == 0)
             victim.Crash();
         else
-            _ = victim.CrashAtEffect(null, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            _ = victim.CrashAtEffect(kind: null, ordinal: random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
         await Cluster.PassAsync(random.Between(200.Milliseconds(), 2.Seconds()));
         // A planned crash that has not happened yet must not happen later, amid other faults.
         victim.CancelPlannedCrash();
         if (victim.IsUp)
             return;
-        var dead = view.Primary is { } primary && Node(primary) == victim ? view.Primary : view.Backup;
-        await RemovedAsync(dead);
+        // A view names servers by id, not by node, so look up the victim's id.
+        var victimId = view.Primary is { } primary && Node(primary) == victim ? view.Primary : view.Backup;
+        await RemovedAsync(victimId);
     }
 
     /// <summary>Waits until a crashed server has left the view. Only then may the network lose or delay pings.</summary>
     /// <remarks>Otherwise the surviving server's pings could go missing, and the view service could remove the survivor first. The survivor
-    /// has the only copy of the data, so even a correct service would stop for good.</remarks>
+    /// has the only copy of the data, so even a correct service would stop for good. The wait has a long limit (20 s), because delayed
+    /// pings can make the crashed server look alive.</remarks>
     internal Task<View> RemovedAsync(ServerId? dead) =>
-        ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Durations.LateView);
+        ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, within: Durations.LateView);
 }
