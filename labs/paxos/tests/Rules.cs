@@ -3,47 +3,49 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Every requirement and limit that the Paxos tests check, each with the sentence that students read in the README and in failure
 /// reports.</summary>
 /// <remarks>
-/// <para>The lab has three parts. In A, servers agree on one value, in an <i>instance</i> of Paxos. In B, they decide many instances, and
-/// forget those for which each server's <i>service</i> (the code on top of Paxos) has called <c>Done</c>. In C, that service is a key/value
-/// store, which clients use through a library, the <i>clerk</i>.</para>
-/// <para>A rule checks nothing by itself: the scenarios and invariants that use its field do. Its arguments are its id, its part, its
-/// sentence, its limit (if any), and optionally the anchor of its hints in FAILURES.md, which defaults to the id. The limit replaces
-/// <c>{}</c>. Update other numbers in a sentence, such as totals or a scenario's delays, by hand. After any change, regenerate the README's
-/// tables with <c>./lab rules paxos --write</c>.</para>
-/// <list type="bullet">
-/// <item>Set <c>LoosenedIn</c> to the next release when you relax a check. Older grades can then still be verified.</item>
-/// <item><c>OnlyStaged</c> says why only scripted scenarios check the rule, and the random <i>searches</i> don't. A <i>plan</i> is the list
-/// of a search's steps.</item>
-/// <item>Breaking a rule with <c>IsAdvice</c> costs no points by default.</item>
+/// <para>The stated limit and the checked limit must not drift apart, so both come from one field. For example, <see cref="SlowMinority"/>
+/// has the id <c>slow-minority</c>, and is listed in the README's table for part A. Its limit, 1 s, replaces the <c>{}</c> in its sentence.
+/// A rule checks nothing by itself: a scenario passes it to a wait. If the wait times out, the report quotes the sentence, and links to the
+/// section of FAILURES.md that <c>hints</c> names (by default, the id).</para>
+/// <para>To change or add a rule:</para>
+/// <list type="number">
+/// <item>Edit the limit, and update by hand any other number in the sentence, such as a total.</item>
+/// <item>If you relax a check, set <c>LoosenedIn</c> to the next release. Verifying an old grade reruns its trials, and this mark tells it
+/// that a trial which broke the rule then may pass now.</item>
+/// <item>If you tighten a limit, keep headroom for other correct designs. 'Reference' in a comment gives the reference solution's worst
+/// value in at least 200 trials of each scripted scenario.</item>
+/// <item>A new rule needs hints, and a mutant (a solution with a planted bug) that breaks it. The randomized test (a <i>search</i>) must
+/// catch that mutant. If its random steps (its <i>plan</i>) can't, give the reason in <c>OnlyStaged</c>; staged means scripted.</item>
+/// <item>Run <c>./lab rules paxos --write</c> to regenerate the README's tables. Without <c>--write</c>, it checks tables, hints and
+/// mutants.</item>
 /// </list>
-/// <para>'Reference' in a comment gives the reference solution's worst value in at least 200 trials of each scripted scenario, which shows
-/// the limit's headroom. 'The 2015 lab' is lab 3 of MIT's course 6.824, on which this lab is based.</para>
+/// <para>A <i>call</i> in a limit is one RPC request, whether or not it is answered. 'The 2015 lab' is lab 3 of MIT's course 6.824.</para>
 /// </remarks>
 internal static class Rules
 {
-    // ---- Part A --------------------------------------------------------------------------------------------------------------
+    // ---- Part A: the servers agree on one value, in one instance of Paxos ----------------------------------------------------
 
     public static readonly Rule OneValue = Rule.Safety(
         "one-value",
         "A",
         "An instance has one value, forever. No two servers report different decisions, even after restarts.",
-        "two-values");
+        hints: "two-values");
 
     public static readonly Rule ProposedValue = Rule.Safety(
-        "proposed-value", "A", "The decided value is one that a service has proposed in this instance.", "never-proposed");
+        "proposed-value", "A", "The decided value is one that a service has proposed in this instance.", hints: "never-proposed");
 
     public static readonly Rule MajorityAccepts = Rule.Safety(
         "majority-accepts",
         "A",
         "A server reports a decision only after a majority of the servers have accepted the value, and have saved their votes to disk.",
-        "not-chosen");
+        hints: "not-chosen");
 
     public static readonly Rule DecisionStays = Rule.Safety(
         "decision-stays",
         "A",
         "A server that knows a decision keeps reporting it until the server restarts. The only exception comes in part B, where "
         + "servers forget old instances.",
-        "decision-lost");
+        hints: "decision-lost");
 
     public static readonly Rule Status = Rule.Safety(
         "status", "A", "`Status` never returns `null`. It returns `Pending` for an instance that the server has not heard of.");
@@ -54,8 +56,8 @@ internal static class Rules
         "A",
         "If a majority of the servers are connected and one of them proposes a value, all servers of that majority know the decision "
         + "within {}. This holds even if a reply takes 100 ms.",
-        5.Seconds(),
-        "no-decision") with
+        limit: 5.Seconds(),
+        hints: "no-decision") with
     {
         LoosenedIn = "1.16.0",
     };
@@ -65,8 +67,8 @@ internal static class Rules
         "slow-minority",
         "A",
         "If the messages of a minority of the servers are delayed by seconds, the other servers still know the decision within {}.",
-        1.Seconds(),
-        "no-decision");
+        limit: 1.Seconds(),
+        hints: "no-decision");
 
     // Reference: 1.00 s. The limit is generous because a call that is pending when the faults end may take ten seconds to return.
     public static readonly TimeRule DecisionAfterFaults = Rule.Within(
@@ -75,32 +77,32 @@ internal static class Rules
         "Within {} after all faults have ended, each server that has started an instance knows its decision. If a minority stays "
         + "down, is cut off or has bad links, the same limit holds for the other servers. The limit also holds while the network loses "
         + "one request in ten and one reply in ten, or delivers every message twice.",
-        20.Seconds(),
-        "no-decision");
+        limit: 20.Seconds(),
+        hints: "no-decision");
 
     // Reference: 2 calls per server. The 2015 lab's limit is half of this one.
     public static readonly AmountRule SingleProposerCalls = Rule.AtMost(
         "single-proposer-calls",
         "A",
         "If only one of three servers proposes, deciding a value takes at most {} calls per server (18 in total).",
-        6,
-        "budget");
+        limit: 6,
+        hints: "budget");
 
     // Reference: 7 calls per server. The 2015 lab has the same limit.
     public static readonly AmountRule ThreeProposersCalls = Rule.AtMost(
         "three-proposers-calls",
         "A",
         "If all three servers propose, deciding a value takes at most {} calls per server (45 in total).",
-        15,
-        "budget");
+        limit: 15,
+        hints: "budget");
 
     // Reference: 576 calls. A solution that retries without backing off needs 50,888.
     public static readonly AmountRule NineProposersCalls = Rule.AtMost(
         "nine-proposers-calls",
         "A",
         "If all nine servers of a group propose, deciding five values takes at most {} calls in total.",
-        2400,
-        "budget") with
+        limit: 2400,
+        hints: "budget") with
     {
         OnlyStaged = "A search has at most five servers.",
     };
@@ -111,13 +113,13 @@ internal static class Rules
         "A",
         "Suppose that two of five servers have used high ballots, and are now down. The only proposer is a server that has not heard "
         + "of these ballots. Deciding a value then takes at most {} calls in total.",
-        60,
-        "budget") with
+        limit: 60,
+        hints: "budget") with
     {
         OnlyStaged = "The limit holds for exactly one proposer, and a plan leaves any number of them running.",
     };
 
-    // ---- Part B --------------------------------------------------------------------------------------------------------------
+    // ---- Part B: many instances, forgotten once the service (application) on each server has called Done ---------------------
 
     public static readonly Rule Max = Rule.Safety(
         "max",
@@ -131,14 +133,15 @@ internal static class Rules
         "`Min` is 0 until the services of all servers have called `Done`. After that, its target is the lowest `Done` value plus one. "
         + "`Min` may lag behind this target, but must never exceed it. `Min` never decreases, not even when the server restarts.");
 
+    // The limit is a generous round number. It leaves room for messages that are still under way after the last proposal.
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
         "Suppose that the services have finished calling `Done`, and that each service then proposes a value, so that its server's "
         + "messages spread the `Done` values. Within {} after that, `Min` on every server is one more than the lowest `Done` value. "
         + "This holds even if a service has restarted, and has not called `Done` again.",
-        5.Seconds(),
-        "min");
+        limit: 5.Seconds(),
+        hints: "min");
 
     public static readonly Rule Forgotten = Rule.Safety(
         "forgotten", "B", "`Status` returns `Forgotten` for the instances below `Min`, and only for them.");
@@ -149,8 +152,8 @@ internal static class Rules
         "B",
         "The tests call `Start` again on three servers, for up to twenty instances that are already decided or forgotten. In the next "
         + "100 ms, the servers make at most {} calls in total.",
-        20,
-        "budget");
+        limit: 20,
+        hints: "budget");
 
     // Reference: 160 bytes.
     public static readonly AmountRule SavedState = Rule.AtMost(
@@ -158,16 +161,16 @@ internal static class Rules
         "B",
         "Suppose that all instances are forgotten, except for a few with short values. One second later, a server's saved state has "
         + "at most {} bytes.",
-        1500);
+        limit: 1500);
 
-    // ---- Part C --------------------------------------------------------------------------------------------------------------
+    // ---- Part C: a key/value service on top of Paxos, which clients use through a library, the clerk -------------------------
 
     public static readonly Rule Linearizable = Rule.Safety(
         "linearizable",
         "C",
         "Each operation is executed exactly once, at one instant between its call and its return, even if it was sent several times "
         + "and to several servers. Keys and values can be any strings.",
-        "not-linearizable");
+        hints: "not-linearizable");
 
     public static readonly Rule Minority = Rule.Safety(
         "minority",
@@ -175,22 +178,24 @@ internal static class Rules
         "While a client can reach only servers that are cut off from a majority, its operations must not return, not even gets. A put "
         + "or an append returns only after Paxos has decided it.");
 
-    // Reference: 0.005 s, or 0.35 s while servers catch up on missed decisions.
+    // Reference: 0.005 s, or 0.35 s while servers catch up on missed decisions. The last sentence is about no-ops, which a server proposes
+    // to learn a decision. If the fast servers propose them in every new instance, the slow server's operation never wins one.
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "C",
         "Without faults, an operation returns within {}. This also holds if the server that proposes the operation has slower links "
         + "than the others (5 ms for each message). So the faster servers must not keep winning every instance with empty operations.",
-        5.Seconds(),
-        "no-answer");
+        limit: 5.Seconds(),
+        hints: "no-answer");
 
-    // Reference: 147 ms. A correct variant that polls for decisions every 5 ms needs 344 ms.
+    // Reference: 147 ms. A correct variant that polls for decisions every 5 ms needs 344 ms. This is an amount and no deadline, because the
+    // test measures the total after the last operation. The sentence's "2 s" must be updated by hand.
     public static readonly AmountRule FiftyOperations = Rule.AtMost(
         "fifty-operations",
         "C",
         "With three servers, fifty operations that run one after the other take at most 2 s ({} ms) in total.",
-        2000,
-        "slow-operations");
+        limit: 2000,
+        hints: "slow-operations");
 
     // Reference: 0.010 s.
     public static readonly TimeRule OperationWithSlowMinority = Rule.Within(
@@ -198,16 +203,16 @@ internal static class Rules
         "C",
         "If the messages of a minority of the servers are delayed by seconds, an operation at one of the fast servers returns within "
         + "{}. When the delays begin, a clerk gets several extra seconds for one operation, so that it can find a fast server.",
-        2.Seconds(),
-        "slow-operations");
+        limit: 2.Seconds(),
+        hints: "slow-operations");
 
-    // Reference: 1.02 s. The slowest clerk that the README allows spends 7 s on two servers that can't answer.
+    // Reference: 1.02 s. The README lets a clerk wait 3 s for a server, and then pause for 0.5 s. So two silent servers can cost 7 s.
     public static readonly TimeRule OtherServer = Rule.Within(
         "other-server",
         "C",
         "If a minority of the servers can't answer, an operation returns within {}, even if the clerk asks those servers first.",
-        8.Seconds(),
-        "no-answer") with
+        limit: 8.Seconds(),
+        hints: "no-answer") with
     {
         LoosenedIn = "1.15.0",
     };
@@ -217,30 +222,31 @@ internal static class Rules
         "throughput",
         "C",
         "With five servers and ten clients that send operations nonstop, the clients complete a total of eighty operations within {}.",
-        5.Seconds(),
-        "slow-operations");
+        limit: 5.Seconds(),
+        hints: "slow-operations");
 
+    // As for DecisionAfterFaults, the limit must cover a pending call that takes ten seconds to return.
     public static readonly TimeRule AnswerAfterFaults = Rule.Within(
         "answer-after-faults",
         "C",
         "Once all faults have ended, each operation returns within {}, even one that was already under way. The same limit holds if a "
         + "minority of the servers stays down or cut off. It also holds if the client can reach only one server, as long as that server "
         + "is connected with a majority.",
-        20.Seconds(),
-        "no-answer") with
+        limit: 20.Seconds(),
+        hints: "no-answer") with
     {
         LoosenedIn = "1.15.0",
     };
 
-    // Reference: completes the required operations within 3.4 s. The sentence's 30 is plain text, and must equal three times the limit,
-    // which is what the scenario demands.
+    // Reference: completes the required operations within 3.4 s. With lost messages only, ServiceFaultScenarios demands three times the
+    // limit. So if you change the limit, update the sentence's 30 too.
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
         "work-during-faults",
         "C",
         "While faults come and go, the clients complete a total of at least {} operations in a minute. If lost messages are the only "
         + "fault, they complete at least 30.",
-        10,
-        "no-answer") with
+        limit: 10,
+        hints: "no-answer") with
     {
         OnlyStaged = "The faults of a plan may leave no time in which a majority works.",
     };
@@ -251,9 +257,10 @@ internal static class Rules
         "C",
         "Suppose that a minority of the servers stays paused, or that one server's links keep losing up to half of their messages. "
         + "Each instance is still decided, and each operation still returns, within {}.",
-        40.Seconds(),
-        "no-decision") with
+        limit: 40.Seconds(),
+        hints: "no-decision") with
     {
+        // Breaking this rule gives a warning, and by default costs no points.
         IsAdvice = true,
     };
 
@@ -263,8 +270,8 @@ internal static class Rules
         "C",
         "If operations run one after the other, an operation takes at most {} calls per server on average (45 in total with three "
         + "servers). The clients' calls count, too.",
-        15,
-        "budget");
+        limit: 15,
+        hints: "budget");
 
     // Reference: 7.4 calls per server.
     public static readonly AmountRule ConcurrentOperationCalls = Rule.AtMost(
@@ -272,25 +279,27 @@ internal static class Rules
         "C",
         "With five servers and ten clients that send operations nonstop, an operation takes at most {} calls per server on average "
         + "(125 in total).",
-        25,
-        "budget");
+        limit: 25,
+        hints: "budget");
 
+    // A server may need a ballot for each missed decision, so each gets the time of DecisionAfterFaults. The hints are those on saved
+    // state: a server that stays behind can't call Done, so no server can forget instances, and all saved states grow.
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",
         "A server without clients must still learn a decision that it has missed, once it has heard of that instance or knows the "
         + "decision of a later one. From then on, it has {} to learn the first missed decision, the same time again for the next one, "
         + "and so on.",
-        20.Seconds(),
-        "saved-state");
+        limit: 20.Seconds(),
+        hints: "saved-state");
 
     // Reference: 0 calls. The limit leaves room for designs that send heartbeats.
     public static readonly AmountRule IdleCalls = Rule.AtMost(
         "idle-calls",
         "C",
         "While no client sends requests, a group of up to five servers makes at most {} calls a second in total.",
-        300,
-        "budget");
+        limit: 300,
+        hints: "budget");
 
     // Reference: 578 bytes.
     public static readonly AmountRule ServiceState = Rule.AtMost(
@@ -299,8 +308,8 @@ internal static class Rules
         "Long values must not stay in the saved state, except in the snapshot. The tests put long values, and then do ten short "
         + "operations over three seconds. After that, a server's saved state has at most {} bytes, not counting the snapshot. This also "
         + "holds if another server was down or cut off during the long puts, and came back just before the short operations.",
-        20_000,
-        "saved-state") with
+        limit: 20_000,
+        hints: "saved-state") with
     {
         LoosenedIn = "1.15.0",
     };
@@ -310,6 +319,6 @@ internal static class Rules
         "snapshot-size",
         "C",
         "If the service holds only a few short values, its snapshot has at most {} bytes, however many operations were executed.",
-        1500,
-        "saved-state");
+        limit: 1500,
+        hints: "saved-state");
 }

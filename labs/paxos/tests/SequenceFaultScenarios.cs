@@ -1,22 +1,21 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Tests that many Paxos instances are each decided once, and independently of each other, while links and servers fail (part
-/// B).</summary>
+/// <summary>Tests that a group of Paxos servers agrees on a whole sequence of values while links and servers fail (part B).</summary>
 /// <remarks>
-/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. For each instance, a proposer runs
-/// <i>ballots</i>, in which it needs the promises and then the votes of a majority. The main assertion is implicit: after every event, the
-/// cluster checks that no instance gets two values. So a typical scenario gives the servers 10 ms to boot, starts instances under faults,
-/// and then converges. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
-/// <list type="bullet">
-/// <item><c>StartAsync</c> makes servers propose new values, and keep trying until they learn the decision or crash. <c>isNeeded: false</c>
-/// says that no check relies on the proposal, so it may be dropped to shrink a failed trial.</item>
-/// <item><c>DecidesAsync</c> fails unless the given servers learn the decision in time.</item>
-/// <item><c>Next</c> allocates instance numbers, from 0. <c>AgreeAsync</c> starts the next instance on one of the given servers, waits
-/// until these servers know the decision, and returns the instance's number.</item>
-/// <item><c>ConvergeAllAsync</c> ends all faults, makes each server propose in the instances whose decisions it lacks, and fails unless
-/// every server then learns every decision.</item>
-/// <item><c>RandomFor</c> gives an independent random sequence for each key. Negative keys just avoid those of the rounds.</item>
+/// <para>Each value is chosen in its own <i>instance</i> of Paxos, whose number is <c>sequence</c>. Trouble in one instance must neither
+/// block nor corrupt another. A typical scenario goes like this:</para>
+/// <list type="number">
+/// <item>It lets 10 ms pass, so that the servers have booted before the first fault.</item>
+/// <item>In each round, it injects faults, takes new instance numbers (<c>Next</c>), and lets servers propose there
+/// (<c>StartAsync</c>).</item>
+/// <item>It ends with <c>ConvergeAllAsync</c>: all faults end, servers propose wherever they lack a decision, and all must learn all
+/// decisions in time.</item>
 /// </list>
+/// <para>The main assertion is implicit: after every event, the cluster checks that no instance gets two values.</para>
+/// <para>A failed trial is simplified by leaving out faults and proposals, so pass <c>isNeeded: false</c> only for a proposal that no check
+/// relies on. Each round takes its random numbers from <c>RandomFor(round)</c>, so that a change in one round doesn't shift those of the
+/// others; negative keys give further sequences. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds
+/// may give other runs.</para>
 /// </remarks>
 public sealed class SequenceFaultScenarios
 {
@@ -60,7 +59,8 @@ public sealed class SequenceFaultScenarios
                 servers[0].CrashAt(EffectKind.Send, random.Next(1, 9), Boundary.After);
             await cluster.StartAsync([servers[0]], unfinished);
             await cluster.PassAsync(5.Milliseconds());
-            // The last three servers decide later instances first, and then fill the gap.
+            // The last three servers decide later instances first, and then fill the gap. AgreeAsync lets one of them propose in a new
+            // instance, and waits until all three know the decision.
             for (var i = 0; i < 3; i++)
                 await cluster.AgreeAsync(random, [servers[2], servers[3], servers[4]]);
             await cluster.StartAsync([servers[3]], unfinished);
@@ -118,7 +118,8 @@ public sealed class SequenceFaultScenarios
     public Task Every_instance_is_decided_although_partitions_change(SequenceCluster cluster) =>
         RepartitionAsync(cluster, cluster.Reliable);
 
-    /// <summary>All instances are decided after the same splits on a network that loses and delays messages.</summary>
+    /// <summary>All instances are decided after frequent repartitions, as in the previous scenario, on a network that loses and delays
+    /// messages.</summary>
     [Scenario(Part = "B", Servers = 5)]
     public Task Every_instance_is_decided_although_partitions_change_and_messages_are_lost(SequenceCluster cluster) =>
         RepartitionAsync(cluster, cluster.Unreliable);
@@ -154,14 +155,15 @@ public sealed class SequenceFaultScenarios
         cluster.DemandSaves();
         cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
         // Random crashes hardly ever hit a promise that matters, so script such a crash first: an acceptor that forgets its promise lets
-        // two values be chosen. Next(2)[1] is instance 1, because part A has already covered instance 0.
-        await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), cluster.Next(2)[1]);
+        // two values be chosen. The helper includes the 10 ms for booting. Next(2) allocates instances 0 and 1, and the helper gets
+        // instance 1, because part A has already covered instance 0.
+        await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), sequence: cluster.Next(2)[1]);
         await cluster.ConvergeAllAsync();
         cluster.World.Announce("servers propose in many instances, while some crash at a random step and restart");
         for (var round = 0; round < 20; round++)
         {
             var random = cluster.RandomFor(round);
-            foreach (var victim in cluster.Draw(random, random.Next(1, 3)))
+            foreach (var victim in cluster.Draw(random, count: random.Next(1, 3)))
             {
                 // Schedule a crash just before or after one of the victim's next eleven effects of a random kind.
                 victim.CrashAt(
@@ -169,7 +171,7 @@ public sealed class SequenceFaultScenarios
             }
 
             foreach (var sequence in cluster.Next(2))
-                await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence, isNeeded: false);
+                await cluster.StartAsync(cluster.Draw(random, count: random.Next(1, 4)), sequence, isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 30.Milliseconds()));
             // A victim may not have reached its effect. Its crash must not carry over into the next round.
             foreach (var server in cluster.Servers)
@@ -190,7 +192,7 @@ public sealed class SequenceFaultScenarios
         {
             var random = cluster.RandomFor(round);
             // After the first crash, only this majority runs. The wait below lets it boot.
-            var up = cluster.Draw(random, 3);
+            var up = cluster.Draw(random, count: 3);
             foreach (var server in up)
                 server.Restart();
             await cluster.PassAsync(1.Milliseconds());
@@ -218,18 +220,19 @@ public sealed class SequenceFaultScenarios
         {
             await faults.InjectAsync(cluster.RandomFor(fault));
             var random = cluster.RandomFor(-fault);
-            // After every third fault, allocate an instance, so fault / 3 is the first unallocated number. After the other faults, propose
-            // in that instance or in one of the two before it, so that proposals compete.
+            // Proposals should compete, so they stay within a window that moves up by one at every third fault. For example, fault 9
+            // allocates instance 2. Faults 10 and 11 each pick one of the instances 1 to 3, and fault 12 allocates instance 3.
             var sequence = fault % 3 == 0 ? cluster.Next() : Math.Max(0, (fault / 3) - random.Next(3));
-            await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence, isNeeded: false);
+            await cluster.StartAsync(cluster.Draw(random, count: random.Next(1, 4)), sequence, isNeeded: false);
         }
 
         await cluster.ConvergeAllAsync();
     }
 
-    // Tests that promises for earlier instances don't let a proposer overwrite a later one. One server proposes in two instances, and
-    // misses the decision of the third. It then proposes there too, in a majority in which only others[2] can have voted for the decided
-    // value. The proposer is the last server, because that has the highest ballots in nearly all designs.
+    // Tests that promises for earlier instances don't let a proposer overwrite a later one:
+    // 1. The proposer gets two instances decided. It is the last server, because that has the highest ballots in nearly all designs.
+    // 2. The proposer is cut off, and three other servers decide a third instance.
+    // 3. The proposer joins a majority in which only others[2] can have voted for that value, and proposes in the third instance too.
     private static async Task ProposeInMissedInstanceAsync(SequenceCluster cluster)
     {
         var random = cluster.RandomFor(-1);
@@ -288,7 +291,7 @@ public sealed class SequenceFaultScenarios
             var sides = cluster.Servers.GroupBy(_ => random.Next(3)).Select(side => (IReadOnlyList<PaxosServer>)[.. side]).ToArray();
             cluster.Partition(sides);
             foreach (var sequence in cluster.Next(random.Next(0, 3)))
-                await cluster.StartAsync(cluster.Draw(random, random.Next(1, 6)), sequence, isNeeded: false);
+                await cluster.StartAsync(cluster.Draw(random, count: random.Next(1, 6)), sequence, isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 200.Milliseconds()));
         }
 

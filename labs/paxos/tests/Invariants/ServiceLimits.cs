@@ -1,20 +1,26 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks the handout's limits on time, remote calls and disk space for the key/value service of part C.</summary>
+/// <summary>Checks that a student's replicated key/value service is fast enough, and doesn't waste messages or disk space.</summary>
 /// <remarks>
-/// <para>A randomized test runs most of these checks after its faults. So they must not assume a fresh service: keys may exist, and servers
-/// may have restarted or be behind. No operation may be under way when a check begins.</para>
-/// <para>The service orders its operations in numbered Paxos <i>instances</i>. Each server calls <c>Done</c> for the instances that it no
-/// longer needs. Once all have done so, Paxos forgets these instances, and raises its <c>Min</c> above them. A server's disk has the
-/// remaining instances (the <i>saved state</i>), and a <i>snapshot</i> of the data, which replaces the forgotten ones.</para>
-/// <para>The limits are in <see cref="Rules"/>, whose texts also state most of the counts used here, so change both together.
-/// <c>UntilAsync</c> fails the trial when its rule's time is up, and <c>PassUntilAsync</c> just stops waiting.</para>
-/// <para>Several checks change the time limit for each later operation (<c>PatienceRule</c>; <c>Patience = null</c> removes it) or the
-/// servers that a client can reach (<c>ReachOnly</c>), and don't restore them.</para>
+/// <para>A service can give only right answers, and still be slow or fill its disk. So each check runs a fixed workload, measures one cost,
+/// and compares it with a limit in <see cref="Rules"/>. The rules' sentences quote most of the workloads' counts, so change both
+/// together.</para>
+/// <para>The disk checks follow the life of a value that a client puts:</para>
+/// <list type="number">
+/// <item>Paxos decides the put in a numbered log slot, an <i>instance</i>. The servers keep it in their <i>saved state</i>, which
+/// grows.</item>
+/// <item>Each server applies the put, includes it in a <i>snapshot</i> of its data, and calls <c>Done</c> for the instance.</item>
+/// <item>Later Paxos messages spread the news. A server that knows that all are done forgets the instance, and its saved state
+/// shrinks.</item>
+/// </list>
+/// <para>A randomized test runs most of these checks after its faults. So a check must not assume a fresh service: keys may exist, and
+/// servers may have restarted or be behind. No operation may be under way when a check begins. Several checks set the time limit for later
+/// operations (<c>PatienceRule</c>) or the servers that a client can reach (<c>ReachOnly</c>), and don't restore them.</para>
+/// <para>After a change, <c>./lab mutants paxos</c> checks that solutions with known bugs still fail.</para>
 /// </remarks>
 internal static class ServiceLimits
 {
-    /// <summary>The number of clients for <see cref="CheckThroughputAsync"/>.</summary>
+    /// <summary>The number of clients for <see cref="CheckThroughputAsync"/>, whose text "10 clients" must match it.</summary>
     public const int BusyClients = 10;
 
     /// <summary>Checks the throughput and the calls per operation with clients that never pause, and returns their workload, which is still
@@ -79,6 +85,7 @@ internal static class ServiceLimits
         var log = cluster.DecisionLog;
         foreach (var server in cluster.Servers.Where(server => server.Node.Incarnation == 1))
         {
+            // The instances are sorted by number. If the server knows no decision, this is 0, and the loop below has nothing to wait for.
             var highestKnown = log.BegunInstances.Reverse().FirstOrDefault(server.HasDecided);
             foreach (var missed in log.BegunInstances
                 .Where(sequence => sequence < highestKnown && log.Decided(sequence) is not null).ToList())
@@ -102,29 +109,29 @@ internal static class ServiceLimits
         Rules.IdleCalls.Check(cluster.World, cluster.Network.Calls - callsBefore, "calls in a second without a client");
     }
 
-    /// <summary>Checks that the servers free executed instances, and that operations which add no data don't enlarge a snapshot.</summary>
+    /// <summary>Checks the servers' use of disk space: the saved state must shrink after large puts, and gets must not enlarge a
+    /// snapshot.</summary>
     public static async Task CheckMemoryAsync(KvCluster cluster, KvClient client)
     {
         cluster.PatienceRule = Rules.AnswerAfterFaults;
-        // First measure the snapshots' size as a baseline. The 24 values add up to more than the saved state may hold (Rules.ServiceState),
-        // so each server must take a snapshot, which includes all earlier data. One random server gets the requests, and the others must
-        // follow on their own.
-        var asked = cluster.Draw(cluster.RandomFor(0), 1);
+        // 1. Put 48,000 bytes, far more than the saved state may hold (20,000, Rules.ServiceState). So each server must take a snapshot,
+        // which includes all earlier data. One random server gets the requests, and the others must follow on their own.
+        var asked = cluster.Draw(cluster.RandomFor(0), count: 1);
         client.ReachOnly(asked);
         for (var i = 0; i < 24; i++)
             await client.PutAsync("short", $"{i}".PadRight(2000, '.'));
         await SettleAsync(cluster, client, asked);
         await SettleAsync(cluster, client, cluster.Servers);
-        // A snapshot may lag a little behind, so allow for one long value that has since been overwritten.
+        // 2. Take the largest snapshot as the baseline. A snapshot may lag behind, so allow for one overwritten value of 2,000 bytes.
         var snapshotBaseline = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
-        // Next, read a key that doesn't exist. It is so long that a server which stores it exceeds the limit below. A hand-written test
-        // case may already have used any key, so extend this one until it is new.
+        // 3. Get a key that doesn't exist. A server that wrongly stores its 8,000 bytes exceeds both that allowance and the limit (1,500,
+        // Rules.SnapshotSize). A hand-written test case may already have used any key, so extend this one until it is new.
         var missingKey = "missing".PadRight(8000, '.');
         while (cluster.History.Keys.Contains(missingKey))
             missingKey += '.';
-        // Gets take up Paxos instances but add no data, so the snapshots must stay near the baseline. GetsAsync also checks the value.
         for (var i = 0; i < 3; i++)
-            await client.GetsAsync(missingKey, "");
+            await client.GetsAsync(missingKey, expected: "");
+        // 4. Let the servers snapshot these gets too. Gets add no data, so the snapshots must stay near the baseline.
         await SettleAsync(cluster, client, cluster.Servers, isReading: true);
         foreach (var server in cluster.Servers)
         {
@@ -161,7 +168,7 @@ internal static class ServiceLimits
         // until the faults end. ReturnAsync then fails the trial unless the get returns in time.
         cluster.ConnectOnly();
         await cluster.PassAsync(Durations.LateMessages);
-        cluster.Patience = null;
+        cluster.Patience = null; // No time limit, because this get is meant to block.
         var get = client.GetAsync("k");
         await cluster.PassAsync(Durations.NoDecision);
         Rules.Minority.Check(
@@ -170,7 +177,7 @@ internal static class ServiceLimits
         await cluster.ReturnAsync(get);
     }
 
-    /// <summary>Puts <paramref name="count"/> long values, which add up to more than a server's saved state may hold.</summary>
+    /// <summary>Puts <paramref name="count"/> values of 48,000 bytes in total, far more than a saved state may hold.</summary>
     /// <param name="round">A number that makes the values differ from those of other calls.</param>
     public static async Task PutLongAsync(KvClient client, int count, int round)
     {
@@ -187,9 +194,9 @@ internal static class ServiceLimits
             await SettleAsync(cluster, client, cluster.Servers);
     }
 
-    /// <summary>Lets each of the given servers answer ten short operations, and then checks that their saved states are small.</summary>
+    /// <summary>Gives the asked servers the chance to forget old instances, and fails the trial if their saved states stay large.</summary>
     /// <remarks>A server may forget an instance only when it knows that all servers are done with it. That knowledge travels on Paxos
-    /// requests and replies, so the operations give each server the chance to learn how far the others are.</remarks>
+    /// requests and replies, so each asked server gets ten short operations, through which it learns how far the others are.</remarks>
     /// <param name="isReading">Whether the operations are gets rather than puts.</param>
     public static async Task SettleAsync(
         KvCluster cluster, KvClient client, IReadOnlyList<PaxosServer> asked, bool isReading = false)
@@ -197,10 +204,10 @@ internal static class ServiceLimits
         // No server can forget the instances that a lagging server still has to learn. CatchUpTime is the time allowed for learning them.
         // If a saved state is still too large after a pass that began within that time, run another pass.
         var caughtUpAt = cluster.World.Now + cluster.CatchUpTime;
-        bool mayRepeat;
+        bool beganDuringCatchUp;
         do
         {
-            mayRepeat = cluster.World.Now < caughtUpAt;
+            beganDuringCatchUp = cluster.World.Now < caughtUpAt;
             // Spread the operations over seconds, because servers without a client may look for new decisions only once a second.
             for (var i = 0; i < 10; i++)
             {
@@ -215,10 +222,10 @@ internal static class ServiceLimits
                 }
             }
 
-            // As in part B, a server has one more second to remove forgotten instances from its disk.
+            // Allow one more second for removing forgotten instances from the disk. Running out of time here is no failure yet.
             await cluster.PassUntilAsync(1.Seconds(), AreSavedStatesSmall);
         }
-        while (mayRepeat && !AreSavedStatesSmall());
+        while (beganDuringCatchUp && !AreSavedStatesSmall());
 
         foreach (var server in asked)
         {

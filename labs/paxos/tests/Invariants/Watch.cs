@@ -1,35 +1,39 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks the safety rules of one Paxos group, by reading a server's <c>Status</c> and <c>Min</c> after each event in which its
-/// code ran.</summary>
+/// <summary>Fails a trial as soon as a Paxos server reports something that it must not, such as a second value or a lost
+/// decision.</summary>
 /// <remarks>
-/// <para>The group decides one value in each numbered <i>instance</i> (<c>sequence</c> is the number). The service above each server calls
-/// <c>Done</c> for the instances that it no longer needs, and a server forgets the instances below its <c>Min</c>. The
-/// <see cref="DecisionLog"/> compares the decisions of different servers. This class adds the rules for a single server:</para>
-/// <list type="bullet">
-/// <item>It keeps a decision until it restarts or forgets the instance.</item>
-/// <item>It reports exactly the instances below its <c>Min</c> as forgotten.</item>
-/// <item>Its <c>Min</c> neither decreases nor passes an instance that any service still needs.</item>
+/// <para>A wrong state can be gone again by the end of a test, so this class questions a server after every event in which its code ran.
+/// For example, a server reports that <i>instance</i> 3 (one slot of the log; <c>sequence</c> in the code) is decided. If it later reports
+/// instance 3 as pending, without having restarted, the trial fails. Each check goes like this:</para>
+/// <list type="number">
+/// <item>Read the server's <c>Min</c>, the lowest instance that it has not forgotten, and the <c>Status</c> of some instances.</item>
+/// <item><c>Min</c> must neither decrease nor pass an instance that the application on any server (its <i>service</i>) still needs.</item>
+/// <item>Exactly the instances below <c>Min</c> must be reported as forgotten.</item>
+/// <item>A decision must agree with those of all other servers, and must stay until the server restarts or forgets the instance.</item>
 /// </list>
-/// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial. <see cref="AcceptorWatch"/> reads promises and votes through
-/// an optional probe, so it is registered only as an explanation, which adds a cause to a failure that another check has found.</para>
+/// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial, because students are free to design the rest. After a change,
+/// <c>./lab mutants paxos</c> checks that solutions with known bugs still fail.</para>
 /// </remarks>
 internal sealed class Watch
 {
     private readonly IReadOnlyList<PaxosServer> _servers;
     private readonly DecisionLog _decisions;
-    private readonly ServerMemory[] _memory;
-    private readonly bool _isSequence;
+
+    // This class's notes on what each server has reported so far, indexed by the server's id. They survive the server's crashes.
+    private readonly ServerMemory[] _earlierReports;
+    private readonly bool _checksMin;
 
     /// <summary>Registers the checks with the world, which runs them for the rest of the trial.</summary>
     /// <param name="isSequence">Whether to read and check <c>Min</c>, which students write only in part B. Otherwise it counts as
     /// 0.</param>
     public Watch(World world, IReadOnlyList<PaxosServer> servers, DecisionLog decisions, bool isSequence)
     {
-        (_servers, _decisions, _isSequence) = (servers, decisions, isSequence);
-        _memory = [.. servers.Select(_ => new ServerMemory())];
+        (_servers, _decisions, _checksMin) = (servers, decisions, isSequence);
+        _earlierReports = [.. servers.Select(_ => new ServerMemory())];
         var acceptors = new AcceptorWatch(servers, decisions);
         world.AddInvariant(node => CheckIfUp(node, Check));
+        // This check reads promises and votes through an optional interface. So it fails no trial, and only adds a cause to a failure.
         world.AddExplanation(node => CheckIfUp(node, acceptors.Check));
     }
 
@@ -43,48 +47,52 @@ internal sealed class Watch
 
     private void Check(PaxosServer server)
     {
-        var memory = _memory[server.Id];
-        // Query all pending instances, and a sample of the others. A restart may lose decisions, so it makes decided instances pending.
-        memory.RecordIncarnation(server.Node.Incarnation);
-        var sequences = memory.NextInstancesToCheck(_decisions.InstancesInStartOrder);
+        var earlier = _earlierReports[server.Id];
+        // A restart may lose decisions, so after one, the server's decided instances count as pending again.
+        earlier.RecordIncarnation(server.Node.Incarnation);
+        // Querying every instance after every event would be slow. Take all pending ones, and in rotation one decided and one forgotten
+        // instance. So a lost decision may be noticed only some events later.
+        var sequences = earlier.NextInstancesToCheck(_decisions.InstancesInStartOrder);
         var (min, statuses) = server.Inspect(paxos => (
-            _isSequence ? paxos.Min : 0, sequences.Select(sequence => (Sequence: sequence, Status: paxos.Status(sequence))).ToList()));
+            _checksMin ? paxos.Min : 0, sequences.Select(sequence => (Sequence: sequence, Status: paxos.Status(sequence))).ToList()));
         // Inspect returns the default value if the server is down or not yet constructed.
         if (statuses is null)
             return;
 
-        if (_isSequence)
-            CheckMin(server, memory, min);
+        if (_checksMin)
+            CheckMin(server, earlier, min);
         foreach (var (sequence, status) in statuses)
-            Check(server, memory, sequence, status, min);
+            Check(server, earlier, sequence, status, min);
     }
 
-    private void CheckMin(PaxosServer server, ServerMemory memory, int min)
+    private void CheckMin(PaxosServer server, ServerMemory earlier, int min)
     {
         var incarnation = server.Node.Incarnation;
         Rules.Min.Check(
             min >= server.LastReportedMin,
-            $"Min of {server} went back from {server.LastReportedMin} to {min}{(memory.IncarnationOfLastMin < incarnation ? " after a restart" : "")}");
-        // The bound is one more than the lowest Done of all services. It isn't enforced in a rerun that simplifies a failed trial by
-        // leaving out faults.
+            $"Min of {server} went back from {server.LastReportedMin} to {min}{(earlier.IncarnationOfLastMin < incarnation ? " after a restart" : "")}");
+        // A service releases instances by calling Done, so the bound is one more than the lowest Done of all services. The bound isn't
+        // enforced in a rerun that simplifies a failed trial by leaving out faults.
         var highestAllowed = _decisions.FirstNeededInstance(_servers.Count);
         Rules.Min.Check(
             min <= highestAllowed || server.Node.World.IsFaultSuppressed,
             $"Min of {server} is {min}, but the servers' Done calls allow at most {highestAllowed}");
-        (server.LastReportedMin, memory.IncarnationOfLastMin) = (min, incarnation);
+        // Min is stored on the server's handle because other failure messages quote it. Only the message above needs the incarnation.
+        (server.LastReportedMin, earlier.IncarnationOfLastMin) = (min, incarnation);
     }
 
-    private void Check(PaxosServer server, ServerMemory memory, int sequence, PaxosStatus? status, int min)
+    private void Check(PaxosServer server, ServerMemory earlier, int sequence, PaxosStatus? status, int min)
     {
         Rules.Status.Check(
             status is not null,
             $"{server} returns null as the status of instance {sequence}; return new PaxosStatus(Fate.Pending) if it knows no decision");
         var isForgotten = status.Fate == Fate.Forgotten;
+        // The condition reads as isForgotten == (sequence < min).
         Rules.Forgotten.Check(
             isForgotten == sequence < min, $"{server} reports instance {sequence} as {status.Fate}, but its Min is {min}");
         if (isForgotten)
         {
-            memory.MarkForgotten(sequence);
+            earlier.MarkForgotten(sequence);
             return;
         }
 
@@ -92,10 +100,11 @@ internal sealed class Watch
         {
             // This fails the trial if the value was never proposed, or differs from an earlier report.
             _decisions.CheckAndRecordDecision(server, sequence, status.Value);
-            memory.MarkDecided(sequence);
+            earlier.MarkDecided(sequence);
             return;
         }
 
-        Rules.DecisionStays.Check(!memory.HasDecided(sequence), $"{server} has lost the decision of instance {sequence}");
+        // The instance is pending, which is wrong if the server has reported its decision since its last restart.
+        Rules.DecisionStays.Check(!earlier.HasDecided(sequence), $"{server} has lost the decision of instance {sequence}");
     }
 }

@@ -1,19 +1,23 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The extra checks of progress, called <i>endings</i>, with which some trials of the randomized test <see cref="PaxosSearch"/>
-/// finish.</summary>
+/// <summary>Checks, at the end of some random Paxos tests, that the servers reach decisions even without help from the test.</summary>
 /// <remarks>
-/// <para>At the <i>usual end</i> of a trial, all faults are repaired, and each server proposes again in the Paxos instances whose decision
-/// it lacks. That can hide a liveness bug, such as a proposer that gives up, or one that needs replies from all servers. An ending demands
-/// more, but only what the handout promises.</para>
-/// <para><see cref="SearchEndings"/> chooses the endings, injects their faults, and calls the checks below. After a trial's random steps
-/// come the repair, at most one of <c>Quiet</c>, <c>WithoutMinority</c> and <c>OverBadLinks</c>, the usual end, and perhaps
-/// <c>HealthyAgain</c>.</para>
-/// <para>In part B, a server is told <c>Done</c> when its service no longer needs an instance. Once all servers have been told so, they
-/// forget the instance.</para>
+/// <para>A trial of <see cref="PaxosSearch"/> normally ends by repairing all faults, and letting each server propose again wherever it
+/// lacks a decision. This <i>usual end</i> can hide a bug. For example, a proposer gives up after three failed ballots, and the new
+/// proposal gets it going again. So some trials add a stricter check, an <i>ending</i>. After the random steps, a trial goes on like
+/// this:</para>
+/// <list type="number">
+/// <item>All faults are repaired.</item>
+/// <item>At most one of three endings runs: nobody proposes again, or a minority stays unavailable, or one server's links stay bad. <see
+/// cref="SearchEndings"/> picks the ending, injects its faults, and calls the check in this class.</item>
+/// <item>The usual end runs. In some trials of part B, <c>PaxosSearch.FinishAsync</c> then calls <see cref="CheckTimeLimitsAsync"/>.</item>
+/// <item>In some trials of part B, <see cref="HealthyAsync"/> checks that the group is as efficient as before the faults.</item>
+/// </list>
+/// <para>An ending may demand only what the README promises. Reordering the endings in <see cref="Define"/> changes which ending a seed
+/// gets. After a change, <c>./lab mutants paxos</c> checks that solutions with known bugs still fail.</para>
 /// </remarks>
-/// <param name="sequenceWatch">Tracks the calls of <c>Done</c> in part B; <see langword="null"/> in part A, which has only instance
-/// 0.</param>
+/// <param name="sequenceWatch">Tracks which instances (slots of the log) each server's application has released by calling <c>Done</c>;
+/// <see langword="null"/> in part A, which has only instance 0.</param>
 internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequenceWatch)
 {
     private readonly List<(PaxosServer Server, int Incarnation, int Instance)> _starts = [];
@@ -26,8 +30,8 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         endings.WithoutMinority(
             sequenceWatch is null ? PaxosOdds.NoMinorityEndingPercent : PaxosOdds.SequenceNoMinorityEndingPercent,
             nodes,
-            absent => nodes.Count - absent.Count >= cluster.Majority,
-            absent => ProposeAndDecideAsync(Rules.DecisionAfterFaults, Without(absent), "the decisions of the connected majority"));
+            canSpare: absent => nodes.Count - absent.Count >= cluster.Majority,
+            check: absent => ProposeAndDecideAsync(Rules.DecisionAfterFaults, Without(absent), "the decisions of the connected majority"));
         if (nodes.Count >= 3)
             endings.OverBadLinks(PaxosOdds.BadLinksEndingPercent, nodes, Durations.SlowLink, BadLinksAsync);
         // Only part B has this ending, because it needs new instances to measure.
@@ -67,13 +71,16 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         if (group.Servers.Count != 3)
             return;
         await SequenceLimits.CheckCallsAsync(group);
-        await SequenceLimits.CheckMaxAsync(group, group.Draw(group.RandomFor(1), 1)[0], group.Next());
+        // A random server proposes in a new instance, and the other servers' Max must count it before it is decided.
+        await SequenceLimits.CheckMaxAsync(group, proposer: group.Draw(group.RandomFor(1), count: 1)[0], unused: group.Next());
     }
 
     private List<PaxosServer> Without(IEnumerable<SimulatedNode> absent) =>
         [.. cluster.Servers.Where(server => !absent.Contains(server.Node))];
 
-    // Whether a server still has to learn a decision: its service still needs the instance, and the server is undecided or down (null).
+    // Whether a server still has to learn a decision. Both conditions must hold:
+    // - The server's application has not released the instance. In part A, Needs gives null, which counts as needed.
+    // - The server is down (Status gives null), or the instance is pending there.
     private bool LacksDecision(PaxosServer server, int instance) =>
         sequenceWatch?.Needs(server, instance) != false && server.Status(instance) is null or { Fate: Fate.Pending };
 
@@ -86,8 +93,8 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
             "the started instances to be decided without another call of Start",
             [.. _starts.Where(start => start.Incarnation == start.Server.Node.Incarnation)
                 .Select(start => (start.Server, start.Instance))]);
-        // ForgetAllAsync tells all servers Done, and checks that their saved state shrinks. To spread the Done values, it lets each server
-        // propose in further instances, which stay saved. The limit on the size has room for those of only three servers.
+        // Release all instances, and check that the saved states shrink. To spread the news, each server proposes in further instances,
+        // which stay on disk. The size limit leaves room for the further instances of only three servers.
         if (sequenceWatch is not null && cluster.Servers.Count <= 3)
             await sequenceWatch.ForgetAllAsync();
     }
@@ -124,7 +131,9 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         awaited.RemoveAll(pair => !LacksDecision(pair.Server, pair.Instance));
         var serverNames = cluster.Name([.. cluster.Servers.Where(server => awaited.Exists(pair => pair.Server == server))]);
         return cluster.UntilAsync(rule, what, serverNames, () => awaited.GroupBy(pair => pair.Instance, pair => pair.Server)
-            .All(instance =>
-                cluster.AllHave(instance, server => !LacksDecision(server, instance.Key), ShownState.NameOfInstance(instance.Key))));
+            .All(serversOfInstance => cluster.AllHave(
+                serversOfInstance,
+                server => !LacksDecision(server, serversOfInstance.Key),
+                ShownState.NameOfInstance(serversOfInstance.Key))));
     }
 }

@@ -1,28 +1,34 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The probabilities and sizes with which <see cref="PaxosSearch"/> generates its random tests. Probabilities are in percent
-/// unless the name says otherwise.</summary>
+/// <summary>The tuning knobs of the random test for Paxos, <see cref="PaxosSearch"/>: how often it does what, and how long its trials
+/// are.</summary>
 /// <remarks>
-/// <para>A trial consists of <i>rounds</i>. In each round, servers compete to decide one Paxos instance, and then a <i>rival</i>, a server
-/// that doesn't know the decision, tries to get another value decided. A <i>move</i> is one action of a proposer, such as the delivery of
-/// one phase's requests. A message is <i>held</i> until the search delivers it. Part A has one instance. Part B ("sequence" in names) has
-/// many, and tells servers <c>Done</c> so that they forget old ones.</para>
-/// <para>The static members are the same for all trials. An object holds the probabilities that are chosen anew for each round, as in swarm
-/// testing. Changing a number changes the trials that the seeds generate, so set <c>ChangedIn</c> in SearchScenarios.cs to the next
-/// release.</para>
+/// <para>The test holds back every message until it chooses to deliver it, and tries to get two values decided. A trial has one
+/// <i>round</i> in part A of the lab, and several in part B ("sequence" in names). A round goes like this:</para>
+/// <list type="number">
+/// <item>Proposers compete for one Paxos instance. They take turns in <i>moves</i>, such as the delivery of one phase's requests.</item>
+/// <item>A <i>rival</i>, a server that has missed the decision, tries to get another value decided.</item>
+/// <item>In part B, some servers are told <c>Done</c>, so that they can forget instances, and the next round's instance is picked.</item>
+/// </list>
+/// <para>The static members hold for all trials. The properties are chosen anew for each round, so that rounds differ in character (swarm
+/// testing). Chances are in percent unless the name says otherwise.</para>
+/// <para>The numbers are heuristics: more trials for one kind of bug leave fewer for the others. Changing a number changes the trial of
+/// each seed, so set <c>ChangedIn</c> in SearchScenarios.cs to the next release. <c>./lab mutants paxos</c> checks that known bugs are
+/// still found.</para>
 /// </remarks>
 internal sealed class PaxosOdds
 {
-    // An ending is an extra check of progress at the end of a trial. A trial has at most one of the quiet ending, the ending without a
-    // minority, and the ending over bad links, so their chances must add up to at most 100.
+    // An ending is an extra check of progress at the end of a trial. The Quiet, NoMinority and BadLinks endings exclude each other, so
+    // their chances must add up to at most 100 in each part. The Healthy and TimeLimits endings are chosen independently.
+
     // The quiet ending demands decisions without new proposals. Finds proposers that give up, and servers that don't forget instances.
     public const int QuietEndingPercent = 25;
 
     // The chance of long values in part B. Only with these does a server that doesn't forget exceed the limit on its saved state.
     public const int LongValuesPercent = 30;
 
-    // The ending without a minority, in part A and in part B, and the ending in which one server's links stay slow or lossy. Finds
-    // proposers that wait for a reply from a server that stays unreachable.
+    // The chance that a minority stays unavailable at the end (in part A, and in part B), or that one server's links stay slow or lossy.
+    // Finds proposers that wait for a reply from a server that stays unreachable.
     public const int NoMinorityEndingPercent = 35;
     public const int SequenceNoMinorityEndingPercent = 20;
     public const int BadLinksEndingPercent = 6;
@@ -37,11 +43,11 @@ internal sealed class PaxosOdds
     // The share of large trials (stress tests). Finds votes that expire, tables with a fixed size, and values that are truncated.
     public const int LargeTrialPercent = 6;
 
-    // The fewest instances with which a trial begins if it is large by repetition.
+    // Some large trials of part B begin by deciding many instances in a row. This is the smallest number of them.
     public const int ManyInstancesMin = 6;
 
-    // The chance that a trial which is not large and has no long values begins with a minority missing this many instances. Finds bugs in
-    // servers that catch up in batches.
+    // The chance that a trial of part B begins with a minority missing many instances, and the range for their number. Large trials and
+    // those with long values are exempt. Finds bugs in servers that catch up in batches.
     public const int LaggingMinorityPercent = 1;
     public const int MissedInstancesMin = 60;
     public const int MissedInstancesMax = 110;
@@ -71,7 +77,8 @@ internal sealed class PaxosOdds
     // The chance that such a waiting proposer gets its replies.
     public const int RepliesArrivePercent = 40;
 
-    // The chance that a proposer's run of moves ends after a first phase in which spare promises were held back.
+    // Sometimes a proposer gets just enough promises for a majority, and the other promises are held back to arrive late. This is the
+    // chance that its turn then ends, so that another proposer can overtake it.
     public const int StopAfterLatePromisesPercent = 50;
 
     // The chance that a first phase reaches no majority. It is low, because such a failure changes little.
@@ -109,6 +116,8 @@ internal sealed class PaxosOdds
     // The chance that the next round uses the next instance number. Otherwise an offset is added to the highest number so far. Finds
     // servers that keep their instances in a list or a ring buffer instead of a dictionary.
     public const int NextInstancePercent = 75;
+
+    // A positive offset leaves a gap. With -1, the round goes back to the instance just below the highest, which may be used or skipped.
     public static readonly int[] InstanceOffsets = [2, 1000, 1024, -1];
 
     // The number of rounds in part B (part A has one), and of moves per round. The moves also stop at the round's first decision.
@@ -169,11 +178,12 @@ internal sealed class PaxosOdds
     /// <summary>The chance of a late or repeated message, which finds acceptors that go back to an older ballot.</summary>
     public int OldMessagePercent { get; }
 
-    /// <summary>The chance of a restart between two phases, which finds state that isn't saved.</summary>
+    /// <summary>The chance, in percent, of a restart between two phases, which finds state that isn't saved.</summary>
     public int Crash { get; }
 
     /// <summary>The chance of a restart just after a send or save, or of an old message just before another message arrives. Finds servers
     /// that reply before they save.</summary>
+    /// <remarks>The search sets it to 0 for the stretches of a trial that such faults must not disturb.</remarks>
     public int FaultAtPointPercent { get; set; }
 
     /// <summary>A few values from which all proposals are picked, so that they can be equal, empty or unusual. If the list is empty, each
@@ -185,5 +195,6 @@ internal sealed class PaxosOdds
 
     /// <summary>The chance that a request is duplicated, and the proposer gets the reply to the duplicate, which the acceptor may have
     /// refused.</summary>
+    /// <remarks>The search sets it to 0 while it decides many instances at the start of a trial.</remarks>
     public int ReplyToDuplicatePercent { get; set; }
 }

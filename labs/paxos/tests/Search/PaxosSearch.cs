@@ -1,18 +1,22 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The search of parts A and B: a randomized test that controls the order of all messages and timeouts, to make a Paxos group
-/// break a rule.</summary>
+/// <summary>A randomized test that controls the order of all messages and timeouts, to make a student's Paxos decide two values or break
+/// another rule.</summary>
 /// <remarks>
-/// <para>Paxos must be safe under any timing, but its bugs need rare orders of events. So the search stops all clocks and holds all
-/// messages, and nothing happens until a <i>step</i> fires a timer or delivers a message. The cluster checks safety after every event.
-/// Progress is demanded only at the end, when the clocks run again. The search must work with any student's protocol, so it sees only
-/// <see cref="IPaxos"/> and the types of messages.</para>
-/// <para>A trial runs the constructor, which defines the steps, then <c>Draw</c> (in PaxosSearch.Drawing.cs), which calls steps at random,
-/// and then <see cref="FinishAsync"/>. The calls are recorded as sentences in a <i>plan</i>, which can be saved, minimized by removing
-/// steps, and replayed in place of <c>Draw</c>. So a step must be safe to run in any state, and must make no random choices. Keep its
-/// sentence and its effect as they are, or saved plans will break.</para>
-/// <para>Part A of the lab decides one value, in <i>instance</i> 0. Part B has many instances: a server's <c>Max</c> is the highest that it
-/// has heard of, and once all servers are told <c>Done</c> for an instance, they forget it and raise their <c>Min</c> above it.</para>
+/// <para>Paxos must be safe under any timing, but its bugs need rare orders of events. So this test stops all clocks and holds back all
+/// messages. Nothing happens until a <i>step</i> fires a timer or delivers messages. Each step is recorded as a sentence, and the sentences
+/// form the trial's <i>plan</i>. With servers A, B and C, a plan may read:</para>
+/// <list type="number">
+/// <item><c>A proposes "x", and reaches B</c>: only A and B exchange messages, until one of them knows that x is decided.</item>
+/// <item><c>C proposes "y", and reaches B</c>: B may refuse, because C's ballot is too low.</item>
+/// <item><c>C times out, and reaches B</c>: C retries. If it decides y, the safety checks after each event fail the trial.</item>
+/// </list>
+/// <para>The constructor defines the steps, and <c>Draw</c> (in PaxosSearch.Drawing.cs) calls them at random. Then <see
+/// cref="FinishAsync"/> restarts the clocks, and demands progress. Part A of the lab decides one value, in <i>instance</i> 0. Part B has
+/// many instances.</para>
+/// <para>A failed plan is minimized by removing steps, and replayed in place of <c>Draw</c>. So a step must be safe to run in any state,
+/// and must make no random choices. It must work with any student's protocol, so it sees only <see cref="IPaxos"/> and the types of
+/// messages. Keep each step's sentence and effect, or saved plans will break; <c>SavedPlanTests</c> checks that.</para>
 /// </remarks>
 internal sealed partial class PaxosSearch : PlanSearch
 {
@@ -52,7 +56,7 @@ internal sealed partial class PaxosSearch : PlanSearch
         : base(cluster)
     {
         (_cluster, _servers) = (cluster, cluster.Servers);
-        // NoRouteDelay is the time until a call to an unreachable server fails.
+        // A call to an unreachable server fails within 0.5 ms, which is also the longest that a message takes on this network.
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 500.Microseconds()) };
         StopClocks();
         Faults.Allow(Harm.Messages | Harm.Crash | Harm.Jump, _servers);
@@ -101,8 +105,8 @@ internal sealed partial class PaxosSearch : PlanSearch
         Scale.Allow(Dimensions.All, PaxosOdds.LargeTrialPercent);
     }
 
-    // Ends all faults, and demands that every server learns the decisions that it lacks. Messages that are held only because the clocks
-    // were stopped are lost.
+    // Ends all faults, and demands that every server learns the decisions that it lacks. Messages that no step has delivered are lost,
+    // unless a fault was holding them back.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -111,10 +115,11 @@ internal sealed partial class PaxosSearch : PlanSearch
             _cluster.Isolate(_absentAtEnd);
             await _cluster.PassAsync(Durations.InFlight);
             await _cluster.StartAsync(rest.Where(server => !server.HasDecided(0)));
-            await _cluster.DecidesAsync(Rules.DecisionAfterFaults, rest, 0, "a decision of the connected majority");
+            await _cluster.DecidesAsync(Rules.DecisionAfterFaults, rest, sequence: 0, "a decision of the connected majority");
         }
 
-        // Both methods let the servers that lack a decision propose, and wait until all know it. ConcludeAsync also checks Max and Min.
+        // Both methods let the servers that lack a decision propose, and wait until all know it. ConcludeAsync also checks each
+        // server's Max and Min: the highest instance that it has heard of, and the lowest that it has not forgotten.
         await (_sequenceWatch?.ConcludeAsync() ?? _cluster.ConvergeAsync());
         if (_checksTimes && _servers.Count >= 3)
             await _endings.CheckTimeLimitsAsync();
@@ -142,7 +147,7 @@ internal sealed partial class PaxosSearch : PlanSearch
     private void DeliverRequests(PaxosServer server, IReadOnlyList<PaxosServer> others) =>
         others.Select(other => HeldLatestRequest(server, other)).OfType<SearchMessage>().ToList().ForEach(Messages.Deliver);
 
-    // Runs one phase of a ballot: delivers a server's latest requests, and then their replies. The requests of the next phase stay held.
+    // Implements _roundTripStep, one phase of a ballot: delivers the latest requests and their replies. The next requests stay held.
     private void Ask(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
         var firstIndex = Messages.All.Count;
@@ -159,11 +164,13 @@ internal sealed partial class PaxosSearch : PlanSearch
     private void Propose(PaxosServer server, string value, int instance, IReadOnlyList<PaxosServer> others) =>
         ExchangeUntilDecision(server, others, () =>
         {
+            // The empty value is an edge case of its own, which padding would destroy.
             var (callsBefore, text) =
                 (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLength, '.') : value);
             // One ending demands that this proposal is decided without another call of Start.
             _endings.RecordStart(server, instance);
-            // A step can't await. So it starts the call as a task of the test's own node, and Settle runs the simulation briefly.
+            // A step can't await. So it starts the call as a task of the test's own node. Settle then runs the simulation until the nodes
+            // send nothing new, for at most 60 ms.
             World.Tester.Start(() =>
                 _sequenceWatch is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
             Time.Settle();
@@ -180,8 +187,8 @@ internal sealed partial class PaxosSearch : PlanSearch
             Propose(server, $"m{instance}", instance, others);
     }
 
-    // Done may name only instances that the server has heard of. The negated comparison also skips a server that is down, whose Max is
-    // null.
+    // Tells a server that it may forget the instances up to this one, once all other servers have been told so too. The step does nothing
+    // if the instance is above the server's Max. It also does nothing if the server is down: Max is then null, so <= is false.
     private void Done(PaxosServer server, int instance)
     {
         if (!(instance <= server.Max))

@@ -1,26 +1,30 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The search of part C: a randomized test in which clients use the Paxos-based key/value service while servers, clients and links
+/// <summary>A randomized test in which three clients use a student's Paxos-based key/value service while servers, clients and links
 /// fail.</summary>
 /// <remarks>
-/// <para>A trial runs the constructor, then <see cref="Draw"/>, and then <see cref="FinishAsync"/>. <c>Draw</c> has a few <i>rounds</i>,
-/// each with its own random mix of operations and faults, in which operations have no time limit. <c>FinishAsync</c> repairs all faults.
-/// Then the operations must return, and their history must be linearizable.</para>
-/// <para>Some trials add an <i>ending</i>, a stricter check. At most one of <c>Quiet</c>, <c>WithoutMinority</c> and <c>OverBadLinks</c>
-/// runs before <c>FinishAsync</c>; the framework first repairs all faults, and injects the ending's own. <c>HealthyAgain</c> runs
-/// last.</para>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once. The steps are recorded as a <i>plan</i>, and a replay runs the
-/// plan in place of <c>Draw</c>. So code that draws must change the world only through steps: those of <c>Faults</c> and <c>Scale</c>, and
-/// the inherited <c>Draw...</c> helpers. Changing its random choices changes the trial of each seed, so set <c>ChangedIn</c> in
-/// SearchScenarios.cs to the next release.</para>
+/// <para>It looks for bugs that need an unlucky mix of faults. For example, the reply to an append is lost, all servers restart, and the
+/// client's retry is executed a second time. A later get then shows the text twice. A trial goes like this:</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> runs a few <i>rounds</i>, each with its own random mix of operations and faults. Operations may block.</item>
+/// <item>Some trials add a stricter check of progress, an <i>ending</i>. All faults are repaired, and then either no new operation begins,
+/// or a minority stays unavailable, or one server's links stay bad.</item>
+/// <item><see cref="FinishAsync"/> repairs all faults. All operations must return, and their history must be linearizable.</item>
+/// <item>In some trials, <see cref="HealthyAsync"/> checks that the service is as efficient as before the faults.</item>
+/// </list>
+/// <para>Each method named <c>Draw...</c> picks some <i>steps</i> (operations, faults or waits) at random, and runs them at once. The steps
+/// are recorded, and a replay runs only them. So such a method must change the world only through steps: those of <c>Faults</c> and
+/// <c>Scale</c>, and the inherited <c>Draw...</c> helpers.</para>
+/// <para>Changing a random choice changes the trial of each seed, so set <c>ChangedIn</c> in SearchScenarios.cs to the next release.
+/// <c>./lab mutants paxos</c> checks that known bugs are still found.</para>
 /// </remarks>
 internal sealed class ServiceSearch : KvSearch
 {
     private readonly KvCluster _cluster;
-    private readonly Action _checkMinorityAtEndStep;
+    private readonly Action _checkTightLimitsAtEndStep;
     private readonly bool _leavesGap;
     private int _crashAfterSavePercent;
-    private bool _checksMinority;
+    private bool _checksTightLimits;
 
     public ServiceSearch(KvCluster cluster)
         : base(cluster, [.. cluster.Servers.Select(server => server.Node)], cluster.AddClients(3), cluster.History)
@@ -30,9 +34,10 @@ internal sealed class ServiceSearch : KvSearch
         Faults.Allow(Harm.All, World.Nodes);
         // Also check that a majority has saved something to disk before each Paxos decision.
         cluster.DemandSaves();
-        // Setting the flag is a step, so that a replay sets it too.
-        _checkMinorityAtEndStep = Steps.Passive.Define(
-            "at the end, the limits with a slow or missing minority must hold", () => _checksMinority = true);
+        // This makes FinishAsync inject faults into a minority, and check limits of a few seconds. In contrast, the ending WithoutMinority
+        // below runs right after the random faults, with generous limits. Setting the flag is a step, so that a replay sets it too.
+        _checkTightLimitsAtEndStep = Steps.Passive.Define(
+            "at the end, the limits with a slow or missing minority must hold", () => _checksTightLimits = true);
 
         // Neither of these affects a random trial. DefineStart gives the framework's exhaustive mode a small situation in which to try all
         // faults. Sometimes names a situation for the coverage statistics. Max is the highest Paxos instance that a server has heard of.
@@ -53,10 +58,11 @@ internal sealed class ServiceSearch : KvSearch
         Endings.WithoutMinority(
             ServiceOdds.NoMinorityEndingPercent,
             Servers,
-            absent => Servers.Count - absent.Count >= cluster.Majority,
-            // A call to a paused server can take very long, so only the lenient limit applies, which costs no points. WithHints selects the
-            // section of FAILURES.md that the report cites.
-            absent => ServeDuringFaultAsync(
+            canSpare: absent => Servers.Count - absent.Count >= cluster.Majority,
+            // All absent servers have the same fault, so the first stands for all. A call to a paused server can take ten seconds. So
+            // pauses get the longer limit of LastingFaults, and missing it only gives a warning. WithHints picks the section of
+            // FAILURES.md.
+            check: absent => ServeDuringFaultAsync(
                 absent[0].IsPaused ? Rules.LastingFaults.WithHints("no-answer") : Rules.AnswerAfterFaults.Plus(cluster.CatchUpTime)));
         if (Servers.Count >= 3)
         {
@@ -100,7 +106,7 @@ internal sealed class ServiceSearch : KvSearch
             if (Dice.Chance(ServiceOdds.RestartAfterRoundPercent))
                 Restart();
             // Ends each node's faults with this chance.
-            DrawRecovery(ServiceOdds.Recovery);
+            DrawRecovery(percent: ServiceOdds.Recovery);
             // In DrawRetry, a client loses the reply to an operation, and can retry only after the given fault.
             if (Dice.Chance(ServiceOdds.Retry))
                 DrawRetry(Dice.OneOf(Restart, Restart, Restart, Partition));
@@ -109,7 +115,7 @@ internal sealed class ServiceSearch : KvSearch
         if (_leavesGap)
             DrawGap();
         if (Dice.Chance(ServiceOdds.MinorityLimitsEndingPercent))
-            _checkMinorityAtEndStep();
+            _checkTightLimitsAtEndStep();
     }
 
     protected override async Task FinishAsync()
@@ -128,7 +134,7 @@ internal sealed class ServiceSearch : KvSearch
         }
 
         _cluster.History.Check(SequentialModel.Kv);
-        if (!_checksMinority || Servers.Count < 3)
+        if (!_checksTightLimits || Servers.Count < 3)
             return;
         await CalmDownAsync();
         await ServiceLimits.CheckMinorityAsync(_cluster, Clients[0]);
@@ -147,15 +153,17 @@ internal sealed class ServiceSearch : KvSearch
         }
     }
 
-    // In a trial that is large by duration or by repetition, draws one of two situations:
-    // - A client loses a reply, and retries only after a long time or many other operations (DrawLateRetry). One server may be cut off.
-    // - All servers are cut off from each other, and a write stays blocked during a long time (Scale.DrawNow).
+    // Begins a stress test in which a long time passes (Durations) or many operations run (Repetitions). There are three cases:
+    // - No split: a client loses a reply, and retries only after that time or those operations (DrawLateRetry).
+    // - A split, with Repetitions: the same, while one server is cut off from the others.
+    // - A split, with Durations: all servers are cut off from each other, and a write stays blocked for a long time (Scale.DrawNow).
     private void DrawLargeRound()
     {
         if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions))
             return;
         var isSplit = Servers.Count >= 3 && Dice.Chance(ServiceOdds.SplitInLargeRoundPercent);
         var hasNoMajority = isSplit && Scale.Drawn == Dimensions.Durations;
+        // Isolate all servers but one (which leaves that one alone too), or one server, or none.
         foreach (var server in Dice.Shuffled(Servers).Take(hasNoMajority ? Servers.Count - 1 : isSplit ? 1 : 0))
             Faults.Separate([server], Servers, SearchFaults.Forever);
         if (hasNoMajority)
@@ -168,7 +176,7 @@ internal sealed class ServiceSearch : KvSearch
             DrawLateRetry();
         }
 
-        DrawRecovery(100);
+        DrawRecovery(percent: 100);
     }
 
     // A server misses many writes, and must catch up during the faults of the first round. DrawOperation waits for the answer only if it is
@@ -184,15 +192,15 @@ internal sealed class ServiceSearch : KvSearch
         Faults.Recover(absent);
     }
 
-    // Leaves a gap in a server's log: it misses one operation, and hears of the next one. The server must never have restarted, because the
-    // quiet ending checks only such servers. All other faults end first. DrawNothingAtPoints turns off the usual faults within steps, but
-    // not the crashes after a save that DrawAt adds.
+    // Leaves a gap in a server's log: it misses one operation, and hears of the next one. The quiet ending then checks that it fills the
+    // gap. That check skips restarted servers, whose snapshot may cover the gap, so this picks a server that has never restarted.
     private void DrawGap()
     {
         if (Dice.Shuffled(Servers).FirstOrDefault(server => server.Incarnation == 1) is not { } absent)
             return;
+        // End all other faults first. Only the crashes after a save, which DrawAt adds, can still happen.
         DrawNothingAtPoints();
-        DrawRecovery(100);
+        DrawRecovery(percent: 100);
         Faults.CutOff(absent, SearchFaults.Forever);
         var client = AnyReady();
         DrawOperation(client, isWrite: true, Rules.Operation.Limit);
@@ -314,7 +322,8 @@ internal static class ServiceOdds
     public const int RestartAfterRoundPercent = 30;
     public const int WaitBeforeRestartPercent = 60;
 
-    // Finds duplicate detection that doesn't survive a restart, or that works only at the server which got the first request.
+    // The chance that a round ends with a lost reply and a retry. Finds duplicate detection that doesn't survive a restart, or that works
+    // only at the server which got the first request.
     public const int Retry = 25;
 
     // The chance that a node's faults end with the round. Otherwise they last into the next round.
