@@ -3,17 +3,18 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests the basic cases of agreeing on one value (single-decree Paxos, part A), and how much time and how many calls that
 /// takes.</summary>
 /// <remarks>
-/// <para>A proposer needs the promises and then the votes of a majority, counting its own. Most assertions are implicit: after every event,
-/// the cluster checks that at most one value is decided, and that some server proposed it. Numbers such as 2.4 are sections of Lamport's
-/// <i>Paxos Made Simple</i>. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.
-/// <c>AddedIn</c> is the release that introduced a scenario.</para>
-/// <list type="bullet">
-/// <item>The cluster's <c>StartAsync</c> makes each given server propose a new value. A server's <c>StartAsync(0, value)</c> proposes the
-/// given value in instance 0, the only one in part A. Neither waits for a decision.</item>
-/// <item><c>DecidesAsync</c> fails unless the given servers learn the decision in time, by default within <c>Rules.Decision</c>.</item>
-/// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
-/// <item>An instance is decided only once, so <c>Renew</c> replaces the servers with a fresh group. They get 10 ms to boot.</item>
+/// <para>A scenario has three servers unless its attribute says otherwise. Most scenarios repeat a round like this:</para>
+/// <list type="number">
+/// <item>Give the servers 10 ms to boot, and perhaps crash some or cut them off.</item>
+/// <item>Let some servers propose (<c>StartAsync</c>). The 0 in such calls is the number of the only Paxos instance in part A.</item>
+/// <item>Wait until the servers know the decision (<c>DecidesAsync</c>). The trial fails if that takes too long.</item>
+/// <item>If there were faults, end them, and make the remaining servers learn the decision too (<c>ConvergeAsync</c>).</item>
+/// <item>Replace the servers with fresh ones (<c>Renew</c>), because an instance is decided only once.</item>
 /// </list>
+/// <para>Safety needs no assertions here: after every event, the cluster checks that at most one value is decided, and that some server
+/// proposed it. The "2.4" in a summary is a section of Lamport's <i>Paxos Made Simple</i>.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then
+/// check with <c>./lab mutants paxos --variants</c> that other correct designs still pass.</para>
 /// </remarks>
 public sealed class DecreeScenarios
 {
@@ -31,6 +32,7 @@ public sealed class DecreeScenarios
     {
         for (var round = 0; round < 5; round++)
         {
+            // Each round has its own random numbers, so a change in one round doesn't shift the choices of the others.
             var proposer = cluster.Shuffled(cluster.RandomFor(round))[0];
             var (value, callsBefore) = (cluster.NextValue(), cluster.Network.Calls);
             await cluster.PassAsync(10.Milliseconds());
@@ -51,15 +53,17 @@ public sealed class DecreeScenarios
     public async Task A_value_can_be_empty(PaxosCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
-        var servers = cluster.Shuffled(cluster.RandomFor(0));
-        // Two servers choose the empty string while the third is down.
+        var servers = cluster.Shuffled(cluster.RandomFor(round: 0));
+        // The goal is that a single vote for "" is the only trace of the chosen value:
+        // 1. While servers[2] is down, servers[0] proposes "", which is chosen with its own vote and that of servers[1].
+        // 2. servers[1] crashes right after its second reply (normally the promise, then the vote), so it never learns the decision.
+        // 3. servers[0], the only server that may know the decision, crashes too.
+        // 4. The other two restart, and servers[2] proposes another value. It must find the vote of servers[1], and decide "".
         servers[2].Crash();
-        // Schedule a crash of the acceptor after its second reply, normally its vote, so that it doesn't learn the decision.
-        servers[1].CrashAt(EffectKind.Reply, 2, Boundary.After);
+        servers[1].CrashAt(EffectKind.Reply, ordinal: 2, Boundary.After);
         await servers[0].StartAsync(0, "");
         // This wait doesn't fail at its limit, because the proposer needn't have decided by then.
         await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
-        // Without the proposer, the only trace of the chosen value is that vote. The third server's proposal must not replace it.
         servers[0].Crash();
         // Another design may not have sent a second reply. The scheduled crash must not hit the next proposal.
         servers[1].Node.CancelPlannedCrash();
@@ -95,7 +99,7 @@ public sealed class DecreeScenarios
             var callsBefore = cluster.Network.Calls;
             var valuesDiffer = round % 2 == 0;
             // Announce tells failure reports what the scenario is doing. With "using", the text is withdrawn at the end of the block.
-            using var story = cluster.World.Announce(valuesDiffer
+            using var phase = cluster.World.Announce(valuesDiffer
                 ? "all three servers propose different values at the same time"
                 : "all three servers propose the same value at the same time");
             if (valuesDiffer)
@@ -147,7 +151,7 @@ public sealed class DecreeScenarios
         foreach (var (round, speed) in speedOfRound.Index())
         {
             var random = cluster.RandomFor(round);
-            var majority = cluster.Draw(random, 3);
+            var majority = cluster.Draw(random, count: 3);
             await cluster.PassAsync(10.Milliseconds());
             var isCutOff = random.Next(2) == 0;
             if (isCutOff)
@@ -161,11 +165,11 @@ public sealed class DecreeScenarios
             }
 
             var absent = isCutOff ? "cut off" : "down";
-            using var story = cluster.World.Announce(speed == Links.Slow
+            using var phase = cluster.World.Announce(speed == Links.Slow
                 ? $"two of five servers are {absent}, and one of the others proposes; each reply takes 80 ms"
                 : $"two of five servers are {absent}, and up to three of the others propose");
-            // The slow round tests the timeouts of calls, so it has a single proposer. The delay is for one direction: a round trip must
-            // stay below the 100 ms that Rules.Decision announces.
+            // The slow round tests the timeouts of calls, so it has a single proposer. The README tells students that a reply can take up
+            // to 100 ms, so each direction must stay below 50 ms.
             if (speed == Links.Slow)
                 cluster.SlowDown(40.Milliseconds(), 41.Milliseconds());
             await cluster.StartAsync(majority.Take(speed == Links.Slow ? 1 : random.Next(1, 4)));
@@ -183,11 +187,11 @@ public sealed class DecreeScenarios
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
-            var fastServers = cluster.Draw(random, 3);
+            var fastServers = cluster.Draw(random, count: 3);
             await cluster.PassAsync(10.Milliseconds());
             cluster.SlowDownAllBut(fastServers);
             await cluster.StartAsync([fastServers[random.Next(3)]]);
-            await cluster.DecidesAsync(Rules.SlowMinority, fastServers, 0, "a decision while a minority is slow");
+            await cluster.DecidesAsync(Rules.SlowMinority, fastServers, sequence: 0, "a decision while a minority is slow");
             await cluster.ConvergeAsync();
             cluster.Renew();
         }

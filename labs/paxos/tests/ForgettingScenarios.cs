@@ -1,23 +1,21 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Tests that servers discard old instances, permanently, once every server's service is done with them, and never earlier (part
-/// B).</summary>
+/// <summary>Tests that Paxos servers discard old decisions, permanently, once nobody needs them, and never earlier (part B).</summary>
 /// <remarks>
 /// <para>An <i>instance</i> is one numbered Paxos decision. The scenario plays each server's service, which calls <c>Done(n)</c> when it no
-/// longer needs the instances up to n. A server's <c>Min</c> rises to one more than the lowest Done of all servers, and the instances below
-/// Min are <i>forgotten</i>. With Done values of 5, 7 and 9, for example, Min becomes 6. After every event, the cluster checks that Min
-/// never decreases or exceeds that target, and that no instance gets two values.</para>
-/// <para>Done values may travel only on ordinary Paxos messages, so a scenario must cause traffic before it expects Min to rise. Each
-/// scenario first gives the servers 10 ms to boot. The waits in these helpers fail the trial if they take too long:</para>
-/// <list type="bullet">
-/// <item><c>StartAsync</c> only proposes a value, and <c>DecidesAsync</c> waits for the decision. <c>AgreeAsync</c> does both in the next
-/// unused instance (<c>Next</c>), among the given servers, and returns the instance's number.</item>
-/// <item><c>GossipAsync</c> causes traffic, by getting a new instance decided from each server. <c>MinIsAsync</c> waits for Min on all
-/// servers.</item>
-/// <item><c>ForgetAsync(n)</c> calls Done(n) on all servers, gossips, and waits until Min is n + 1.</item>
-/// <item><c>ConvergeAllAsync</c> ends all faults, makes each server propose in the started instances that are pending there, and waits
-/// until none is pending.</item>
+/// longer needs the instances up to n. A server's <c>Min</c> is the first instance that it has not forgotten. With three servers (the
+/// default), a typical round goes like this:</para>
+/// <list type="number">
+/// <item>The servers decide instances 0 to 9, one with each call of <c>AgreeAsync</c>.</item>
+/// <item>The services call Done with 5, 7 and 9. Min may still be 0, because Done values travel only on ordinary Paxos messages.</item>
+/// <item>Each server proposes in a new instance, only to cause such messages (<c>GossipAsync</c>).</item>
+/// <item>Min must now become 6 everywhere, one more than the lowest Done (<c>MinIsAsync</c>).</item>
 /// </list>
+/// <para><c>ForgetAsync(n)</c> does steps 2 to 4 with the same n for all servers. After every event, the cluster also checks that Min never
+/// decreases or passes an instance that a service needs, and that no instance gets two values.</para>
+/// <para>Never expect Min to rise without step 3, or correct solutions fail. Instructors check a change with
+/// <c>./lab mutants paxos --variants</c> (other correct designs must pass) and <c>./lab mutants paxos --until-dead</c> (buggy ones must
+/// fail).</para>
 /// </remarks>
 public sealed class ForgettingScenarios
 {
@@ -35,7 +33,7 @@ public sealed class ForgettingScenarios
     public async Task Min_rises_when_all_services_are_done(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
-        var random = cluster.RandomFor(0);
+        var random = cluster.RandomFor(round: 0);
         foreach (var server in cluster.Servers)
             Rules.Min.Check(server.Min == 0, $"no server is done with any instance, but Min of {server} is {server.Min} instead of 0");
         for (var round = 0; round < 3; round++)
@@ -69,7 +67,7 @@ public sealed class ForgettingScenarios
         foreach (var (round, absence) in absences.Index())
         {
             var random = cluster.RandomFor(round);
-            var absent = cluster.Draw(random, 1)[0];
+            var absent = cluster.Draw(random, count: 1)[0];
             var others = cluster.Except(absent);
             // The absent server won't call Done while it is away, so Min must stay at this value.
             var min = absent.Min;
@@ -79,17 +77,17 @@ public sealed class ForgettingScenarios
                 absent.Crash();
 
             cluster.World.Announce(Describe(absence));
-            var last = 0;
+            var lastBeforeDone = 0;
             // The others must keep every instance that the absent server misses. The large number exposes a cap on the kept instances.
             for (var i = 0; i < (absence == Absence.ManyInstances ? 120 : 5); i++)
-                last = await cluster.AgreeAsync(random, others);
+                lastBeforeDone = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
-                await server.DoneAsync(last);
+                await server.DoneAsync(lastBeforeDone);
             // The long wait exposes servers that give up on the absent one after a timeout.
             if (absence == Absence.LongTime)
                 await cluster.PassAsync(70.Seconds());
             // More instances spread the Done values among the connected servers. Min must still not move.
-            var newest = last;
+            var newest = lastBeforeDone;
             for (var i = 0; i < 4; i++)
                 newest = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
@@ -102,6 +100,7 @@ public sealed class ForgettingScenarios
 
             foreach (var server in others)
                 await server.DoneAsync(newest);
+            // End the fault, and make the returned server learn all the decisions that it has missed.
             await cluster.ConvergeAllAsync();
             cluster.World.Announce("the server that was away calls Done, too; then each server proposes in a new instance");
             // This last Done lets the returned server forget every instance. Max, the highest instance heard of, must still count them.
@@ -123,18 +122,18 @@ public sealed class ForgettingScenarios
     public async Task Forgotten_instances_free_memory(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
-        var random = cluster.RandomFor(0);
+        var random = cluster.RandomFor(round: 0);
         for (var round = 0; round < 5; round++)
         {
             var last = 0;
             // Many short values expose a leak of a few bytes per instance, such as the instance's number.
             for (var i = 0; i < 40; i++)
                 await cluster.AgreeAsync(random, cluster.Servers);
-            // Each long value alone must exceed the limit on the saved state, Rules.SavedState.
+            // A long value is larger than the 1,500 bytes that Rules.SavedState allows, so keeping even one of them fails the check.
             for (var i = 0; i < 6; i++)
             {
                 last = cluster.Next();
-                await cluster.Draw(random, 1)[0].StartAsync(last, cluster.NextValue(letters: 2000));
+                await cluster.Draw(random, count: 1)[0].StartAsync(last, cluster.NextValue(letters: 2000));
                 await cluster.DecidesAsync(cluster.Servers, last);
             }
 
@@ -153,9 +152,10 @@ public sealed class ForgettingScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         cluster.World.Announce("a server proposes in fifty instances while it can reach no other");
-        // Cut all links, so that the first server's proposals keep failing. It may still be retrying when the instances are forgotten.
+        // With no servers listed, this cuts every link between servers, so the first server's proposals keep failing. It may still be
+        // retrying when the instances are forgotten.
         cluster.ConnectOnly();
-        foreach (var open in cluster.Next(50))
+        foreach (var open in cluster.Next(count: 50))
             await cluster.StartAsync([cluster.Servers[0]], open);
         await cluster.PassAsync(1.Seconds());
         cluster.EndFaults();
@@ -176,7 +176,7 @@ public sealed class ForgettingScenarios
                     await server.StartAsync(sequence, cluster.NextValue(letters: 2000));
             }
 
-            // The rule's budget of calls is stated for this period.
+            // The README states the budget of calls for these 100 ms.
             await cluster.PassAsync(100.Milliseconds());
             Rules.FinishedInstanceCalls.Check(
                 cluster.World, cluster.Network.Calls - callsBefore, "calls for forgotten instances", cluster.DescribeForgetting());
@@ -186,8 +186,8 @@ public sealed class ForgettingScenarios
 
     /// <summary>When servers crash around a call of Done, or around a message that reports one, Min never goes back, forgotten instances
     /// stay forgotten, and the others are still there.</summary>
-    /// <remarks>Usual bugs: a server saves no Done values, only its own Done, or only Min; a server saves Done before the state that
-    /// belongs to it.</remarks>
+    /// <remarks>Usual bugs: a server saves no Done values, only its own Done, or only Min; a server raises Min before it has saved the Done
+    /// values that allow it.</remarks>
     [Scenario(Part = "B")]
     public async Task Forgotten_instances_stay_forgotten_after_restarts(SequenceCluster cluster)
     {
@@ -210,7 +210,7 @@ public sealed class ForgettingScenarios
             foreach (var server in cluster.Servers)
                 await cluster.StartAsync([server], cluster.Next(), isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));
-            foreach (var server in random.Next(2) == 0 ? cluster.Servers : cluster.Draw(random, 1))
+            foreach (var server in random.Next(2) == 0 ? cluster.Servers : cluster.Draw(random, count: 1))
                 server.Crash();
 
             await cluster.PassAsync(10.Milliseconds());
@@ -219,7 +219,7 @@ public sealed class ForgettingScenarios
             await cluster.PassAsync(1.Milliseconds());
             // Propose new values in the latest instances, of which some may be forgotten. None of them may get a second value.
             for (var sequence = Math.Max(0, last - 6); sequence <= last; sequence++)
-                await cluster.StartAsync(cluster.Draw(random, 1), sequence, isNeeded: false);
+                await cluster.StartAsync(cluster.Draw(random, count: 1), sequence, isNeeded: false);
             await cluster.ConvergeAllAsync();
             cluster.World.Announce("after the restarts, all servers call Done again, and propose in new instances");
             // A crash may have come before Done was saved, so the services repeat it.
@@ -229,7 +229,7 @@ public sealed class ForgettingScenarios
         cluster.World.Announce("after one more instance, two servers call Done; then all restart, and the third calls Done");
         // All servers restart before the last of them calls Done. The others don't repeat Done, so Min rises only if their calls were
         // saved.
-        await cluster.ForgetAsync(await cluster.AgreeAsync(cluster.RandomFor(4), cluster.Servers), restarts: true);
+        await cluster.ForgetAsync(await cluster.AgreeAsync(cluster.RandomFor(round: 4), cluster.Servers), restarts: true);
     }
 
     /// <summary>Servers forget instances correctly although messages are lost, late or duplicated, and some of them are about forgotten
@@ -239,11 +239,11 @@ public sealed class ForgettingScenarios
     public async Task Instances_are_forgotten_on_an_unreliable_network(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
-        var random = cluster.RandomFor(0);
+        var random = cluster.RandomFor(round: 0);
         // Besides losing messages, either delay most replies by up to 2.2 s, or duplicate and delay messages with a chance of 300 in 1,000.
         cluster.Profile = random.Next(2) == 0
             ? cluster.Unreliable.WithLongReordering()
-            : cluster.Unreliable.WithDuplicatesAndLateMessages(300);
+            : cluster.Unreliable.WithDuplicatesAndLateMessages(perMille: 300);
         var last = 0;
         for (var i = 0; i < 25; i++)
         {

@@ -4,10 +4,18 @@ namespace Labs.PaxosLab.Tests;
 /// preempting each other's ballots.</summary>
 /// <remarks>
 /// <para>Phase 1 (prepare) is delivered quickly. Phase 2 (accept) is held back until the rival has had time for a phase 1 with a higher
-/// ballot, and is then refused. To achieve that, time is divided into <i>slots</i> of <see cref="SlotLength"/>. The first proposer's phase
-/// 2 arrives just after the start of an even slot, and the second proposer's just after the start of an odd slot.</para>
-/// <para>Students design their own messages, so the adversary can't read them. It infers the phase from the timing: calls that a proposer
-/// sends as soon as the replies to phase 1 can have arrived are its phase 2.</para>
+/// ballot, and is then refused. To achieve that, time is divided into <i>slots</i> of 350 ms. Proposer A's phase 2 arrives 10 ms into an
+/// even slot, and proposer B's 10 ms into an odd slot:</para>
+/// <code>
+/// slot 0, at    0 ms: A gets its promises. Its phase 2 is held back until 710 ms.
+/// slot 1, at  370 ms: B gets promises for a higher ballot. Its phase 2 is held back until 1060 ms.
+/// slot 2, at  710 ms: A is refused, pauses, and gets promises for a higher ballot. Its phase 2 is held back until 1410 ms.
+/// slot 3, at 1060 ms: B is refused, and does the same.
+/// </code>
+/// <para>Students design their own messages, so the adversary can't read them. It polls each proposer's count of calls every millisecond.
+/// Calls that follow a phase 1 within about one round trip are taken for phase 2.</para>
+/// <para>Wrong timing fails no trial: it only ends the duel early. So after a change, replay the scenario
+/// <c>Proposers_that_preempt_each_other_finally_decide</c> on the reference solution, and compare the run with OPTIONAL.md.</para>
 /// </remarks>
 internal sealed class DuelingProposers
 {
@@ -29,7 +37,7 @@ internal sealed class DuelingProposers
     public DuelingProposers(PaxosCluster cluster, IReadOnlyList<PaxosServer> servers)
     {
         _cluster = cluster;
-        _proposers = [new Proposer(servers[0], 0), new Proposer(servers[1], 1)];
+        _proposers = [new Proposer(servers[0], slotParity: 0), new Proposer(servers[1], slotParity: 1)];
     }
 
     /// <summary>Lets the two servers propose, and controls their delays until a value is decided or the time is over.</summary>
@@ -40,11 +48,10 @@ internal sealed class DuelingProposers
             Delay(server, Quick);
 
         var start = _cluster.World.Now;
-        // StartAsync makes the server propose a new value, and doesn't wait for a decision.
         await _cluster.StartAsync([_proposers[0].Server]);
         while (_cluster.World.Now - start < time && _cluster.Decided() is null)
         {
-            // Start the second proposer in slot 1, while the first proposer's phase 2 is still being held back.
+            // Start B early in slot 1, while A's phase 2 is still being held back. The exact offset of 20 ms is arbitrary.
             if (!_proposers[1].HasBegun && _cluster.World.Now - start >= SlotLength + 20.Milliseconds())
             {
                 _proposers[1].HasBegun = true;
@@ -56,15 +63,16 @@ internal sealed class DuelingProposers
             await _cluster.PassAsync(1.Milliseconds());
         }
 
-        var overtaken = _proposers.Sum(proposer => proposer.Phase2Count);
+        var preempted = _proposers.Sum(proposer => proposer.Phase2Count);
         _cluster.World.Tell(_cluster.Decided() is null
-            ? $"the adversary has kept the two proposers from deciding for {time.TotalSeconds} s; {overtaken} promised ballots were preempted"
+            ? $"the adversary has kept the two proposers from deciding for {time.TotalSeconds} s; {preempted} promised ballots were preempted"
             : "a decision despite the adversary");
     }
 
-    // Follows a proposer through its phases. A delay must be set before the message is sent, so the proposer's links are slowed down as
-    // soon as it has sent phase 1. The links become quick again once the proposer has sent phase 2, or has stayed silent because it was
-    // refused. Either way, its next calls are expected to be another phase 1. The time 'now' counts from the start of the duel.
+    // Follows a proposer through its phases; 'now' counts from the start of the duel. A delay affects only messages that are sent later, so
+    // it is always set one phase ahead:
+    // 1. The proposer has sent phase 1: slow its links down, ready for phase 2.
+    // 2. It has sent phase 2, or has stayed silent because it was refused: make its links quick again, ready for the next phase 1.
     private void AdjustDelay(Proposer proposer, TimeSpan now)
     {
         var hasSent = proposer.Server.Node.Calls != proposer.Calls;
@@ -74,7 +82,7 @@ internal sealed class DuelingProposers
             proposer.Phase1SentAt = now;
             Delay(proposer.Server, NextArrival(now, proposer.Turn) - now);
         }
-        else if (proposer.Phase1SentAt is { } asked && (hasSent || now - asked > ReplyWindow))
+        else if (proposer.Phase1SentAt is { } phase1SentAt && (hasSent || now - phase1SentAt > ReplyWindow))
         {
             proposer.Phase1SentAt = null;
             proposer.Phase2Count += hasSent ? 1 : 0;
@@ -82,15 +90,15 @@ internal sealed class DuelingProposers
         }
     }
 
-    // Sets the delay of all messages from this server to the others.
+    // Sets the delay of all messages from this server to the others, including its replies as an acceptor.
     private void Delay(PaxosServer server, TimeSpan latency)
     {
         foreach (var other in _cluster.Except(server))
             _cluster.Network.SetLatency(server.Node, other.Node, latency, latency);
     }
 
-    // Returns the time at which a phase 2 should arrive: the start of the proposer's first slot after the rival's next slot. The rival is
-    // refused at the start of its own slot, and so has that whole slot to preempt this ballot.
+    // Returns the start of the slot in which a phase 2 should arrive. A whole slot of the rival must come first, so that the rival has time
+    // to preempt this ballot. For A, which has the even slots, a phase 1 in slot 0 gives slot 2, and one in slot 1 or 2 gives slot 4.
     private static TimeSpan NextArrival(TimeSpan now, int slotParity)
     {
         var slot = (int)(now / SlotLength) + 1;
@@ -105,7 +113,7 @@ internal sealed class DuelingProposers
     {
         public PaxosServer Server => server;
 
-        /// <summary>0 if the proposer's phase 2 arrives in even slots, and 1 if it arrives in odd slots.</summary>
+        /// <summary>The parity of its slots: 0 if the proposer's phase 2 arrives in even slots, and 1 if it arrives in odd slots.</summary>
         public int Turn => slotParity;
 
         /// <summary>The number of calls that the server had sent at the last poll.</summary>
@@ -118,6 +126,7 @@ internal sealed class DuelingProposers
         /// preempted.</summary>
         public int Phase2Count { get; set; }
 
+        /// <summary>Whether the polling loop has started this proposer; unused for A, which starts before the loop.</summary>
         public bool HasBegun { get; set; }
     }
 }

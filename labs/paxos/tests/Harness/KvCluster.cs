@@ -1,20 +1,25 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The cluster for part C: servers that run the student's key/value service on the student's Paxos, and clients that call the
-/// service through the student's clerk (client library).</summary>
+/// <summary>Runs the student's replicated key/value service with its clients, and checks that the clients see one consistent copy of the
+/// data (part C).</summary>
 /// <remarks>
-/// <para><see cref="History"/> records every client operation. A scenario should end with <see cref="ConcludeAsync"/>, whose final reads
-/// expose a server with a wrong copy of the data. The inherited <c>PatienceRule</c> is the time limit for each operation that begins
-/// afterwards, and <c>Patience = null</c> removes that limit.</para>
-/// <para>The service orders its operations in Paxos <i>instances</i>, numbered by <c>sequence</c>, and calls <c>Done</c> for those that it
-/// no longer needs. The base class starts the servers, checks the safety of Paxos after every event, and keeps the <c>DecisionLog</c> of
-/// all proposals, decisions and calls of <c>Done</c>.</para>
+/// <para>Each server runs the student's service on the student's Paxos. Each client calls it through the student's <i>clerk</i> (client
+/// library). A scenario uses this class in three steps:</para>
+/// <list type="number">
+/// <item><see cref="StartAsync"/> adds the clients, and tries a first put and get.</item>
+/// <item>The scenario injects faults, and lets the clients work. <see cref="History"/> records every operation.</item>
+/// <item><see cref="ConcludeAsync"/> reads every key from every server, and checks the history. These reads expose, for example, a server
+/// that has applied an append twice, but that no client has asked since.</item>
+/// </list>
+/// <para>Meanwhile, the base class checks the safety of Paxos after every event. Every time limit here must be one that the README grants.
+/// After changing a limit, check with <c>./lab mutants paxos --variants</c> that other correct designs still pass.</para>
 /// </remarks>
 public sealed class KvCluster : PaxosGroup
 {
     private readonly List<KvClient> _clients = [];
 
     /// <summary>Starts the servers.</summary>
+    /// <remarks>The service uses a whole sequence of Paxos instances, so <c>isSequence</c> turns on the checks of forgetting.</remarks>
     public KvCluster(Trial trial)
         : base(trial, isSequence: true)
     {
@@ -22,6 +27,7 @@ public sealed class KvCluster : PaxosGroup
         // a wrong result. WithHints links to the section of FAILURES.md that has the check's name.
         History = new ClientHistory(
             World, SequentialModel.Kv, check => check == "no-answer" ? Rules.Operation : Rules.Linearizable.WithHints(check));
+        // The time limit for each client operation, until a scenario sets another.
         PatienceRule = Rules.Operation;
     }
 
@@ -32,8 +38,10 @@ public sealed class KvCluster : PaxosGroup
 
     /// <summary>The extra time to add to a limit right now, so that the server that is furthest behind can learn the decisions that it has
     /// missed.</summary>
-    /// <remarks>A correct server may learn the decisions one by one, and each may take a second ballot after the longest allowed pause. The
-    /// README grants this time for each missed decision but one, so the newest decision doesn't count.</remarks>
+    /// <remarks>A correct server may learn the decisions one by one, and each may take a second ballot after the longest allowed pause,
+    /// 1 s. The limits already include time for one decision, so the newest doesn't count. As in the README's example, a server that has
+    /// missed the last five decisions gets 4 s. Nor does a decision count if the server's service has declared itself done with
+    /// it.</remarks>
     internal TimeSpan CatchUpTime
     {
         get
@@ -56,6 +64,7 @@ public sealed class KvCluster : PaxosGroup
         var nodes = World.AddClients(name, clients, (node, _) =>
         {
             var clerk = Subject.Create<IClerk>(node, addresses);
+            // KvClerk adapts this lab's IClerk to the KvClient that all key/value labs share.
             return new KvClerk(clerk.GetAsync, clerk.PutAsync, clerk.AppendAsync);
         });
         _clients.AddRange(nodes.Select(node => new KvClient(node, this, History, Servers.Select(server => server.Node))));
@@ -66,13 +75,15 @@ public sealed class KvCluster : PaxosGroup
     public async Task<IReadOnlyList<KvClient>> StartAsync(int clients)
     {
         // Names this phase in a failure report. With line 0, the report points to the scenario instead of this helper.
-        using var story = World.Announce("the clients start, and try the service with a first put and a get", line: 0);
+        using var phase = World.Announce("the clients start, and try the service with a first put and a get", line: 0);
         AddClients(clients);
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await _clients[0].PutAsync("greeting", value);
+        // Unlike GetAsync, GetsAsync also asserts the result.
         await _clients[^1].GetsAsync("greeting", value);
-        // A group of one server can decide an instance and forget it within one event, so that the log never sees the decision. A Min above
-        // 0 shows that an instance was forgotten.
+        // Rules.Minority also says that a put returns only after Paxos has decided it. A group of one server can decide an instance and
+        // forget it within one event, so that the log never sees the decision. So a Min above 0, which shows that an instance was
+        // forgotten, counts too.
         bool hasDecided = DecisionLog.DecidedCount > 0 || Servers.Any(server => server.Min > 0);
         Rules.Minority.Check(hasDecided, "a put returned, but no server's Paxos reports a decided instance");
         return _clients;
@@ -90,8 +101,9 @@ public sealed class KvCluster : PaxosGroup
     /// <param name="load">A running workload to stop and wait for first; null if there is none.</param>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {
-        using var story = World.Announce("all faults end, the clients finish, and one of them gets each key from each server", line: 0);
+        using var phase = World.Announce("all faults end, the clients finish, and one of them gets each key from each server", line: 0);
         EndFaults();
+        // Lift the limit on each operation, because ReturnAsync has a single limit for all of them.
         Patience = null;
         if (load is not null)
             await ReturnAsync(load.StopAsync());
@@ -108,8 +120,8 @@ public sealed class KvCluster : PaxosGroup
         History.Check(SequentialModel.Kv);
     }
 
-    // Describe supplies the servers' state for a timeout's report. It covers all servers, so it goes into the report's timeline instead of
-    // the failure's sentence.
+    // Describe's text has a clause for every server. This makes a timeout's report show that text in its timeline, instead of appending it
+    // to the failure message.
     protected override bool ListsAllServers => true;
 
     public override string Describe() => string.Join(", ", Servers.Select(server => server.IsUp

@@ -1,14 +1,19 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The cluster for part A, in which a scenario plays the service on top of Paxos: it proposes values, and waits for
-/// decisions.</summary>
+/// <summary>Lets a scenario propose values to a group of Paxos servers, and wait for their decisions (part A).</summary>
 /// <remarks>
-/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Part A uses only instance 0, so a scenario calls
-/// <see cref="Renew"/> to repeat an experiment. Part B's cluster derives from this one, and passes <c>isSequence</c> to turn on the checks
-/// of forgetting.</para>
-/// <para>The base class checks safety after every event, and keeps the <c>DecisionLog</c>: the instances in which any server has proposed
-/// (<c>BegunInstances</c>), and their decisions. This class adds the waits for progress, which fail the trial at a rule's time
-/// limit.</para>
+/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Part A uses only instance 0. A typical
+/// round:</para>
+/// <code>
+/// cluster.ConnectOnly(majority);           // inject a fault
+/// await cluster.StartAsync([majority[0]]); // propose "v1", without waiting
+/// await cluster.DecidesAsync(majority);    // fail unless these servers decide in time
+/// await cluster.ConvergeAsync();           // end the fault, and make the others decide too
+/// cluster.Renew();                         // get fresh servers for the next round
+/// </code>
+/// <para>The base class checks safety after every event, and this class adds the waits for progress. A correct server needn't learn a
+/// decision that it has missed until it is asked to propose. So after faults, a wait must first make the undecided servers propose. Check a
+/// changed wait with <c>./lab mutants paxos --variants</c>, which runs other correct designs.</para>
 /// </remarks>
 public class PaxosCluster : PaxosGroup
 {
@@ -23,6 +28,7 @@ public class PaxosCluster : PaxosGroup
     {
     }
 
+    // Part B's cluster passes true: its servers decide a whole sequence of instances, and are also checked on forgetting old ones.
     private protected PaxosCluster(Trial trial, bool isSequence)
         : base(trial, isSequence)
     {
@@ -59,11 +65,12 @@ public class PaxosCluster : PaxosGroup
     /// <remarks>The limit is that of <see cref="Rules.Decision"/>, unless <paramref name="within"/> replaces it. <paramref name="what"/>
     /// completes "waiting for" in the message of a timeout.</remarks>
     public Task DecidesAsync(IReadOnlyList<PaxosServer> servers, int sequence = 0, TimeSpan? within = null, string what = "a decision") =>
+        // Plus adds to the rule's limit, so adding the difference makes the limit equal 'within'. If 'within' is null, nothing is added.
         DecidesAsync(Rules.Decision.Plus((within - Rules.Decision.Limit) ?? TimeSpan.Zero), servers, sequence, what);
 
     /// <summary>Waits until these servers know the decision of an instance, within the limit of a rule.</summary>
-    /// <remarks><c>AllHave</c> works like <c>All</c>, but also tells a timeout's report which servers lag, and which part of their state to
-    /// compare.</remarks>
+    /// <remarks>On a timeout, the report singles out the servers that lack the decision, and compares their state of this
+    /// instance.</remarks>
     public Task DecidesAsync(TimeRule rule, IReadOnlyList<PaxosServer> servers, int sequence, string what) => UntilAsync(
         rule,
         what,
@@ -77,7 +84,8 @@ public class PaxosCluster : PaxosGroup
         RequireMinority(Servers);
         var decidedBefore = Decided(sequence);
         await PassAsync(time);
-        // An earlier decision is fine. So is any decision if this run shrinks a failure and has left out a fault.
+        // The check passes if the instance was already decided before the wait, or if it is still undecided. It also passes in a shrinking
+        // rerun that has left out a fault, because a majority may then have been connected.
         Rules.MajorityAccepts.Check(
             decidedBefore is not null || Decided(sequence) is not { } value || World.IsFaultSuppressed,
             $"\"{Decided(sequence)}\" was decided in instance {sequence}, but no server could reach a majority");
@@ -88,7 +96,7 @@ public class PaxosCluster : PaxosGroup
     public async Task ConvergeAsync(int sequence = 0)
     {
         // Names this phase in a failure report. With line 0, the report points to the scenario instead of this helper.
-        using var story = World.Announce("all faults end, and each server that doesn't know the decision proposes a value", line: 0);
+        using var phase = World.Announce("all faults end, and each server that doesn't know the decision proposes a value", line: 0);
         EndFaults();
         // Let restarted servers run their first event, which creates their Paxos.
         await PassAsync(PollInterval);

@@ -1,27 +1,32 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The base of this lab's clusters: it starts a group of servers that each run the student's Paxos, installs the safety checks,
-/// and offers faults to inject.</summary>
+/// <summary>Starts a group of servers that each run the student's Paxos, checks their safety, and offers faults to inject.</summary>
 /// <remarks>
-/// <para>The service on top of a server calls <c>Start</c> to propose a value in a numbered <i>instance</i>, and <c>Done</c> when it no
-/// longer needs the instances up to some number. A server's <c>Min</c> is the first instance that it has not forgotten.</para>
-/// <para>A scenario needn't check safety itself. After every event, <see cref="Watch"/> compares what a server reports with the
-/// <see cref="DecisionLog"/>, the record of all proposals, decisions and calls of <c>Done</c>. So every call of <c>Start</c> or <c>Done</c>
-/// must be recorded there, as <see cref="PaxosServer"/> and <see cref="PaxosSpy"/> do.</para>
-/// <para>A trial may replace its group with a fresh one. <c>Servers</c> and the log then refer to the new group.</para>
+/// <para>This is the base of all the lab's clusters. Thanks to it, a scenario needn't check safety itself. For example:</para>
+/// <list type="number">
+/// <item>Server 0 is told to propose "a" in instance 3 (one numbered agreement). The <see cref="DecisionLog"/> records that
+/// proposal.</item>
+/// <item>After each event of a server, <see cref="Watch"/> asks that server what it has decided, and compares the answer with the
+/// log.</item>
+/// <item>The trial fails at once if a server reports a value that nobody proposed in instance 3, or if two servers disagree.</item>
+/// </list>
+/// <para>From part B on, a service calls <c>Done</c> for the instances that it no longer needs. A server's <c>Min</c>, the first instance
+/// that it has not forgotten, is checked against these calls. So every call of <c>Start</c> or <c>Done</c> must be recorded in the log, as
+/// <see cref="PaxosServer"/> and <see cref="PaxosSpy"/> do. Otherwise, correct solutions fail, which <c>./lab mutants paxos --variants</c>
+/// shows.</para>
 /// </remarks>
 public abstract class PaxosGroup : Cluster<PaxosServer>
 {
     private readonly int _size;
 
     // True in parts B and C, which have many instances. In part A, Min must not be read, because the student hasn't written it yet.
-    private readonly bool _isSequence;
+    private readonly bool _checksMin;
 
     /// <summary>Starts the servers.</summary>
     private protected PaxosGroup(Trial trial, bool isSequence)
         : base(trial)
     {
-        (_size, _isSequence) = (trial.Servers, isSequence);
+        (_size, _checksMin) = (trial.Servers, isSequence);
         StartGroup("paxos");
     }
 
@@ -52,24 +57,28 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     /// <param name="server">The server, whose Paxos already exists.</param>
     private protected virtual object Create(INode node, PaxosServer server) => server.Paxos!;
 
-    /// <summary>Replaces the current group with a new one, which has agreed on nothing.</summary>
+    /// <summary>Starts a new group, which has agreed on nothing, and makes <c>Servers</c> and <see cref="DecisionLog"/> refer to
+    /// it.</summary>
+    /// <remarks>The previous group's nodes stay in the world, so crash them first. Their Watch stays registered too, with their own log,
+    /// but ignores the new servers.</remarks>
     private protected void StartGroup(string name)
     {
-        var decisions = new DecisionLog();
-        // AddGroup's callback captures this variable. The callback first runs in a later event, when the array has been assigned.
+        var newLog = new DecisionLog();
+        // The boot callback needs the PaxosServer handles, but these are made from the nodes that AddGroup returns. So the callback
+        // captures this variable. That is safe, because nodes boot only in a later event, after the assignment.
         PaxosServer[] servers = [];
         servers = [.. World.AddGroup(name, _size, (node, handle) => Boot(node, servers![handle.Id]))
-            .Select(node => new PaxosServer(node, decisions))];
-        // Set up the new log's check that a majority takes part in each decision. DecisionLog is still the previous group's log here.
-        decisions.Majority.Servers = servers;
-        decisions.Majority.DemandsSaves = DecisionLog.Majority.DemandsSaves;
-        (Servers, DecisionLog) = (servers, decisions);
+            .Select(node => new PaxosServer(node, newLog))];
+        // Set up the check that a majority takes part in each decision. It inherits DemandsSaves from the previous group's log.
+        newLog.Majority.Servers = servers;
+        newLog.Majority.DemandsSaves = DecisionLog.Majority.DemandsSaves;
+        (Servers, DecisionLog) = (servers, newLog);
         // Supplies each server's state for failure reports. Other nodes, and servers that haven't booted yet, show nothing.
         World.ShowState(node => servers.FirstOrDefault(server => server.Node == node) is { Paxos: not null } server
-            ? ShownState.Of(server, decisions, _isSequence)
+            ? ShownState.Of(server, newLog, _checksMin)
             : null);
         // The Watch registers its checks with the world.
-        _ = new Watch(World, servers, decisions, _isSequence);
+        _ = new Watch(World, servers, newLog, _checksMin);
     }
 
     // Runs in the node's first event after every start or restart, and constructs the student's Paxos anew.
@@ -102,8 +111,8 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         var faults = new ServerFaults<PaxosServer>(this);
         return new FaultInjector(this, RandomFor(round), [faults.Heal, faults.RestartAll],
         [
-            faults.CutOffSome, CutOneWay, faults.PauseSome, faults.DriftClocks, faults.ChangeNetwork, SlowDown, faults.CrashSome,
-            CrashAtEffect,
+            faults.CutOffSome, CutRandomLink, faults.PauseSome, faults.DriftClocks, faults.ChangeNetwork, SlowRandomLink,
+            faults.CrashSome, CrashAtEffect,
         ])
         {
             // The time until the next fault. Half of the time, it is so short that the next fault can hit between the phases of a ballot.
@@ -112,25 +121,25 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
                 : random.Between(5.Milliseconds(), 400.Milliseconds()),
         };
 
-        void CutOneWay(Random random)
+        void CutRandomLink(Random random)
         {
             var pair = Shuffled(random);
             this.CutOneWay(pair[0], pair[1]);
         }
 
-        void SlowDown(Random random)
+        void SlowRandomLink(Random random)
         {
             var pair = Shuffled(random);
             var minDelay = random.Between(TimeSpan.Zero, 1.Seconds());
             Network.SetLatency(pair[0].Node, pair[1].Node, minDelay, minDelay + random.Between(TimeSpan.Zero, 1.Seconds()));
         }
 
-        // Plans a crash of one random server, just before or after one of its next effects (actions such as a send or a save). The null
-        // stands for any kind of effect.
+        // Plans a crash of one random server, just before or after one of its next 19 actions of any kind, such as a send or a save. The
+        // bound is a heuristic: a higher one reaches later steps of the protocol, but more often leaves the crash waiting for a long time.
         void CrashAtEffect(Random random)
         {
             var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;
-            Draw(random, 1)[0].CrashAt(null, random.Next(1, 20), boundary);
+            Draw(random, count: 1)[0].CrashAt(kind: null, ordinal: random.Next(1, 20), boundary);
         }
     }
 }

@@ -1,18 +1,26 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The cluster for part B, whose servers decide many numbered instances and forget the old ones.</summary>
+/// <summary>Lets a scenario make Paxos servers decide a series of values, and then forget the old ones (part B).</summary>
 /// <remarks>
-/// <para>The scenario plays each server's service, and calls <c>Done</c> when it no longer needs an instance. A server may forget the
-/// instances below its <c>Min</c>, which is one more than the lowest Done of all servers. A solution needs no extra messages to spread the
-/// Done values, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</para>
-/// <para>The inherited <c>StartAsync</c> makes each given server propose a new value, without waiting. <c>DecidesAsync</c> and
-/// <c>UntilAsync</c> wait, and fail the trial at a rule's time limit.</para>
+/// <para>Each value is decided in a numbered <i>instance</i>. The scenario plays each server's service, and calls <c>Done(n)</c> when it no
+/// longer needs the instances up to n. A server forgets the instances below its <c>Min</c>, which is one more than the lowest Done of all
+/// servers. For example, with three fresh servers:</para>
+/// <list type="number">
+/// <item>Five calls of <see cref="AgreeAsync"/> get instances 0 to 4 decided.</item>
+/// <item>All services call Done(4). Min may still be 0, because a solution needn't send extra messages to spread the Done values.</item>
+/// <item><see cref="GossipAsync"/> gets instances 5 to 7 decided, whose messages carry the Done values.</item>
+/// <item><see cref="MinIsAsync"/> waits until Min is 5 everywhere.</item>
+/// </list>
+/// <para>Never expect Min to rise without step 3. Check a change with <c>./lab mutants paxos --variants</c>, which runs other correct
+/// designs.</para>
 /// </remarks>
 public sealed class SequenceCluster : PaxosCluster
 {
     private int _next;
 
-    /// <summary>Starts the servers, and adds the check of each server's <c>Max</c> to the checks that run after every event.</summary>
+    /// <summary>Starts the servers.</summary>
+    /// <remarks>A server's <c>Max</c> is the highest instance that it has heard of. After every event, <see cref="MaxWatch"/> checks that
+    /// Max hasn't decreased without a restart, and doesn't exceed the highest instance that was started.</remarks>
     public SequenceCluster(Trial trial)
         : base(trial, isSequence: true) => World.AddInvariant(new MaxWatch(this).Check);
 
@@ -26,7 +34,7 @@ public sealed class SequenceCluster : PaxosCluster
     /// <summary>Lets <see cref="Next()"/> continue after the highest instance that any server has begun.</summary>
     public void SkipBegunInstances() => _next = DecisionLog.BegunInstances.Max + 1;
 
-    /// <summary>Returns a new, unique value of the given length.</summary>
+    /// <summary>Returns a new, unique value to propose, such as "v7...", padded with dots to the given length.</summary>
     public string NextValue(int letters) => NextValue().PadRight(letters, '.');
 
     /// <summary>Starts a new instance on one of these servers, waits until all of them know the decision, and returns its number.</summary>
@@ -48,12 +56,14 @@ public sealed class SequenceCluster : PaxosCluster
     {
         foreach (var server in Servers.Skip(1))
             await server.DoneAsync(upTo);
-        // A server must save its Done before others hear of it. So after this exchange, the values have to survive a crash.
+        // The README requires a server to save its Done only before others hear of it. This gossip makes them hear of it, so that even a
+        // server that saves as late as allowed has saved before the crash.
         await GossipAsync();
         if (restarts)
         {
             CrashAll();
             RestartAll();
+            // Let the restarted servers boot before Done is called.
             await PassAsync(1.Milliseconds());
         }
 
@@ -63,6 +73,7 @@ public sealed class SequenceCluster : PaxosCluster
     }
 
     /// <summary>Lets every server propose in a new instance, one after the other, so that each server hears from all others.</summary>
+    /// <remarks>Gossip often follows faults or restarts, so each decision gets the longer time limit for that case.</remarks>
     public async Task GossipAsync()
     {
         foreach (var server in Servers)
@@ -74,8 +85,7 @@ public sealed class SequenceCluster : PaxosCluster
     }
 
     /// <summary>Waits until Min has this value on every server.</summary>
-    /// <remarks><c>AllHave</c> works like <c>All</c>, but also tells a timeout's report which servers lag, and which part of their state to
-    /// compare.</remarks>
+    /// <remarks>On a timeout, the report singles out the servers whose Min differs.</remarks>
     public Task MinIsAsync(int min) => UntilAsync(
         Rules.MinRises,
         "every server to report the right Min",
@@ -99,7 +109,7 @@ public sealed class SequenceCluster : PaxosCluster
     public async Task ConvergeAllAsync()
     {
         // Names this phase in a failure report. With line 0, the report points to the scenario instead of this helper.
-        using var story = World.Announce("all faults end, and each server proposes in the instances whose decisions it lacks", line: 0);
+        using var phase = World.Announce("all faults end, and each server proposes in the instances whose decisions it lacks", line: 0);
         EndFaults();
         // Let restarted servers run their first event, which creates their Paxos.
         await PassAsync(PollInterval);

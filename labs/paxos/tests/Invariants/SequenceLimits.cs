@@ -1,14 +1,14 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks the handout's limits on remote calls and on the time for a decision, and the value of <c>Max</c>, in a group that
-/// decides a sequence of Paxos instances.</summary>
+/// <summary>Checks that a Paxos group is not wasteful or slow, and that its servers know the highest instance in use.</summary>
 /// <remarks>
-/// <para>Each instance decides one value, and <c>sequence</c> is its number. A server's <c>Max</c> is the highest instance that it has
-/// heard of. The checks take new instances from <c>cluster.Next</c>, so they work in a fresh group as well as after the faults of a
-/// randomized test. All earlier instances must be decided by then, because proposers that are still at work would add their calls to the
-/// counts.</para>
-/// <para><c>StartAsync</c> lets each listed server propose a new value. <c>DecidesAsync</c> waits until the listed servers know the
-/// decision, and fails the trial if that exceeds the given rule's limit (by default <c>Rules.Decision</c>).</para>
+/// <para>An <i>instance</i> decides one value, and <c>sequence</c> is its number. Each check sets up a situation that the README describes,
+/// runs new instances in it, and compares the result with the README's limit. For example, twenty instances with a single proposer may take
+/// 6 calls per instance and server, which is 360 calls with three servers.</para>
+/// <para>The checks also run after the faults of a randomized test. All earlier instances must be decided by then, because proposers that
+/// are still at work would add their calls to the counts.</para>
+/// <para>The numbers of instances, twenty and ten, are repeated in the calls of <c>Times</c>, in the messages and in the README, so change
+/// them together. Then check with <c>./lab mutants paxos --variants</c> that other correct designs still pass.</para>
 /// </remarks>
 internal static class SequenceLimits
 {
@@ -16,11 +16,11 @@ internal static class SequenceLimits
     /// competing proposers. The limits are meant for three servers.</summary>
     public static async Task CheckCallsAsync(SequenceCluster cluster)
     {
-        using var story = cluster.World.Announce("twenty instances follow each other; in each, one server gets ten calls of Start");
-        var random = cluster.RandomFor(0);
+        using var phase = cluster.World.Announce("twenty instances follow each other; in each, one server gets ten calls of Start");
+        var random = cluster.RandomFor(round: 0);
         var serverCount = cluster.Servers.Count;
         var callsBefore = cluster.Network.Calls;
-        var sequences = cluster.Next(20);
+        var sequences = cluster.Next(count: 20);
         foreach (var sequence in sequences)
         {
             // A service may repeat Start while it waits for the decision. The repeats must not cause more calls.
@@ -37,7 +37,7 @@ internal static class SequenceLimits
         callsBefore = cluster.Network.Calls;
         foreach (var decided in sequences)
             await cluster.StartAsync(cluster.Servers, decided);
-        // The rule's text states this time, and allows for at most twenty instances.
+        // The README states this budget for the next 100 ms, and for at most twenty instances.
         await cluster.PassAsync(100.Milliseconds());
         Rules.FinishedInstanceCalls.Check(
             cluster.World, cluster.Network.Calls - callsBefore, "calls for instances that are already decided");
@@ -55,14 +55,15 @@ internal static class SequenceLimits
             cluster.World, cluster.Network.Calls - callsBefore, "calls for ten instances with three competing proposers");
     }
 
-    /// <summary>Checks that <c>Max</c> counts an undecided instance, of which the other servers have received only the first
-    /// request.</summary>
+    /// <summary>Checks that a server's <c>Max</c>, the highest instance that it has heard of, counts an instance of which the server has
+    /// seen only one request.</summary>
     /// <remarks>
     /// <para>The links to the proposer are cut, so that its requests arrive, but the replies don't. They stay cut afterwards.</para>
-    /// <para>Before the cut, the proposer gets an earlier instance decided. That matters for a design with one promise for all instances,
-    /// as in Multi-Paxos: such a proposer then begins the next instance with phase 2, whose request names the instance.</para>
+    /// <para>Before the cut, the proposer gets an earlier instance decided, to be fair to Multi-Paxos. There, a single phase 1 covers all
+    /// instances, so its request needn't name the new one. After the earlier decision, such a proposer begins with phase 2, which
+    /// does.</para>
     /// </remarks>
-    /// <param name="unused">The first of the two instances. It must be higher than all instances that were started so far.</param>
+    /// <param name="unused">An instance number above all that were started so far. This instance is decided before the cut.</param>
     public static async Task CheckMaxAsync(SequenceCluster cluster, PaxosServer proposer, int unused)
     {
         await cluster.StartAsync([proposer], unused);
@@ -81,12 +82,14 @@ internal static class SequenceLimits
     /// <summary>Checks the times for a decision over slow links, with a slow minority, and on an unreliable network.</summary>
     public static async Task CheckDecisionTimesAsync(SequenceCluster cluster)
     {
-        var random = cluster.RandomFor(1);
+        var random = cluster.RandomFor(round: 1);
         var fastMajority = cluster.Draw(random, cluster.Majority);
         // Slow down all links. AgreeAsync starts a new instance on one of the listed servers, and waits until they all know the decision.
         cluster.SlowDown(Durations.SlowLink, Durations.SlowLink);
         await cluster.AgreeAsync(random, cluster.Servers);
         cluster.EndFaults();
+        // A warm-up: the next proposer first gets an instance decided over normal links, under the usual limit of 5 s. So the limit of 1 s
+        // below doesn't include its recovery from the slow links.
         await cluster.AgreeAsync(random, [fastMajority[0]]);
 
         // The messages of a minority take seconds. The majority must not wait for them.

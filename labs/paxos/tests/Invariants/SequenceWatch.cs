@@ -1,15 +1,20 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks, in part B's randomized test, that servers keep track of Paxos instances and forget those that nobody needs.</summary>
+/// <summary>Checks, in part B's randomized test, that Paxos servers notice new instances, and eventually forget those that nobody
+/// needs.</summary>
 /// <remarks>
-/// <para>Each instance decides one value, and <c>sequence</c> is its number. A server's <c>Max</c> is the highest instance that it has
-/// heard of. Its <i>service</i>, played here by the test, calls <c>Done</c> to say that it no longer needs the instances up to some number.
-/// Once all services have done so, the servers must raise their <c>Min</c> to the lowest such number plus one, and forget the instances
-/// below.</para>
-/// <para>The cluster's invariants catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that stay
-/// too low. It knows which <c>Min</c> to expect only if the test makes all calls of <c>Done</c> through <see cref="DoneAsync"/>.</para>
-/// <para>A correct server needn't send extra messages to spread its <c>Done</c> value. So before <c>Min</c> is checked, <c>GossipAsync</c>
-/// lets each server propose in a new instance. <c>SkipBegunInstances</c> must come first, so that these instances really are new.</para>
+/// <para>Each <i>instance</i> decides one value, and <c>sequence</c> is its number. A server's <c>Max</c> is the highest instance that it
+/// has heard of, and its <c>Min</c> is the first that it has not forgotten. The cluster's invariants catch a Max or Min that is too high or
+/// that decreases. This class catches one that stays too low. For example:</para>
+/// <list type="number">
+/// <item>The test plays the services of three servers, and calls <see cref="DoneAsync"/> with 5, 7 and 9: each service no longer needs the
+/// instances up to that number.</item>
+/// <item>At the end, <see cref="ConcludeAsync"/> lets each server propose in a new instance. A correct server needn't send extra messages
+/// to spread its Done value, so only this traffic is sure to spread it.</item>
+/// <item>Min must then become 6 on every server, one more than the lowest Done.</item>
+/// </list>
+/// <para>Every call of Done must be recorded in <c>_highestDone</c>, or step 3 expects the wrong Min. Check a change with
+/// <c>./lab mutants paxos --variants --scenario 'Search_*'</c>, which runs other correct designs.</para>
 /// </remarks>
 internal sealed class SequenceWatch
 {
@@ -38,8 +43,9 @@ internal sealed class SequenceWatch
         return server.DoneAsync(sequence);
     }
 
-    /// <summary>Whether a server's service has not yet called <c>Done</c> for an instance. After that call, the other servers may have
-    /// forgotten the instance, so the server can't be expected to learn its decision.</summary>
+    /// <summary>Whether a server's service still needs an instance, which means that it has not called <c>Done</c> for it.</summary>
+    /// <remarks>After that call, the other servers may have forgotten the instance, so the server can't be expected to learn its
+    /// decision.</remarks>
     public bool Needs(PaxosServer server, int sequence) =>
         !_highestDone.TryGetValue(server, out var done) || sequence > done.Sequence;
 
@@ -47,23 +53,25 @@ internal sealed class SequenceWatch
     /// servers remove them from their saved state and no longer work on them.</summary>
     public async Task ForgetAllAsync()
     {
+        // These are started again at the end, once they are forgotten. Eight is an arbitrary sample; the README allows up to twenty.
         var recentInstances = _cluster.DecisionLog.BegunInstances.TakeLast(8).ToList();
-        // A service may call Done only for instances that its server has heard of, so each server first proposes in a new, higher one.
+        // 1. A service may call Done only for instances that its server has heard of. So each server proposes in a new instance, above all
+        //    that the trial has used. The lowest Max then covers all the old instances. It would be null only if all servers were down.
         _cluster.SkipBegunInstances();
         await _cluster.GossipAsync();
         await _cluster.PassAsync(Durations.InFlight);
         var last = _cluster.Servers.Min(server => server.Max) ?? -1;
+        // 2. Call Done on every server, and wait for Min to rise. ForgetAsync bypasses this class's DoneAsync, so record its calls here.
         foreach (var server in _cluster.Servers)
             _highestDone[server] = (server.Node.Incarnation, last);
-        // This calls Done on every server, and waits for Min to rise. With restarts, all servers restart before the last Done, so Min rises
-        // only if the earlier calls were saved.
-        await _cluster.ForgetAsync(last, restarts: _cluster.RandomFor(0).Next(2) == 0);
-        // The handout allows one second before CheckMemory's limit on the size of the saved state applies.
+        // With restarts, all servers restart before the last Done, so Min rises only if the earlier calls were saved.
+        await _cluster.ForgetAsync(last, restarts: _cluster.RandomFor(round: 0).Next(2) == 0);
+        // 3. Check that the saved state is small. The README allows one second for removing the instances.
         await _cluster.PassAsync(1.Seconds());
         _cluster.CheckMemory();
 
-        // Once all earlier remote calls have returned, start some forgotten instances again. That must cause almost no remote calls. The
-        // rule's text states the 100 ms, and allows for at most twenty instances.
+        // 4. Once all earlier remote calls have returned, start the forgotten instances again. The README allows almost no remote calls in
+        //    the next 100 ms.
         await _cluster.PassAsync(Durations.CalmDown);
         var callsBefore = _cluster.Network.Calls;
         foreach (var sequence in recentInstances)
