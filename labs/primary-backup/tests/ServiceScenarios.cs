@@ -1,18 +1,24 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: checks the basics of the replicated key/value service. Gets, puts and appends must take effect exactly once, and in the
-/// same order at the primary and the backup, on reliable and unreliable networks.</summary>
+/// <summary>Part B: checks that a key/value store on two servers, a primary and a backup, executes each get, put and append exactly once
+/// and in the same order on both, even if messages are lost.</summary>
 /// <remarks>
-/// <para>A view service names the primary and the backup in numbered <i>views</i>. The primary <i>transfers</i> all its data to a new
-/// backup, and then <i>acknowledges</i> the view. Servers have no disk, so crashing the primary before that stops even a correct service;
-/// <c>SettleAsync</c> waits until it is safe. A client's <i>clerk</i> (client library) retries each operation until it returns.</para>
-/// <para>Every scenario also checks that the operations of all clients together are linearizable (<c>CheckHistory</c>). The tests can't
-/// look inside a backup, so they check its data by crashing the primary and reading from its successor. <see cref="Service.ConcludeAsync"/>
-/// does this twice in a row, for every key, and then checks the history.</para>
-/// <para>An operation fails the trial if it exceeds the limit of the <c>PatienceRule</c> under which it began, at first
-/// <c>Rules.Operation</c>. <c>EndFaults</c> repairs the network and restarts crashed nodes.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. <c>LimitSeconds</c>
-/// raises the limit on a trial's virtual time.</para>
+/// <para>A view service assigns the two roles, and each assignment is a numbered <i>view</i>. The primary copies all its data to a new
+/// backup (the <i>transfer</i>), and then <i>acknowledges</i> the view. A <i>clerk</i> is the client library, which retries each operation
+/// until it returns.</para>
+/// <para>The tests can't look inside a backup, so a typical scenario makes it take over:</para>
+/// <list type="number">
+/// <item>Start a <c>service</c>: the view service, servers and clients. The <c>cluster</c> is the simulated network and time around
+/// it.</item>
+/// <item>Write something, such as "k" = "1".</item>
+/// <item>Wait for an acknowledged view (<c>SettleAsync</c>), and crash the primary. Never crash it earlier: servers have no disk, so even a
+/// correct service would stop for good.</item>
+/// <item>Read "k" from the former backup, and check that all operations were linearizable (<c>CheckHistory</c>).</item>
+/// </list>
+/// <para><see cref="Service.ConcludeAsync"/> does steps 3 and 4 for every key, with two crashes in a row.</para>
+/// <para>Each operation has the time limit of the <c>PatienceRule</c> under which it began, at first 1 s (<c>Rules.Operation</c>). Choose a
+/// more generous rule before any operation that a fault can delay. If a change alters a scenario's trials, set its <c>ChangedIn</c> to the
+/// next release. <c>./lab record</c> before the change and <c>./lab compare</c> after it show whether it does.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -24,7 +30,7 @@ public sealed class ServiceScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 1, clients: 2);
-        // GetsAsync fails the trial unless it gets the given value. An optional third argument names a section of FAILURES.md.
+        // Unlike GetAsync, GetsAsync fails the trial unless it gets the given value.
         await clients[0].GetsAsync("a", "");
         await clients[0].PutAsync("a", "1");
         await clients[1].AppendAsync("a", "2");
@@ -91,13 +97,15 @@ public sealed class ServiceScenarios
             service.AddServers(1);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 300.Milliseconds()));
             cluster.PatienceRule = Rules.Failover;
-            // This put may come before, during or after the transfer.
+            // The key means "written while the new backup is joining": this put may come before, during or after the transfer.
             await client.PutAsync("while it comes", $"{round}");
             var view = await service.SettleAsync();
             service.Node(view.Primary).Crash();
+            // Each key must hold "[0][1]..." up to this round. The anchor is the section of FAILURES.md to which a failure links.
             for (var key = 0; key < 5; key++)
-                await client.GetsAsync($"key {key}", string.Concat(Enumerable.Range(0, round + 1).Select(n => $"[{n}]")), "lost");
-            await client.GetsAsync("while it comes", $"{round}", "lost");
+                await client.GetsAsync(
+                    $"key {key}", string.Concat(Enumerable.Range(0, round + 1).Select(n => $"[{n}]")), anchor: "lost");
+            await client.GetsAsync("while it comes", $"{round}", anchor: "lost");
             cluster.PatienceRule = Rules.Operation;
         }
 
@@ -105,17 +113,18 @@ public sealed class ServiceScenarios
         service.AddServers(1);
         // SettleAsync is avoided here, because it sends a put, which could prompt the primary to transfer the data.
         var lastView = await service.ViewAsync("a new backup", now => now.Backup is not null);
+        // The 2 s are a margin in which a typical primary finishes the transfer. AcknowledgedAsync keeps waiting for a slower one.
         await cluster.PassAsync(2.Seconds());
         await service.AcknowledgedAsync(lastView);
         service.Node(lastView.Primary).Crash();
         cluster.PatienceRule = Rules.Failover;
-        await client.GetsAsync("while it comes", "2", "lost");
+        await client.GetsAsync("while it comes", "2", anchor: "lost");
 
         cluster.World.Announce("a new backup is cut off from the primary for 50 s; after the repair, the primary crashes");
         await CutOffNewBackupAsync(cluster, service);
-        await client.GetsAsync("while it comes", "2", "lost");
+        await client.GetsAsync("while it comes", "2", anchor: "lost");
 
-        // More ways in which a primary gets a new backup while the clients are silent.
+        // Repeat the check without client traffic for other view changes: the backup is replaced, restarts, or leaves and returns.
         await new SilentViewChanges(service, client).RunAsync();
         service.CheckHistory();
     }
@@ -144,8 +153,11 @@ public sealed class ServiceScenarios
         var service = cluster.NewService();
         var client = (await service.StartAsync(servers: 3, clients: 1))[0];
         cluster.World.Announce("in each of five rounds, the backup crashes, and so does the next before the primary can reach it");
-        // First create views whose transfer can never finish: the primary is cut off from the idle server, which becomes the backup and
-        // then crashes. Any retry loop that outlives its view adds to the requests that are counted below.
+        // First create transfers that can never finish. In each round:
+        // 1. The primary is cut off from the idle third server.
+        // 2. The backup crashes, so the idle server becomes the next backup.
+        // 3. The next backup crashes, too, without ever having heard from the primary.
+        // A retry loop that outlives such a view adds to the requests that are counted below.
         for (var round = 0; round < 5; round++)
         {
             var oldView = await service.SettleAsync();
@@ -153,13 +165,15 @@ public sealed class ServiceScenarios
             service.Cut(primary, service.Servers.Except([primary, backup]));
             backup.Crash();
             var next = await service.ViewAsync("another server as the backup", now => now.Backup is { } other && other != oldView.Backup);
-            // Give the primary time to learn the view from the reply to a ping, and to begin the transfer.
+            // Within two ping intervals, the primary learns the view from the reply to a ping, and can begin the transfer.
             await cluster.PassAsync(2 * Pace.Ping);
             service.Node(next.Backup).Crash();
+            // Repairs the links, and restarts both crashed servers.
             cluster.EndFaults();
         }
 
         cluster.World.Announce("requests are counted without faults: first while no client asks, then during 100 operations");
+        // Fails if the client, a server or the view service exceeds its budget in the README.
         await ServiceLimits.CheckRequestsAsync(service, client);
         service.CheckHistory();
     }
@@ -241,7 +255,7 @@ public sealed class ServiceScenarios
         var view = await service.SettleAsync();
         service.Node(view.Primary).Crash();
         cluster.PatienceRule = Rules.Failover;
-        await clients[1].GetsAsync("k", value, "lost");
+        await clients[1].GetsAsync("k", value, anchor: "lost");
         service.CheckHistory();
     }
 }

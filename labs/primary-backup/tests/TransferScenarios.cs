@@ -1,21 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: checks the state transfer, in which a primary copies all its data to a new backup, under crashes, late messages and
-/// concurrent operations.</summary>
+/// <summary>Part B: checks that a primary server copies all its data to a new backup (the <i>transfer</i>), even amid crashes, late
+/// messages and concurrent operations.</summary>
 /// <remarks>
 /// <para>A view service names the primary and the backup in numbered <i>views</i>, and replaces a server whose pings stop. The primary
-/// <i>acknowledges</i> a view once its backup has the data, and only then may that backup be promoted. Servers have no disk. A client's
-/// <i>clerk</i> (client library) numbers its operations, and retries each until it returns.</para>
-/// <para>The tests can't look inside a backup. So a scenario disturbs a transfer, and then crashes the primary to see what the backup has.
-/// The crash usually follows <see cref="Service.SettleAsync"/>, which waits for an acknowledged view; an earlier crash would stop even a
-/// correct service. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that
-/// all operations were linearizable.</para>
-/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>Network.Heal</c> undoes cuts and
-/// <c>SetLatency</c>; <c>EndFaults</c> also restores the reliable profile and restarts crashed nodes. <c>PatienceRule</c> sets the time
-/// limit for operations that begin from then on. <c>Patience = null</c> removes the limit, and <c>FinishAsync</c> later demands that such
-/// operations return.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. <c>LimitSeconds</c>
-/// raises the limit on a trial's virtual time.</para>
+/// <i>acknowledges</i> a view once its backup has the data. The tests can't look inside a backup, so most rounds go like this:</para>
+/// <list type="number">
+/// <item>Get a new backup, for example by restarting the old one (servers have no disk). Disturb the transfer that follows.</item>
+/// <item>Repair the network, and wait for an acknowledged view (<c>SettleAsync</c>). Only then may the backup be promoted.</item>
+/// <item>Crash the primary, and read from the former backup to see whether it has everything.</item>
+/// <item>Call <c>EndFaults</c>, which restarts the crashed primary, so that the next round has two servers again.</item>
+/// </list>
+/// <para>An operation gets the time limit that is set when it begins. So set <c>PatienceRule</c> to <c>Rules.Failover</c> (8 s) before an
+/// operation that spans a view change, and back to <c>Rules.Operation</c> (1 s) afterwards. If a fault can block the operation
+/// indefinitely, set <c>Patience = null</c>, and await it with <c>FinishAsync</c> after the faults.</para>
+/// <para>Counts and durations without a comment are heuristics, which trade the chance of hitting a race against running time. After
+/// changing a scenario, set its <c>ChangedIn</c> to the next release, and check with <c>labs soak</c> that correct solutions still
+/// pass.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {
@@ -54,10 +55,12 @@ public sealed class TransferScenarios
         {
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-            // Clients 0 and 2 will lose their replies, so let their clerks find the primary first. Client 1 watches the value.
+            // Clients 0 and 2 will lose their replies, so let their clerks (client libraries) find the primary first. Client 1 watches the
+            // value.
             await clients[0].GetAsync("k");
             await clients[2].GetAsync("k");
             using var phase = cluster.World.Announce("two clients begin an append and a get, and the servers' replies are lost");
+            // Network.Cut cuts one direction only, so the requests still arrive.
             foreach (var node in service.Servers)
             {
                 cluster.Network.Cut(node, clients[0].Node);
@@ -87,7 +90,7 @@ public sealed class TransferScenarios
             // After failing for this long, a clerk that doubles its pause without limit can sleep past the time limit of FinishAsync.
             if (retry == Retry.AfterLongCut)
                 await cluster.PassAsync(45.Seconds());
-            // Catch servers that remember only so many clients, or that forget a client which has been silent for a while.
+            // Catch servers that remember only so many clients, or that forget a client which has been silent for 25 s.
             if (retry == Retry.AfterManyClients)
             {
                 await RestartOftenAsync(clients[1], new Appends(service, "k"));
@@ -103,6 +106,7 @@ public sealed class TransferScenarios
             cluster.PatienceRule = Rules.Operation;
         }
 
+        // Crashes two primaries in turn, reads every key after each crash, and checks that all operations were linearizable.
         await service.ConcludeAsync();
     }
 
@@ -119,7 +123,7 @@ public sealed class TransferScenarios
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             await client.AppendAsync("k", Appends.Text(client.Id, (2 * round) + 1));
-            // The backup stays alive, and doesn't learn that it was removed from the view.
+            // service.Cut cuts both directions. The backup stays alive, and doesn't learn that it was removed from the view.
             service.Cut(backup, [service.ViewService, primary]);
             await service.ViewAsync("a primary without a backup", now => now.Backup is null);
             cluster.PatienceRule = Rules.Failover;
@@ -152,7 +156,7 @@ public sealed class TransferScenarios
         {
             var random = cluster.RandomFor(round);
             var backup = service.Node((await service.SettleAsync()).Backup);
-            // Restart the backup, so that it rejoins empty and needs a transfer.
+            // Restart the backup, so that it rejoins empty and needs a transfer. The pause lets the primary learn that it has no backup.
             backup.Crash();
             await service.ViewAsync("a primary without a backup", now => now.Backup is null);
             await cluster.PassAsync(3 * Pace.Ping);
@@ -183,7 +187,9 @@ public sealed class TransferScenarios
             using var phase = cluster.World.Announce("a client appends three times, and another server starts");
             var random = cluster.RandomFor(round);
             var service = cluster.NewService();
-            // In odd rounds, the sender of the data has just been promoted: one view change makes it the primary and gives it a backup.
+            // Even rounds: A is the only server, B joins as its backup, and A crashes while it sends the data to B.
+            // Odd rounds: A and B are primary and backup, and C joins as an idle server. A crashes, so one view change makes B the primary
+            // and C its backup. Then B, the promoted primary, crashes while it sends the data to C.
             var isPromoted = round % 2 == 1;
             var client = (await service.StartAsync(servers: isPromoted ? 2 : 1, clients: 1))[0];
             for (var number = 1; number <= 3; number++)
@@ -192,11 +198,11 @@ public sealed class TransferScenarios
             service.AddServers(1);
             if (isPromoted)
             {
-                var before = await service.SettleAsync();
-                primary = service.Node(before.Backup);
+                var firstView = await service.SettleAsync();
+                primary = service.Node(firstView.Backup);
                 cluster.World.Announce("the primary crashes, so its backup takes over, with the idle server as the new backup");
-                service.Node(before.Primary).Crash();
-                await service.ViewAsync("the backup to become the primary", now => now.Primary == before.Backup);
+                service.Node(firstView.Primary).Crash();
+                await service.ViewAsync("the backup to become the primary", now => now.Primary == firstView.Backup);
             }
 
             cluster.Patience = null;
@@ -263,6 +269,7 @@ public sealed class TransferScenarios
             // The backup returns, and gets the data while messages are duplicated and delayed.
             if (!backup.IsUp)
                 backup.Start();
+            // Heal undoes the cut, but keeps the profile. EndFaults would make the network reliable too early.
             cluster.Network.Heal();
             await service.ViewAsync("a new backup", now => now.Backup is not null, Durations.LateView);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
@@ -417,6 +424,7 @@ public sealed class TransferScenarios
         {
             var backup = service.Node(view.Backup);
             await RemoveBackupAsync(service, backup, random);
+            // Let the primary learn that it has no backup. The second wait lets the new delay take effect before the backup returns.
             await cluster.PassAsync(3 * Pace.Ping);
             slowDown(service.ViewService, service.Node(view.Primary), backup);
             await cluster.PassAsync(500.Milliseconds());

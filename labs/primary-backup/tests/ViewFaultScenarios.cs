@@ -1,20 +1,21 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part A: tests the view service on a faulty network, where links fail in one direction and pings are lost, late or
-/// duplicated.</summary>
+/// <summary>Part A: checks that the view service, which chooses a primary and a backup among the servers that ping it, copes with lost,
+/// late and duplicated pings, and with links that fail in one direction.</summary>
 /// <remarks>
-/// <para>The view service names a primary and a backup in numbered <i>views</i>. Servers ping it every <c>Pace.Ping</c> (100 ms), and count
-/// as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to drop a dead server or add a missing backup
-/// (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i> the view, by
-/// pinging with the view's number (<c>Rules.Acknowledged</c>). <c>Rules.NextView</c> limits the time for a change; <c>NextViewAfterStep</c>
-/// adds <c>Pace.Death</c>.</para>
-/// <para>The servers are <see cref="Pinger"/>s, which the test controls and which only send pings. <c>Freeze(n)</c> keeps a server from
-/// sending a number above n until <c>Thaw()</c>. A restarted server has lost its data, and pings under a new <c>Id</c>: a new
-/// <i>life</i>.</para>
-/// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync</c> fails if the view changes within
-/// the given time. <c>AcknowledgedAsync</c> checks nothing, and only gives the primary time to acknowledge. In addition,
-/// <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's README.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>Servers ping the view service every 100 ms, and count as dead after 500 ms without a ping. Each choice of a primary and a backup
+/// is a numbered <i>view</i>. The primary <i>acknowledges</i> a view by pinging with its number. Until then, the only change allowed is the
+/// removal of a dead backup. A restarted server has lost its data, and pings under a new <c>Id</c>: a new <i>life</i>.</para>
+/// <para>The tests play the servers. A scenario injects a fault, and then says what must happen. For example, with primary A and backup
+/// B:</para>
+/// <list type="bullet">
+/// <item>Cut the replies to A. Its pings still arrive, so <c>StaysAsync</c> demands that the view doesn't change for a while.</item>
+/// <item>Cut A's pings instead. <c>BecomesAsync(B, null)</c> demands a view with primary B and no backup within 3 s: 500 ms until A counts
+/// as dead, plus the 2.5 s that <c>Rules.NextView</c> allows for a change.</item>
+/// </list>
+/// <para>Meanwhile, <see cref="ViewWatch"/> checks every view against the rules in the lab's README.</para>
+/// <para>A late ping makes a dead server look alive, so let such pings arrive before you demand a change. After changing a scenario, set
+/// its <c>ChangedIn</c> to the next release, and check with <c>labs soak</c> that correct solutions still pass.</para>
 /// </remarks>
 public sealed class ViewFaultScenarios
 {
@@ -29,8 +30,8 @@ public sealed class ViewFaultScenarios
     /// <item>The view service takes a late ping with view 0 for a restart.</item>
     /// <item>A ping with the number of an older view counts as an acknowledgement.</item>
     /// <item>The view service changes the view just because time has passed.</item>
-    /// <item>The view service plans the next view while it waits for an acknowledgement, and doesn't check that plan when the
-    /// acknowledgement arrives.</item>
+    /// <item>The view service picks the next view's servers while it waits for an acknowledgement, and doesn't check that this choice is
+    /// still right when the acknowledgement arrives.</item>
     /// <item>A late ping with an older number takes the acknowledgement back.</item>
     /// </list>
     /// </remarks>
@@ -43,6 +44,7 @@ public sealed class ViewFaultScenarios
         cluster.World.Announce("the backup stops pinging");
         backup.IsPinging = false;
         await cluster.BecomesAsync(primary, null);
+        // This checks nothing. It only gives the primary time to acknowledge the view.
         await cluster.AcknowledgedAsync();
         for (var round = 0; round < 3; round++)
         {
@@ -63,6 +65,7 @@ public sealed class ViewFaultScenarios
         }
 
         cluster.World.Announce("the primary doesn't acknowledge the view with a new backup, falls silent, and pings again");
+        // Until Thaw, the primary's pings carry no view number above the current one.
         primary.Freeze((await cluster.ViewAsync()).Number);
         backup.IsPinging = true;
         await cluster.BecomesAsync(primary, backup);
@@ -71,15 +74,16 @@ public sealed class ViewFaultScenarios
         primary.IsPinging = true;
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has not acknowledged the view", Rules.Acknowledged);
         cluster.World.Announce("the primary, which was silent earlier, acknowledges its view while two older pings are delayed");
-        // The primary is still frozen, so these pings carry the older number. Their delay must outlast the next StaysAsync, but by no more
-        // than the limit of PassUntilAsync below.
+        // The last two phases make outdated pings the last that the view service hears from the primary. Counting from now:
+        // 0 s: The primary is still frozen, and sends two pings with the older view number. They take 3.5 s.
+        // 0.2 s: It thaws, and acknowledges the view. StaysAsync watches the view until 2.7 s.
+        // 3.4 s: It falls silent. PassUntilAsync waits at most 1 s, which must suffice to get here from 2.7 s.
+        // 3.5 to 3.7 s: The two pings arrive. They don't undo the acknowledgement, so the backup must take over.
         var earliestArrival = await DelayPingsAsync(cluster, primary, Rules.NextView.Limit + 1.Seconds());
         primary.Thaw();
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has been pinging again for seconds", Rules.Reason);
 
         cluster.World.Announce("the primary falls silent, and its last pings to arrive are from before its acknowledgement");
-        // Stop the primary just before its two delayed pings arrive, so that they are the last that the view service hears from it. They
-        // carry an older view number, but the acknowledgement still holds, so the backup must take over.
         await cluster.PassUntilAsync(1.Seconds(), () => cluster.World.Now >= earliestArrival - Pace.Ping);
         primary.IsPinging = false;
         // The delayed pings keep the primary alive, so let both arrive before the time limit of BecomesAsync starts.
@@ -99,6 +103,7 @@ public sealed class ViewFaultScenarios
             await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 1.Seconds()));
             cluster.Network.Cut(first.Node, cluster.ViewService);
             await cluster.BecomesAsync(second, null);
+            // RandomFor(round) repeats its numbers at each call, so a long wait above means a long wait here. No check relies on that.
             await cluster.PassAsync(cluster.RandomFor(round).Between(TimeSpan.Zero, 1.Seconds()));
             cluster.Network.Join(first.Node, cluster.ViewService);
             await cluster.BecomesAsync(second, first);
@@ -150,7 +155,7 @@ public sealed class ViewFaultScenarios
         // The last pings of the backup's old life are delayed until its new life is in the view. They must not displace the new life. The
         // delay must exceed the time limit of BecomesAsync, and end during the StaysAsync that follows.
         cluster.Network.SetLatency(byRole[1].Node, cluster.ViewService, 4.Seconds(), 5.Seconds());
-        // Let the old life send three such pings. Heal then removes the delay for the new life's pings.
+        // Let the old life send three such pings (Durations.Silence is three ping intervals). Heal ends the delay for the new life.
         await cluster.PassAsync(Durations.Silence);
         byRole[1].Restart();
         cluster.Network.Heal();
@@ -252,8 +257,9 @@ public sealed class ViewFaultScenarios
     private static bool HasLivePrimaryAndBackup(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }
         && IsCurrentLife(cluster, view.Primary) && IsCurrentLife(cluster, view.Backup);
 
-    // Late pings can bring a server's earlier life into a view. If that life becomes the primary, no server can acknowledge the view, and
-    // the rules allow no further view. This is not the view service's fault, so the scenarios accept it.
+    // Whether the primary is a server's earlier life that never acknowledged the view. Late pings can bring such a life into a view, and
+    // get it promoted. Its acknowledgement can't come anymore, so the rules allow no further view, and the scenarios accept that. In
+    // contrast, a primary that acknowledged the view before it restarted is an ordinary dead primary, and must be replaced.
     private static bool IsStuck(ViewCluster cluster, View view) =>
         view.Primary is not null && !IsCurrentLife(cluster, view.Primary) && !cluster.Watch.IsAcknowledged(view);
 

@@ -1,20 +1,23 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part A: tests the rules by which the view service chooses a primary and a backup, one rule at a time, on a reliable
-/// network.</summary>
+/// <summary>Part A: checks that the view service chooses the right primary and backup among the servers that ping it, one rule at a time,
+/// on a reliable network.</summary>
 /// <remarks>
-/// <para>The view service names a primary and a backup in numbered <i>views</i>; any other live server is <i>idle</i>. Servers ping it
-/// every 100 ms, and count as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to drop a dead server or add a
-/// missing backup (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i>
-/// the view, by pinging with the view's number (<c>Rules.Acknowledged</c>). A change is due within <c>Rules.NextView</c>;
-/// <c>NextViewAfterStep</c> adds <c>Pace.Death</c>.</para>
-/// <para>The servers are <see cref="Pinger"/>s, which only send pings, and are silent until <c>IsPinging</c> is set. <c>Freeze(n)</c> keeps
-/// a server from sending a number above n until <c>Thaw()</c>. Both settings survive a crash. But a restarted server has lost its data, and
-/// pings under a new <c>Id</c>: a new <i>life</i>.</para>
-/// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync(time, why, rule)</c> fails if the view
-/// changes within that time. <c>AcknowledgedAsync</c> checks nothing, and only gives the primary time to acknowledge. In addition,
-/// <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's README.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para>Servers ping the view service every 100 ms, and count as dead after 500 ms without a ping. Each choice of a primary and a backup
+/// is a numbered <i>view</i>. The primary <i>acknowledges</i> a view by pinging with its number. Until then, the only change allowed is the
+/// removal of a dead backup. A restarted server has lost its data, and pings under a new <c>Id</c>: a new <i>life</i>.</para>
+/// <para>The tests play the servers. A scenario changes what a server does, and then says what must happen. For example:</para>
+/// <list type="number">
+/// <item>A and B ping, and become primary and backup. C pings too, but gets no role: it is <i>idle</i>.</item>
+/// <item>A crashes. <c>BecomesAsync(B, C)</c> demands a view with primary B and backup C within 3 s (<c>Rules.NextViewAfterStep</c>). That
+/// is 500 ms until A counts as dead, plus the 2.5 s that <c>Rules.NextView</c> allows for a change.</item>
+/// <item>A restarts. <c>StaysAsync(time, why, Rules.Reason)</c> demands that the view doesn't change for that time. The last argument only
+/// selects the rule that a failure cites, here "a view changes only if a member is dead, or to add a missing backup".</item>
+/// </list>
+/// <para>Meanwhile, <see cref="ViewWatch"/> checks every view against the rules in the lab's README.</para>
+/// <para>Before you crash a primary that must be replaced, give it time to acknowledge its view, as <c>AcknowledgedAsync</c> does. After
+/// changing a scenario, set its <c>ChangedIn</c> to the next release, and check with <c>labs soak</c> that correct solutions still
+/// pass.</para>
 /// </remarks>
 public sealed class ViewScenarios
 {
@@ -25,15 +28,17 @@ public sealed class ViewScenarios
     [Scenario(Part = "A")]
     public async Task The_first_server_that_pings_is_the_primary(ViewCluster cluster)
     {
-        // Announce names the current phase for failure reports, and WithHints picks the section of FAILURES.md that a report links to.
+        // Announce names the current phase for failure reports.
         cluster.World.Announce("the test asks for the view before any server has pinged");
         await cluster.StaysAsync(1.Seconds(), "no server has pinged", Rules.Reason);
         var view = await cluster.ViewAsync();
+        // This rule's usual hints in FAILURES.md are about two views with one number, so WithHints links to a section that fits.
         Rules.ViewNumbers.WithHints("wrong-view").Check(
             view == View.None, $"before the first ping the view is {view} instead of {View.None}");
 
         cluster.World.Announce("one server pings, but acknowledges no view");
         var first = cluster.Servers[cluster.RandomFor(0).Next(3)];
+        // Until Thaw, its pings carry no view number above 0. Like IsPinging, this setting survives a crash.
         first.Freeze(0);
         first.IsPinging = true;
         view = await cluster.BecomesAsync(first, null);
@@ -125,6 +130,7 @@ public sealed class ViewScenarios
             victim.Node.Crash();
             byRole = hitsPrimary ? [byRole[1], byRole[2], victim] : [byRole[0], byRole[2], victim];
             var view = await cluster.BecomesAsync(byRole[0], byRole[1]);
+            // NextServers is the rule that says which servers the next view must have.
             Rules.NextServers.Check(
                 view.Number <= before.Number + (hitsPrimary ? 1 : 2),
                 $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(view)}, but one new view was enough, because a server was idle");
@@ -147,11 +153,13 @@ public sealed class ViewScenarios
         for (var round = 0; round < 4; round++)
         {
             await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 1.Seconds()));
-            // Each call of RandomFor restarts the round's sequence, so this choice is not independent of the wait above.
+            // RandomFor(round) repeats its numbers at each call, so the wait above determines this choice. The check doesn't need that, but
+            // making the two independent would change the trials of existing seeds.
             var hitsPrimary = cluster.RandomFor(round).Next(2) == 0;
             var victim = byRole[hitsPrimary ? 0 : 1];
-            // Shrinking reruns a failed trial with some faults left out. If it drops this crash, Restart returns false, and no view change
-            // is due.
+            // To simplify a failed trial, the framework reruns it with some faults left out. If it leaves out this crash, Restart returns
+            // false, and no view change is due. A plain Crash needs no such test: while the node should be down but isn't, a failed check
+            // only makes the rerun inconclusive. After Restart, the node should be up, so a failed check would count.
             if (!victim.Restart())
                 continue;
             // The third server and the restarted server are both alive and idle, so the view service may choose either as the backup.
@@ -221,8 +229,9 @@ public sealed class ViewScenarios
 
     /// <summary>A backup that dies before the primary has acknowledged the view is removed, and the new view must be acknowledged,
     /// too.</summary>
-    /// <remarks>Usual bugs: the service waits for the acknowledgement of a primary that waits for a dead backup; a view without a backup
-    /// counts as acknowledged because the previous one was.</remarks>
+    /// <remarks>A real primary can't acknowledge a view until its backup has the data, so it never would if that backup is dead. Usual
+    /// bugs: the service waits for that acknowledgement anyway; a view without a backup counts as acknowledged because the previous one
+    /// was.</remarks>
     [Scenario(Part = "A")]
     public async Task A_backup_that_dies_before_the_acknowledgement_is_removed(ViewCluster cluster)
     {
@@ -235,7 +244,8 @@ public sealed class ViewScenarios
             backup.IsPinging = true;
             view = await cluster.BecomesAsync(primary, backup);
             await cluster.PassAsync(cluster.RandomFor(round).Between(TimeSpan.Zero, 800.Milliseconds()));
-            // The backup returns in the next round, either in the same life or in a new one.
+            // The backup returns in the next round, in the same life or in a new one (the same random number chose the wait above).
+            // Restart's result doesn't matter, because the backup falls silent and must be removed either way.
             if (cluster.RandomFor(round).Next(2) == 0)
                 backup.Restart();
             backup.IsPinging = false;
@@ -262,8 +272,8 @@ public sealed class ViewScenarios
         await cluster.BecomesAsync(primary, backup);
     }
 
-    /// <summary>If primary and backup are dead, no idle server becomes the primary, because it has no data. The service continues when one
-    /// of the two is heard again.</summary>
+    /// <summary>If primary and backup are dead, no idle server becomes the primary, because it is empty (has no data). The service
+    /// continues when one of the two is heard again.</summary>
     /// <remarks>Usual bug: the service makes any living server the primary.</remarks>
     [Scenario(Part = "A", Servers = 4)]
     public async Task An_empty_server_never_becomes_primary(ViewCluster cluster)
@@ -284,7 +294,8 @@ public sealed class ViewScenarios
         cluster.Servers[2].IsPinging = true;
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
-        // A dead primary may get a backup. That does no harm, because the backup can't take over before the primary acknowledges the view.
+        // If the view has only the dead primary left, the view service may add a backup, but change nothing else. That does no harm,
+        // because this backup can't take over until the primary has returned and acknowledged the view.
         await cluster.StaysAsync(3.Seconds(), "the servers that have the data don't ping", Rules.NextServers, mayAddBackup: true);
         cluster.World.Announce("one of the two silent servers, which still has the data, pings again");
         returning.IsPinging = true;
@@ -360,17 +371,17 @@ public sealed class ViewScenarios
         await cluster.StartAsync(primary, backup);
         cluster.Servers[2].IsPinging = true;
         cluster.World.Announce("primary and backup miss up to three pings in a row, and the view service's clock jumps");
-        // This check runs in the background during the rounds below.
+        // This check runs in the background, and must outlast the rounds below: 12 rounds of at most 800 ms take 9.6 s.
         var viewStays = cluster.RunAsync(() => cluster.StaysAsync(
             10.Seconds(), "every server pinged at least every half second", Rules.Reason));
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
-            // A jump of up to 83 minutes changes the time of day, but not the time that has elapsed since the last ping.
+            // Jump by up to 5,000 s (83 minutes) either way. This changes the time of day, but not the time since the last ping.
             cluster.ViewService.JumpClock(random.Between(-5.Seconds(), 5.Seconds()) * 1000);
             foreach (var server in cluster.Servers.Take(2))
                 server.IsPinging = random.Next(2) == 0;
-            // Even with message delays, the gap between the pings before and after this silence is shorter than Pace.Death.
+            // 300 ms, or three missed pings. Even with message delays, the gap between two pings stays below the 500 ms that mean death.
             await cluster.PassAsync(Durations.Silence);
             foreach (var server in cluster.Servers)
                 server.IsPinging = true;

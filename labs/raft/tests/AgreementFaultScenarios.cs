@@ -3,17 +3,21 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Tests that Raft's servers keep agreeing on one log while links are cut, messages are late or duplicated, and clocks drift (part
 /// B, in which no server crashes).</summary>
 /// <remarks>
-/// <para>Most assertions are implicit. The cluster checks every command that a server applies: indexes rise one by one, all servers apply
-/// the same command at an index, and each proposed command is applied only once. If the submission implements <c>IRaftProbe</c>, a failure
-/// report also shows which invariant of the paper's figure 3 broke first.</para>
-/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
-/// faults and then does the same. <c>CommittedAsync</c> waits until the given servers apply one particular proposal, and <c>LeaderAsync</c>
-/// until they agree on a leader. These fail the trial if they take too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
-/// virtual time pass. <c>ProposeAsync(leader, count)</c> fails if the leader refuses; <c>ProposeToLeadersAsync</c> tolerates that. Neither
-/// waits for a commit.</para>
-/// <para><c>ConnectOnly</c> isolates all other servers, and also resets earlier cuts and link delays. Cutting a link doesn't stop messages
-/// that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. If you change what a scenario does, set its
-/// <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// <para>The scenarios have few assertions, because the cluster checks every command that a server applies: indexes rise one by one, all
+/// servers apply the same command at an index, and no command is applied twice. So a scenario only has to provoke a disagreement:</para>
+/// <list type="number">
+/// <item>Connect only the leader and one follower (<c>ConnectOnly</c>, which also resets earlier cuts and link delays). Propose a command
+/// X. Two of five servers can't commit it.</item>
+/// <item>Connect only the other three, and propose commands until they apply one, Y (<c>AgreeAsync</c>). Y takes the index of X.</item>
+/// <item>End all faults, and wait until all five apply a new command (<c>ConvergeAsync</c>). If a server has applied X, the check
+/// fails.</item>
+/// </list>
+/// <para>A wait for a leader or a commit fails the trial if it takes too long. Methods that begin with <c>Pass</c> only let virtual time
+/// pass. A cut doesn't stop messages that were already sent, so wait for <c>Waits.InFlight</c> if they could matter. Numbers such as 5.3
+/// are sections of the Raft paper.</para>
+/// <para>The numbers of rounds are heuristics, which trade the chance of hitting a race against running time. <c>RandomFor(round)</c> gives
+/// each round its own random numbers, and repeats them if it is called again. After changing a scenario, set its <c>ChangedIn</c> to the
+/// next release (<c>Version</c> in Directory.Build.props), and check with <c>labs soak</c> that correct solutions still pass.</para>
 /// </remarks>
 public sealed class AgreementFaultScenarios
 {
@@ -45,6 +49,7 @@ public sealed class AgreementFaultScenarios
         {
             // The steps follow figure 8. (a) The first leader copies an entry to a single follower, its ally.
             var firstLeader = await cluster.LeaderAsync(Rules.Election);
+            // Bounds such as Next(4) count the remaining servers out of five, so change them together with Servers.
             var ally = cluster.Except(firstLeader)[cluster.RandomFor(round).Next(4)];
             await ReplicateToOneFollowerAsync(cluster, firstLeader, ally);
 
@@ -60,10 +65,11 @@ public sealed class AgreementFaultScenarios
             var third = cluster.Except(firstLeader, ally, rival)[0];
             cluster.ConnectOnly([firstLeader, ally, third]);
             await cluster.LeaderAsync(Rules.LongElection, [firstLeader, ally, third]);
+            // Time for several heartbeats, in which a faulty leader copies the entry, counts the copies, and applies it.
             await cluster.PassAsync(1.Seconds());
 
-            // (d) The rival returns. Its last entry has the newest term among the connected servers, so it wins and replaces the first
-            // entry.
+            // (d) The rival returns. If its last entry has the newest term of the three connected servers, it wins and replaces the first
+            // entry. Who wins needs no check: the trial fails if a server applied that entry in (c), and another now replaces it.
             cluster.ConnectOnly(cluster.Except(firstLeader, ally));
             await cluster.AgreeAsync(cluster.Except(firstLeader, ally));
             await cluster.ConvergeAsync();
@@ -107,6 +113,7 @@ public sealed class AgreementFaultScenarios
     public async Task Duplicated_and_late_messages_undo_nothing(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
+        // A failure report quotes the latest announcement. One that is made with "using" is withdrawn at the end of its block.
         cluster.World.Announce("messages arrive twice or late, while servers are cut off and leaders get commands");
         for (var round = 0; round < 25; round++)
         {
@@ -144,19 +151,20 @@ public sealed class AgreementFaultScenarios
             var first = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(first).ToArray();
             cluster.RandomFor(round).Shuffle(others);
-            var (follower, left, right) = (others[0], others[1], others[2]);
+            var (follower, voter, otherVoter) = (others[0], others[1], others[2]);
             var withLateReplies = round % 2 == 0;
-            using var story = cluster.World.Announce(withLateReplies
+            using var phase = cluster.World.Announce(withLateReplies
                 ? "a leader that reaches one follower, whose replies are seconds late, is replaced and may lead again"
                 : "a leader that reaches only one follower gets commands, is replaced, and may lead again");
 
             // The first leader copies commands to one follower, which is too few to commit them. In every other round, that follower's
-            // replies are late enough to arrive in the last phase below, but still within a call's default timeout of 10 s.
+            // replies are late enough to arrive in the last step below, but still within a call's default timeout of 10 s.
             cluster.ConnectOnly([first, follower]);
             if (withLateReplies)
                 cluster.Network.SetLatency(follower.Node, first.Node, 6.Seconds(), 9.Seconds());
             await cluster.PassAsync(Waits.InFlight);
-            await cluster.ProposeAsync(first, 8);
+            await cluster.ProposeAsync(first, commands: 8);
+            // Long enough for a leader that sends entries only with its next heartbeat, usually every 100 ms.
             await cluster.PassAsync(150.Milliseconds());
 
             // The other three servers commit a command, and their log then replaces those uncommitted entries on all servers.
@@ -165,19 +173,20 @@ public sealed class AgreementFaultScenarios
             cluster.EndFaults();
             await cluster.AgreeAsync();
 
-            // Try to get the first leader elected again: of these three servers, it alone reaches a majority.
-            cluster.ConnectOnly([first, left, right]);
-            cluster.Separate(left, right);
+            // Try to get the first leader elected again. The two voters can't reach each other, so it alone reaches a majority.
+            cluster.ConnectOnly([first, voter, otherVoter]);
+            cluster.Separate(voter, otherVoter);
             await cluster.PassUntilAsync(3.Seconds(), () => first.Leads);
 
-            // Leave the first leader only one follower, and propose enough commands to reuse the indexes of the replaced entries. None may
-            // be committed, whatever was confirmed for those indexes in the earlier term.
-            cluster.ConnectOnly([first, left]);
+            // Leave the first leader only one follower, and propose 12 commands, which reach beyond the indexes of the 8 replaced entries.
+            // None may be committed, whatever was confirmed for those indexes in the earlier term.
+            cluster.ConnectOnly([first, voter]);
             await cluster.PassAsync(Waits.InFlight);
-            // If a replay with fewer servers leaves a majority connected, this ends the trial as inconclusive.
+            // Students can replay a trial with fewer servers, of which two may be a majority. If any server can reach a majority, the
+            // checks below don't apply, and this ends the trial as inconclusive.
             cluster.RequireMinority(cluster.Servers);
             var committedBefore = cluster.LastCommitted;
-            await cluster.ProposeToLeadersAsync([first], 12);
+            await cluster.ProposeToLeadersAsync([first], commands: 12);
             var callsBefore = cluster.Network.Calls;
             // The limit of StalledRequests is stated for 8 s.
             await cluster.PassAsync(8.Seconds());
@@ -195,8 +204,8 @@ public sealed class AgreementFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task Servers_that_cannot_win_do_not_prevent_an_election(RaftCluster cluster)
     {
-        // One clock runs 10 % slow, and the others 10 % fast. The speeds are set before the servers start and never change, because slowing
-        // a clock would make its pending timers fire early by that clock.
+        // One clock runs 10 % slow, and the others 10 % fast. It matters here who times out first, and a change of speed doesn't affect
+        // timers that are already set. So this scenario sets the speeds only once, before the servers start.
         const int driftPpm = 100_000;
         var slowServer = cluster.Draw(cluster.World.RandomFor("slow clock"), 1)[0];
         foreach (var server in cluster.Servers)
@@ -238,7 +247,7 @@ public sealed class AgreementFaultScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             // Of any three servers, at least two are followers.
             var slowFollowers = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
-            using var story = cluster.World.Announce("the leader gets commands while two followers reply seconds late");
+            using var phase = cluster.World.Announce("the leader gets commands while two followers reply seconds late");
             // Delay only their outgoing messages. They still receive heartbeats in time, so they start no election.
             foreach (var server in slowFollowers)
             {
@@ -300,8 +309,9 @@ public sealed class AgreementFaultScenarios
 
     /// <summary>All servers agree on one log although clocks run up to 10 % fast or slow, and paused leaders resume when they already have
     /// a successor (5.3, 5.6).</summary>
-    /// <remarks>Usual bugs: a resumed leader counts replies of its old term, or commits before it learns of the newer term; it checks its
-    /// role, starts an activity, and reads its term only there; the algorithm relies on clocks.</remarks>
+    /// <remarks>Usual bugs: a resumed leader counts replies of its old term, or commits before it learns of the newer term; it checks that
+    /// it leads and starts a background task, which reads the term only later, when it has changed; the algorithm relies on
+    /// clocks.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.9.0")]
     public async Task Paused_leaders_do_not_split_the_log(RaftCluster cluster)
     {
@@ -309,8 +319,8 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 5; round++)
         {
             var random = cluster.RandomFor(round);
-            using var story = cluster.World.Announce("clocks drift, and the leader is paused until the others have committed a command");
-            // The drift is in parts per million.
+            using var phase = cluster.World.Announce("clocks drift, and the leader is paused until the others have committed a command");
+            // The drift is in parts per million. It may change while timers are pending, because no check depends on who times out first.
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 
@@ -340,11 +350,12 @@ public sealed class AgreementFaultScenarios
         {
             // This injects one random fault, and lets time pass until the next is due.
             await faults.InjectAsync(cluster.RandomFor(round));
-            // The negative key gives the number of commands a random sequence that is separate from that of the fault.
+            // Propose 0 to 2 commands. RandomFor(round) would repeat the numbers that chose the fault, so use -round.
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(3));
         }
 
         cluster.EndFaults();
+        // The mix may have delayed messages by seconds. Let them arrive before the time limit of ConvergeAsync starts.
         await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
     }
@@ -368,15 +379,16 @@ public sealed class AgreementFaultScenarios
     private static async Task ResumeDuringElectionAsync(RaftCluster cluster)
     {
         var oldLeader = await cluster.LeaderAsync(Rules.Election);
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "a leader is cut off, gets commands and is paused; it resumes among two servers that have lost its successor");
         cluster.Isolate(oldLeader);
-        await cluster.ProposeToLeadersAsync([oldLeader], 2);
+        await cluster.ProposeToLeadersAsync([oldLeader], commands: 2);
         await cluster.PassAsync(Waits.InFlight);
         oldLeader.Node.Pause();
         await cluster.AgreeAsync(cluster.Except(oldLeader));
         var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
-        // These two are one short of a majority, so they can't elect a leader while the old leader is paused.
+        // Cut two servers off from the successor. They are one short of a majority, so they can't elect a leader while the old leader is
+        // paused.
         var candidates = cluster.Except(oldLeader, successor).Take(cluster.Majority - 1).ToList();
         cluster.ConnectOnly([oldLeader, .. candidates]);
         // Give the candidates time to start an election, so that their vote requests wait at the paused leader.
@@ -393,7 +405,7 @@ public sealed class AgreementFaultScenarios
         var oldLeader = await cluster.LeaderAsync(Rules.Election);
         var lagging = cluster.Except(oldLeader)[0];
         var others = cluster.Except(oldLeader, lagging);
-        using var story = cluster.World.Announce("a follower replies slowly and misses a command; then the leader is cut off");
+        using var phase = cluster.World.Announce("a follower replies slowly and misses a command; then the leader is cut off");
         cluster.Network.Cut(oldLeader.Node, lagging.Node);
         foreach (var other in cluster.Except(lagging))
             cluster.Network.SetLatency(lagging.Node, other.Node, 700.Milliseconds(), 900.Milliseconds());

@@ -1,16 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The search (randomized test) of the view service in part A, in which servers played by the tests ping, fall silent, restart and
-/// withhold acknowledgements.</summary>
+/// <summary>A randomized test of the view service (part A), which must keep choosing a primary and a backup while the servers that ping it
+/// fall silent, restart and return.</summary>
 /// <remarks>
-/// <para>The view service names a primary and a backup in numbered <i>views</i>, and replaces a server that is silent for
-/// <see cref="Pace.Death"/>. Except to remove a dead backup, it may change a view only after the primary has <i>acknowledged</i> it, by
-/// pinging with its number. The cluster's <see cref="ViewWatch"/> checks throughout the run that no view is wrong. This class checks
-/// progress: at the end, the view service must have made every change that the rules demand.</para>
-/// <para>The base class calls <see cref="Draw"/>, then <see cref="FinishAsync"/>, and in some trials <see cref="HealthyAsync"/>.
-/// <c>Draw</c> chooses <i>steps</i> at random, and runs them at once. A replay runs only the recorded steps (the <i>plan</i>), so
-/// <c>Draw</c> must change the world only by calling steps. Students save plans as text, so don't change the text or the effect of a step
-/// that has been released.</para>
+/// <para>Each choice is a numbered <i>view</i>. Except to remove a dead backup, the view service may change a view only after the primary
+/// has <i>acknowledged</i> it, by pinging with its number. The tests play the servers. A trial goes like this:</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> chooses actions at random, and runs each at once. For example, servers 0 and 1 start pinging, and become
+/// primary and backup. A second later, server 0 stops pinging, and one of its old pings is delivered again.</item>
+/// <item><see cref="FinishAsync"/> ends the injected faults, and waits until <see cref="WhyChangeIsDue"/> finds nothing left to change. In
+/// the example, server 1 must become the primary.</item>
+/// <item>In some trials, <see cref="HealthyAsync"/> then checks that the view service is still as fast as at the start.</item>
+/// </list>
+/// <para>So this class checks only progress. Wrong views are caught throughout the trial by <see cref="ViewWatch"/>.</para>
+/// <para>Each action is recorded as a <i>step</i> of the trial's <i>plan</i>. A replay runs the plan instead of <c>Draw</c>, so <c>Draw</c>
+/// must change the world only through steps. Students save plans as text, so keep the text and the effect of released steps. If you change
+/// what is drawn, raise <c>ChangedIn</c> in <see cref="SearchScenarios"/>, and check with <c>labs soak</c> that correct solutions still
+/// pass.</para>
 /// </remarks>
 internal sealed class ViewSearch : PlanSearch
 {
@@ -32,8 +38,7 @@ internal sealed class ViewSearch : PlanSearch
         (_cluster, _servers) = (cluster, cluster.Servers);
         // The durations of random faults are spread around this time.
         RandomFaults.Timeout = Pace.Death;
-        // Faults.Allow lists the faults that nodes may suffer in any plan: Messages loses, delays (Hold) or duplicates messages, and Drift
-        // and Jump affect the clock.
+        // The faults that a correct view service must tolerate. Harm.Messages loses, delays or duplicates a server's pings.
         Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages, _servers.Select(server => server.Node));
         Faults.Allow(Harm.Pause | Harm.Cut | Harm.Drift | Harm.Jump, cluster.ViewService);
         // A late ping makes a dead server look alive. LatePingsUntil tells the checks until when such pings can arrive: indefinitely during
@@ -46,7 +51,7 @@ internal sealed class ViewSearch : PlanSearch
                     Faults.InForce.Any(fault => CanDelayPings(fault.Harm)) ? TimeSpan.MaxValue : World.Now;
         };
 
-        // A step's text is its line in a plan, and a StepWord writes and parses the argument for {}. A passive step calls no node.
+        // The text is the step's line in a saved plan, with the argument in place of {}. The wait is Passive because it calls no node.
         var server = StepWord.Choice("SERVER", _servers, one => $"{one}");
         _startPingingStep = Steps.Define("{} starts pinging", server, one => one.IsPinging = true);
         _stopPingingStep = Steps.Define("{} stops pinging", server, one => one.IsPinging = false);
@@ -58,18 +63,19 @@ internal sealed class ViewSearch : PlanSearch
             Time.WaitUntil(time, () => Newest.Number > number);
         });
 
-        // Coverage goals: "labs soak" reports how often trials reach these situations. A "life" of a server lasts from a start to the next
-        // crash, and has its own Id.
+        // "labs soak" reports how often trials reach these situations. The first condition is an approximation: server 0 is normally the
+        // primary of view 1, and view 2 adds a backup, so view 3 is the earliest that can promote a backup.
         Sometimes("a backup has become the primary", _ =>
             Newest is { Number: > 2 } view && view.Primary?.Address != _servers[0].Node.Address);
         Sometimes("the primary of a view has crashed before it acknowledged it", _ =>
             Newest is { Primary: not null } view && !_servers.Any(one => one.Id == view.Primary) && !cluster.Watch.IsAcknowledged(view));
+        // A server gets a new Id at each restart, so its old and its new "life" can be in one view.
         Sometimes("a view has two lives of one server", _ => Newest.Backup is { } backup && backup.Address == Newest.Primary?.Address);
 
-        // The framework also offers final checks without new operations, and without some servers. FinishAsync already covers both: there
-        // are no operations, and a server that has stopped pinging normally stays silent.
+        // Other searches may also end without new client operations (Endings.Quiet), or with some servers down (WithoutMinority). Neither
+        // would add anything here: part A has no clients, and FinishAsync leaves silent servers silent.
         Endings.HealthyAgain(ViewOdds.HealthyEndingPercent, HealthyAsync);
-        // Lets some trials grow into stress tests. This call must come last.
+        // Lets some trials grow into stress tests. Keep this call last: it defines steps from the nodes and settings that exist by now.
         Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.LargeTrialPercent);
 
         static bool CanDelayPings(Harm harm) => harm is Harm.Hold or Harm.Duplicate or Harm.Pause;
@@ -141,8 +147,8 @@ internal sealed class ViewSearch : PlanSearch
             view => $"{ViewWatch.Describe(view)}, but {WhyChangeIsDue(view)}");
     }
 
-    // Runs after FinishAsync in some trials. FinishAsync allows time for three changes, which could hide a view service that the faults
-    // have made slow. So this silences the backup, and demands its removal within the usual limit.
+    // FinishAsync allows time for three changes, which could hide a view service that the faults have made slow. So this silences the
+    // backup, and demands its removal within the usual limit.
     private async Task HealthyAsync()
     {
         await _cluster.PassAsync(Rules.NextView.Limit);
@@ -159,9 +165,8 @@ internal sealed class ViewSearch : PlanSearch
             ViewWatch.Describe);
     }
 
-    // Returns why the rules demand a change of this view, as a phrase for the failure message; null if the view may stay. It assumes that
-    // the faults have ended, so that exactly the pinging servers are alive. LifeWatch.IsAcknowledged means that the acknowledgement has
-    // certainly arrived. Watch.IsAcknowledged only means that it was sent, which is too little to demand a change.
+    // Returns why the rules demand a change of this view, as a phrase for the failure message; null if the view may stay. The faults must
+    // have ended, so that exactly the pinging servers are alive.
     private string? WhyChangeIsDue(View view)
     {
         var alive = _servers.Where(server => server.IsPinging).ToList();
@@ -171,14 +176,17 @@ internal sealed class ViewSearch : PlanSearch
             return "a server pings";
         if (primary is null)
         {
-            // A view service may delay the promotion until the backup, too, has pinged with the view's number. FrozenViewNumber is the
-            // highest number that a frozen server sends.
+            // The primary is dead, so its acknowledgement must have arrived already. LifeWatch.IsAcknowledged tests that, whereas
+            // Watch.IsAcknowledged would also count a lost ping. A view service may also wait until the backup has pinged with the view's
+            // number, which a backup that was frozen in an earlier view never does.
             bool isBackupReady = backup is not null && (backup.IsAcknowledging || backup.FrozenViewNumber >= view.Number);
             return isBackupReady && _cluster.Watch.LifeWatch.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
         }
 
         if (view.Backup is not null)
             return backup is null ? "the backup is dead" : null;
+        // The primary is alive and has no backup. An idle server must be added if the acknowledgement will come with the next ping (the
+        // primary isn't frozen), or has arrived already.
         return alive.Count > 1 && (primary.IsAcknowledging || _cluster.Watch.LifeWatch.IsAcknowledged(view))
             ? "an idle server is alive"
             : null;
@@ -198,8 +206,9 @@ internal sealed class ViewSearch : PlanSearch
 }
 
 /// <summary>The probabilities, counts and times with which <see cref="ViewSearch"/> generates random steps.</summary>
-/// <remarks>A number is a probability in percent, unless its name or comment gives a unit or a count. From an array, one element is picked
-/// at random. A trial has a few rounds of <i>moves</i>, each of which is one fault or one change in a server's behavior.</remarks>
+/// <remarks>The values are heuristics that decide how often a trial reaches a bug. Changing one changes the trials of existing seeds. From
+/// an array, one element is picked at random. A trial has a few rounds of <i>moves</i>, each of which is one fault or one change in a
+/// server's behavior.</remarks>
 internal static class ViewOdds
 {
     public const int RoundsMax = 3;
