@@ -3,18 +3,19 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Part D: crashes, delays and other faults while servers create, send and install snapshots (section 7 of the Raft
 /// paper).</summary>
 /// <remarks>
-/// <para>Each server runs a <i>service</i>, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the number of commands
-/// between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no command is skipped,
-/// no service goes back to an older state, and each snapshot holds the state at its index. A server without snapshots would pass those
-/// checks, so the methods of <see cref="Demand"/> force it to create, install or restore one. With an <see cref="IRaftProbe"/>, a report
-/// also names the broken invariant of figure 3.</para>
-/// <para><c>ProposeAsync</c> fails the trial if the leader refuses, while <c>ProposeToLeadersAsync</c> ignores refusals. Neither waits for
-/// a commit; <c>CommittedAsync</c> does. <c>AgreeAsync</c> proposes new commands until the given servers apply one, and fails the trial on
-/// a timeout. To expose a lost entry, a scenario calls it with only the suspect and one other server connected. <c>EndFaults</c> also
-/// restarts and resumes servers, and <c>ConvergeAsync</c> is <c>EndFaults</c> plus <c>AgreeAsync</c>. <c>PassUntilAsync</c> just gives up
-/// when its time is over.</para>
-/// <para>There are three servers unless the attribute says otherwise. Numbers in parentheses are sections of the paper. If you change a
-/// scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
+/// <para>Each server runs a <i>service</i>, the test's state machine, which executes commands and hands snapshots to its server. The
+/// cluster checks throughout that no command is skipped, no service goes back to an older state, and each snapshot holds the state at its
+/// index. So most scenarios only stage a fault, in rounds like this:</para>
+/// <list type="number">
+/// <item>A follower is cut off until it needs a snapshot. It returns, and crashes while it installs the snapshot.</item>
+/// <item>It restarts, and meets only one other server. <c>AgreeAsync</c> demands that the two apply a new command, which exposes a
+/// loss.</item>
+/// </list>
+/// <para>A server without snapshots would pass those checks, so a final call of <see cref="Demand"/> forces it to use one. There are three
+/// servers unless the attribute says otherwise. Numbers in parentheses are sections of the paper.</para>
+/// <para>Counts and delays are heuristics, unless a comment gives a condition. A wrong delay usually fails nothing, but misses the bug. If
+/// you change a scenario's steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that
+/// the faulty solutions still fail.</para>
 /// </remarks>
 public sealed class SnapshotFaultScenarios
 {
@@ -29,14 +30,15 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_server_that_crashes_while_it_installs_a_snapshot_has_all_of_it_or_nothing(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(5);
+        cluster.SnapshotEvery(commands: 5);
         await cluster.AgreeAsync();
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Except(leader)[random.Next(2)];
-            using var story = cluster.World.Announce("a follower is cut off while the others get commands and create snapshots");
+            // Announce names the phase that a report quotes. With "using", the phase ends with the round; without, at the next Announce.
+            using var phase = cluster.World.Announce("a follower is cut off while the others get commands and create snapshots");
             cluster.Isolate(victim);
             await cluster.ProposeAsync(leader, random.Next(10, 16));
             await cluster.AgreeAsync(cluster.Except(victim));
@@ -75,15 +77,14 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_server_that_crashes_around_a_snapshot_has_no_gap_in_its_log(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(3);
+        cluster.SnapshotEvery(commands: 3);
         await cluster.AgreeAsync();
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
-            // Any one server, perhaps the leader.
-            var victim = cluster.Draw(random, 1)[0];
-            using var story = cluster.World.Announce("a server may crash around a save or an Apply, while services create snapshots");
+            var victim = cluster.Draw(random, 1)[0]; // Any one server, perhaps the leader.
+            using var phase = cluster.World.Announce("a server may crash around a save or an Apply, while services create snapshots");
             for (var crash = 0; crash < 2; crash++)
             {
                 var kind = random.Next(3) == 0 ? EffectKind.Callback : EffectKind.Save;
@@ -107,22 +108,22 @@ public sealed class SnapshotFaultScenarios
 
     /// <summary>A follower that gets a snapshot of entries that it already has keeps the entries after the snapshot, because the leader may
     /// have counted them towards a majority (7: 'retain log entries following it').</summary>
-    /// <remarks>The follower's replies are slow, so the leader doesn't know how far the follower's log reaches. Usual bugs: installing a
-    /// snapshot discards the whole log, either always or if the snapshot ends in an earlier term than the leader's; installing a snapshot
-    /// sets the commit index or lastApplied back.</remarks>
+    /// <remarks>For example, a follower has entries 1 to 12, but its replies are slow, so the leader sends it a snapshot of 1 to 8. The
+    /// replies then arrive, and commit 9 to 12. Usual bugs: installing a snapshot discards the whole log, either always or if the snapshot
+    /// ends in an earlier term than the leader's; installing a snapshot sets the commit index or lastApplied back.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Entries_after_a_snapshot_are_kept(RaftCluster cluster)
     {
         // Services also pass on a snapshot that a newer one has overtaken, instead of dropping it.
         cluster.HandOverOldSnapshots();
-        cluster.SnapshotEvery(4);
+        cluster.SnapshotEvery(commands: 4);
         await cluster.AgreeAsync();
         for (var round = 0; round < 7; round++)
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var followers = cluster.Except(leader);
-            // The helpers below cut off "absent", and let the leader commit further entries with "slow" alone, which must keep them.
+            // Both helpers delay the replies of "slow" until it is sent a snapshot. They cut off "absent", so later commits need "slow".
             var (slow, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
             if (round % 2 == 0)
             {
@@ -157,12 +158,14 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Duplicated_and_late_snapshots_undo_nothing(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(4);
+        cluster.SnapshotEvery(commands: 4);
         await cluster.AgreeAsync();
         cluster.World.Announce(
             "a leader's messages to a follower that missed a snapshot take 5 s; meanwhile, the other servers crash in turn");
+        // The snapshot arrives when its receiver leads in a newer term. The receiver must keep leading.
         await LateSnapshots.SendToNextLeaderAsync(cluster);
         cluster.World.Announce("a follower's replies are lost for a while, as it gets commands and its service may create snapshots");
+        // The leader hears no replies, and so resends entries that the follower's own snapshot already covers.
         await LateSnapshots.SendCoveredEntriesAsync(cluster);
         cluster.World.Announce(
             "newer messages overtake the entries and snapshots for a follower, which then meets only the other follower");
@@ -177,8 +180,7 @@ public sealed class SnapshotFaultScenarios
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
-            // The argument is the chance of each of these faults, per thousand messages.
-            cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
+            cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(perMille: random.Next(200, 600));
             var isolated = cluster.Draw(random, 1)[0];
             cluster.Isolate(isolated);
             for (var i = 0; i < 4; i++)
@@ -209,23 +211,23 @@ public sealed class SnapshotFaultScenarios
     public async Task A_snapshot_is_sent_only_once_and_only_if_needed(RaftCluster cluster)
     {
         const int snapshotBytes = 20_000;
-        cluster.SnapshotEvery(10, snapshotBytes);
+        cluster.SnapshotEvery(commands: 10, snapshotBytes);
         await cluster.AgreeAsync();
         for (var round = 0; round < 4; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var isolated = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
-            using var story = cluster.World.Announce("a follower is cut off, misses 25 commands and their snapshots, and returns");
+            using var phase = cluster.World.Announce("a follower is cut off, misses 25 commands and their snapshots, and returns");
             cluster.Isolate(isolated);
-            var last = await cluster.ProposeAsync(leader, 25);
+            var last = await cluster.ProposeAsync(leader, commands: 25);
             await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(isolated));
             var before = cluster.Network.Bytes;
             cluster.Reconnect(isolated);
             await cluster.AgreeAsync();
             // A follower that returns in a newer term refuses the snapshot and deposes the leader. The next leader must send it again.
             var senders = cluster.LastLedTerm > last.Term ? 2 : 1;
-            // Times scales a rule's limit. SnapshotOnce allows a few times its argument, and NeedlessSnapshot exactly its argument. The
-            // rules' sentences quote these sizes, so change them together.
+            // The limit is five snapshots' worth of bytes for each sender. The texts of both rules in Rules.cs quote this scenario's sizes,
+            // so change them together.
             Rules.SnapshotOnce.Times(senders * snapshotBytes).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 
@@ -233,11 +235,12 @@ public sealed class SnapshotFaultScenarios
             before = cluster.Network.Bytes;
             for (var i = 0; i < 12; i++)
                 await cluster.AgreeAsync();
+            // A heuristic limit of 80,000 bytes: room for ordinary traffic, but not for a snapshot with each command.
             Rules.NeedlessSnapshot.Times(4 * snapshotBytes).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes for 12 commands that need no snapshot");
             cluster.World.Announce("a follower is cut off and misses one command; it returns while the leader is paused");
             await CatchUpFromLogAsync(cluster, snapshotBytes);
-            cluster.SnapshotEvery(10, snapshotBytes);
+            cluster.SnapshotEvery(commands: 10, snapshotBytes);
         }
 
         cluster.World.Announce("a follower is down and misses a command; its first replies to the next leader are 1.5 s late");
@@ -252,24 +255,24 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_snapshot_replaces_a_long_uncommitted_tail(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(5);
+        cluster.SnapshotEvery(commands: 5);
         await cluster.AgreeAsync();
         for (var round = 0; round < 5; round++)
         {
             var random = cluster.RandomFor(round);
             var cutOff = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Except(cutOff);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a leader is cut off and gets many commands; it returns when the others have created snapshots");
             cluster.Isolate(cutOff);
-            await cluster.PassAsync(Waits.InFlight);
+            await cluster.PassAsync(Waits.InFlight); // Messages that were sent before the cut arrive.
             await cluster.ProposeToLeadersAsync([cutOff], random.Next(25, 40));
             await cluster.AgreeAsync(others);
             var leader = await cluster.LeaderAsync(Rules.Election, others);
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader, random.Next(6, 15)), Rules.Commit, others);
-            await cluster.PassAsync(Waits.InFlight);
+            await cluster.PassAsync(Waits.InFlight); // The services finish their snapshots.
 
-            // In most rounds, swap the two leaders' places, so that yet another leader must find out where the logs differ.
+            // Usually, cut off the new leader as the old one returns. The third server then leads, and must find where the logs differ.
             if (random.Next(4) > 0)
             {
                 cluster.ConnectOnly(cluster.Except(leader));
@@ -292,7 +295,7 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Alternating_majorities_agree_through_snapshots(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(5);
+        cluster.SnapshotEvery(commands: 5);
         await cluster.AgreeAsync();
         cluster.World.Announce("two followers crash in turn and miss snapshots; only the second one restarts");
         await CatchUpWithoutTheOtherAsync(cluster);
@@ -310,7 +313,7 @@ public sealed class SnapshotFaultScenarios
     [Scenario(Part = "D", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Snapshots_survive_a_storm(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(5);
+        cluster.SnapshotEvery(commands: 5);
         await cluster.AgreeAsync();
         cluster.World.Announce("leaders get commands and services create snapshots during a random mix of faults");
         var faults = cluster.Faults();
@@ -333,7 +336,7 @@ public sealed class SnapshotFaultScenarios
     // that a server that keeps them fails the check of its disk in Demand.ShortLogsAsync.
     private static async Task ReplaceTailWithoutEntriesAsync(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         cluster.SnapshotWithin(TimeSpan.Zero);
         var cutOff = await cluster.LeaderAsync(Rules.Election);
         cluster.Isolate(cutOff);
@@ -352,12 +355,12 @@ public sealed class SnapshotFaultScenarios
     // in the same term. A second vote would give that term two leaders. voterIndex (0 or 1) picks the follower.
     private static async Task VoteDuringSnapshotAsync(RaftCluster cluster, int voterIndex)
     {
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         cluster.SnapshotWithin(1500.Milliseconds());
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (voter, sleeper) = (cluster.Except(leader)[voterIndex], cluster.Except(leader)[1 - voterIndex]);
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "the leader restarts while services create snapshots; a follower then crashes, and meets only a server that was paused");
         cluster.Isolate(sleeper);
         // Let the messages in flight arrive, so that the sleeper finds no heartbeat waiting when it resumes.
@@ -382,15 +385,15 @@ public sealed class SnapshotFaultScenarios
     // asks for a vote in the same term. voterIndex (0 or 1) picks the follower.
     private static async Task VoteBeforeSnapshotAsync(RaftCluster cluster, int voterIndex)
     {
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         cluster.SnapshotWithin(TimeSpan.Zero);
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (voter, sleeper) = (cluster.Except(leader)[voterIndex], cluster.Except(leader)[1 - voterIndex]);
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "a follower misses a snapshot, returns for an election and crashes; then it meets only a server that was paused");
         voter.Crash();
-        var last = await cluster.ProposeAsync(leader, 2);
+        var last = await cluster.ProposeAsync(leader, commands: 2);
         await cluster.CommittedAsync(last, Rules.Commit, [leader, sleeper]);
         cluster.Isolate(sleeper);
         await cluster.PassAsync(2.Milliseconds());
@@ -423,7 +426,7 @@ public sealed class SnapshotFaultScenarios
         follower.Restart();
         await cluster.PassAsync(150.Milliseconds());
         cluster.EndFaults();
-        await cluster.ProposeToLeadersAsync([leader], 12);
+        await cluster.ProposeToLeadersAsync([leader], commands: 12);
         await cluster.PassAsync(500.Milliseconds());
         // A correct leader may wait for the late reply before it sends the commands. The follower may then really need a snapshot.
         var isUpToDate = cluster.Servers.All(server => server.LastApplied == cluster.LastCommitted);
@@ -441,7 +444,7 @@ public sealed class SnapshotFaultScenarios
         foreach (var server in behind)
         {
             server.Crash();
-            await cluster.ProposeToLeadersAsync([leader], 12);
+            await cluster.ProposeToLeadersAsync([leader], commands: 12);
             // Give the services time to create snapshots, and the leader time to try sending its snapshot to the crashed server.
             await cluster.PassAsync(500.Milliseconds());
         }
@@ -455,9 +458,8 @@ public sealed class SnapshotFaultScenarios
     // has to find out where the follower's log ends.
     private static async Task CatchUpFromLogAsync(RaftCluster cluster, int snapshotBytes)
     {
-        cluster.SnapshotEvery(0);
-        // A service may still be creating a snapshot.
-        await cluster.PassAsync(Waits.InFlight);
+        cluster.SnapshotEvery(commands: 0);
+        await cluster.PassAsync(Waits.InFlight); // A service may still be creating a snapshot.
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
         cluster.Isolate(follower);
@@ -476,13 +478,13 @@ public sealed class SnapshotFaultScenarios
     // restart before the next chunk arrives, having forgotten any chunks that it kept only in memory.
     private static async Task CrashBetweenChunksAsync(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(5, bytes: 10_000);
+        cluster.SnapshotEvery(commands: 5, bytes: 10_000);
         for (var replies = 1; replies <= 2; replies++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Except(leader)[0];
             victim.Crash();
-            await cluster.ProposeToLeadersAsync([leader], 6);
+            await cluster.ProposeToLeadersAsync([leader], commands: 6);
             await cluster.AgreeAsync(cluster.Except(victim));
             cluster.Network.SetLatency(leader.Node, victim.Node, 20.Milliseconds(), 20.Milliseconds());
             victim.Restart();

@@ -3,13 +3,15 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Part D: snapshots that arrive while a server is applying commands, and snapshots that nobody needs (section 7 of the Raft
 /// paper).</summary>
 /// <remarks>
-/// <para>There are three servers. Each runs a <i>service</i>, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the
-/// number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no
-/// service skips a command or goes back to an older state. A server without snapshots would pass those checks, so each scenario ends with a
-/// method of <see cref="Demand"/>, which forces the server to create or install one.</para>
-/// <para><c>ProposeAsync</c> fails the trial if the leader refuses, while <c>ProposeToLeadersAsync</c> ignores refusals. Neither waits for
-/// a commit. <c>AgreeAsync</c> proposes new commands until all servers apply one. If you change a scenario's steps, set its
-/// <c>ChangedIn</c> to the next release.</para>
+/// <para>A leader knows a follower's progress only from its replies. If the replies are late, the leader may send a snapshot to a follower
+/// that is already applying the same commands. The first scenario checks that such a snapshot does no harm. The second checks that a
+/// follower which has caught up gets no snapshot at all.</para>
+/// <para>There are three servers. Each server runs a <i>service</i>, the test's state machine, which executes commands and hands snapshots
+/// to its server. The cluster checks throughout that no service skips a command or goes back to an older state. A server without snapshots
+/// would pass those checks, so a final call of <see cref="Demand"/> forces it to use one.</para>
+/// <para>The counts and delays are heuristics, and a wrong value usually fails nothing, but misses the race. If you change a scenario's
+/// steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions
+/// still fail.</para>
 /// </remarks>
 public sealed class SnapshotRaceScenarios
 {
@@ -47,32 +49,37 @@ public sealed class SnapshotRaceScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var lagging = cluster.Except(leader)[random.Next(2)];
             var missed = round % 2 == 0 ? Missed.Entries : Missed.Snapshots;
-            using var story = cluster.World.Announce(missed == Missed.Entries
+            // Names the phase that a failure report quotes, until the end of this round.
+            using var phase = cluster.World.Announce(missed == Missed.Entries
                 ? "a follower misses commands; it returns with slow replies, while more commands and snapshots follow"
                 : "a follower misses commands and snapshots; it returns while requests arrive twice and more commands follow");
             cluster.Isolate(lagging);
             cluster.SnapshotEvery(missed == Missed.Entries ? 0 : 4);
+            // The backlog. A longer one keeps the follower busy for longer, but Rules.Commit covers at most 25 commands at once.
             var last = await cluster.ProposeAsync(leader, random.Next(18, 24));
             await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(lagging));
-            cluster.SnapshotEvery(4);
+            cluster.SnapshotEvery(commands: 4);
             var stateSizeBefore = lagging.Node.PersistedSize;
             if (missed == Missed.Entries)
                 cluster.Network.SetLatency(lagging.Node, leader.Node, 15.Milliseconds(), 25.Milliseconds());
             else
                 cluster.Profile = Networks.TwiceAtOnce;
-            // The follower's first save shows that it is catching up. The race lasts only while it works through its backlog or a reply is
-            // in flight, so the commands below must bring several snapshots within that time. Otherwise the bugs go unnoticed.
+            // The race in an even round:
+            // 1. The follower returns and saves the backlog, which ends the wait below. Its reply will be in flight for 15 to 25 ms.
+            // 2. The leader gets a command each millisecond, commits it with the third server, and creates a snapshot after every four.
+            // 3. The leader has not seen the reply yet, so it sends a snapshot to the follower, which may still be applying the backlog.
+            // So keep the time between two snapshots well below the reply's delay, and let the 30 ms of commands outlast that delay.
             cluster.Reconnect(lagging);
             await cluster.PassUntilAsync(300.Milliseconds(), () => lagging.Node.PersistedSize != stateSizeBefore);
             for (var i = 0; i < 30; i++)
             {
-                await cluster.ProposeToLeadersAsync([leader], 1);
+                await cluster.ProposeToLeadersAsync([leader], commands: 1);
                 await cluster.PassAsync(1.Milliseconds());
             }
 
             await cluster.PassAsync(50.Milliseconds());
             // Stop the snapshots, because a newer one would rescue a server that is stuck, and so hide its bug.
-            cluster.SnapshotEvery(0);
+            cluster.SnapshotEvery(commands: 0);
             cluster.EndFaults();
             await cluster.AgreeAsync();
         }
@@ -90,23 +97,23 @@ public sealed class SnapshotRaceScenarios
     {
         const int snapshotBytes = 20_000;
         cluster.SnapshotWithin(TimeSpan.Zero);
-        cluster.SnapshotEvery(5, snapshotBytes);
+        cluster.SnapshotEvery(commands: 5, snapshotBytes);
         await cluster.AgreeAsync();
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var fault = round % 2 == 0 ? Fault.LateReplies : Fault.Restart;
-            using var story = cluster.World.Announce(fault == Fault.LateReplies
+            using var phase = cluster.World.Announce(fault == Fault.LateReplies
                 ? "services create snapshots while some replies are late; then bytes are counted without new commands"
                 : "services create snapshots; then a server restarts, and bytes are counted without new commands");
             if (fault == Fault.LateReplies)
                 cluster.Profile = Networks.SomeAnswersLate;
-            // Services create snapshots at indexes that are multiples of 5. Before a restart, the loop skips a few commands to end at such
-            // an index, so that the last snapshot covers the whole log.
+            // Propose 25 commands. Before a restart, stop instead at a multiple of 5, so that the last snapshot covers the whole log. For
+            // example, if the log ends at index 27, the loop starts at 2, and its 23 commands end at index 50.
             for (var i = fault == Fault.LateReplies ? 0 : cluster.LastCommitted % 5; i < 25; i++)
             {
-                await cluster.ProposeToLeadersAsync([leader], 1);
+                await cluster.ProposeToLeadersAsync([leader], commands: 1);
                 await cluster.PassAsync(20.Milliseconds());
             }
 
@@ -125,8 +132,8 @@ public sealed class SnapshotRaceScenarios
             }
 
             await cluster.PassAsync(2.Seconds());
-            // Times sets the rule's limit in bytes: here, a single snapshot exceeds it. The rule's sentence quotes this limit and the one
-            // below, so change them together.
+            // The limit is 20,000 bytes, so a single snapshot exceeds it. Students read this limit and the 60,000 bytes below in the text
+            // of Rules.NeedlessSnapshot, so update that text if you change either.
             if (isUpToDate)
                 Rules.NeedlessSnapshot.Times(snapshotBytes).Check(
                     cluster.World, cluster.Network.Bytes - bytesBefore, "bytes for servers that are up to date");

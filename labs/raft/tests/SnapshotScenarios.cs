@@ -3,20 +3,23 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Part D: snapshots keep the logs short, and a server that is too far behind gets the leader's snapshot (section 7 of the Raft
 /// paper).</summary>
 /// <remarks>
-/// <para>There are three servers. Each runs a <i>service</i>, which executes commands and hands snapshots to the server.
-/// <c>SnapshotEvery</c> sets the number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes; by
-/// default, they alternate between no time and 20 ms. The cluster checks throughout that no command is skipped, no service goes back to an
-/// older state, and each snapshot holds the state at its index. A server without snapshots would pass those checks, so the final calls of
-/// <see cref="Demand"/> force it to create, install or restore one, unless it has done so already. With an <see cref="IRaftProbe"/>, a
-/// report also names the broken invariant of figure 3.</para>
-/// <para><c>ProposeToLeadersAsync</c> proposes commands, ignores refusals, and doesn't wait for a commit. <c>AgreeAsync</c> proposes new
-/// commands until the given servers apply one, and fails the trial on a timeout.</para>
-/// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course. If you change a
-/// scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
+/// <para>There are three servers. Each server runs a <i>service</i>, the test's state machine, which executes commands and hands snapshots
+/// to its server. The cluster checks throughout that no command is skipped, no service goes back to an older state, and each snapshot holds
+/// the state at its index. A typical scenario goes like this:</para>
+/// <list type="number">
+/// <item>A server is cut off or crashes, while the others commit enough commands for a snapshot.</item>
+/// <item>The server returns. <c>AgreeAsync</c> fails the trial unless all servers apply a new command in time, so it must catch up.</item>
+/// <item>A solution that ignores snapshots and keeps its whole log could get this far. So unless the trial has seen snapshots in use, a
+/// final call of <see cref="Demand"/> commits many more commands, and requires short logs on disk.</item>
+/// </list>
+/// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course. Counts of rounds and
+/// commands are heuristics, unless a comment gives a condition. If you change a scenario's steps, set its <c>ChangedIn</c> to the next
+/// release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions still fail.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {
-    // Shorter than the 20 ms that a slow snapshot takes, so that more commands are applied while a service creates it.
+    // Unless a scenario calls SnapshotWithin, every other snapshot takes a service 20 ms to create, and the rest take no time. This pause
+    // is shorter than 20 ms, so that more commands are applied while a service creates a slow snapshot.
     private static readonly TimeSpan BetweenCommands = 8.Milliseconds();
 
     // A follower misses a stream of commands, and then stays down for a short or a long time. "InApply" means that services hand over their
@@ -35,7 +38,7 @@ public sealed class SnapshotScenarios
     public async Task Snapshots_keep_the_log_short(RaftCluster cluster)
     {
         // The snapshots are larger than Rules.SavedState allows, so a server fails if it saves its snapshot as a part of its state.
-        cluster.SnapshotEvery(10, bytes: 3000);
+        cluster.SnapshotEvery(commands: 10, bytes: 3000);
         await cluster.AgreeAsync();
         cluster.World.Announce("the leader gets commands without faults, and services create a snapshot after every ten");
         for (var round = 0; round < 15; round++)
@@ -80,12 +83,14 @@ public sealed class SnapshotScenarios
     public async Task A_server_that_was_down_gets_a_snapshot(RaftCluster cluster)
     {
         await RunOutagesAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
-        // More outages, with commands streaming in. The logs must stay short, and the follower's return must not depose the leader.
+        // Three more outages, each with two checks. First, the logs must stay short while the follower is down and commands stream in.
+        // Second, the follower's return must not depose the leader.
         foreach (var (round, outage) in Enum.GetValues<Outage>().Index())
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[round % 2];
-            using var story = cluster.World.Announce(outage == Outage.ShortWithSnapshotsInApply
+            // Announce names the phase that a failure report quotes. With "using", the phase ends with this round at the latest.
+            using var phase = cluster.World.Announce(outage == Outage.ShortWithSnapshotsInApply
                 ? "a follower is down while commands keep arriving, and services create snapshots inside Apply"
                 : "a follower is down while commands keep arriving, and services take 20 ms for each snapshot");
             follower.Crash();
@@ -95,7 +100,7 @@ public sealed class SnapshotScenarios
             // So many commands that a log which keeps them all exceeds Rules.SavedState, the limit in bytes for the saved state.
             for (var i = 0; i < Demand.TooManyToSave; i++)
             {
-                await cluster.ProposeToLeadersAsync([leader], 1);
+                await cluster.ProposeToLeadersAsync([leader], commands: 1);
                 await cluster.PassAsync(BetweenCommands);
             }
 
@@ -131,7 +136,7 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Snapshots_survive_crashes_of_all_servers(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(10);
+        cluster.SnapshotEvery(commands: 10);
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync();
         cluster.World.Announce("the network loses messages; in each round, commands are committed, and then all servers crash and restart");
@@ -153,14 +158,15 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_snapshot_survives_several_restarts(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(10);
+        cluster.SnapshotEvery(commands: 10);
         cluster.Profile = cluster.Unreliable;
         await cluster.AgreeAsync();
         cluster.World.Announce(
             "the network loses messages; in each round, commands are committed, and then all servers restart three times");
         for (var round = 0; round < 4; round++)
         {
-            await cluster.ProposeToLeadersAsync(13);
+            // More than the ten commands between two snapshots, so that each round has a new snapshot.
+            await cluster.ProposeToLeadersAsync(commands: 13);
             await cluster.AgreeAsync();
             for (var restart = 0; restart < 3; restart++)
             {
@@ -180,14 +186,14 @@ public sealed class SnapshotScenarios
     {
         // By default, a restarted service that gets no snapshot reads it from the disk. Here, the server must pass it on.
         cluster.DemandRestore();
-        cluster.SnapshotEvery(3);
+        cluster.SnapshotEvery(commands: 3);
         for (var round = 0; round < 3; round++)
         {
             await cluster.AgreeAsync();
             cluster.World.Announce("services create snapshots, and then all servers crash and restart");
-            await cluster.ProposeToLeadersAsync(5);
+            await cluster.ProposeToLeadersAsync(commands: 5);
             await cluster.AgreeAsync();
-            // A service may still be creating a snapshot.
+            // A service may still be creating a snapshot. This wait of 50 ms outlasts the 20 ms that it can take.
             await cluster.PassAsync(Waits.InFlight);
             cluster.CrashAll();
             cluster.RestartAll();
@@ -205,7 +211,7 @@ public sealed class SnapshotScenarios
     {
         // By default, a service drops a snapshot that a newer one has overtaken. Here, it passes that snapshot on.
         cluster.HandOverOldSnapshots();
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         foreach (var isFromLeader in new[] { false, true })
         {
             // Each service begins a slow snapshot, which the instant snapshots of the next commands overtake.
@@ -218,7 +224,7 @@ public sealed class SnapshotScenarios
             var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
             if (isFromLeader)
                 cluster.Isolate(follower);
-            await cluster.ProposeToLeadersAsync(3);
+            await cluster.ProposeToLeadersAsync(commands: 3);
             await cluster.AgreeAsync(cluster.Except(follower));
             cluster.EndFaults();
             // Wait until the slow snapshots have been handed over. The restart then shows what the servers have saved.
@@ -238,7 +244,7 @@ public sealed class SnapshotScenarios
     [Scenario(Part = "D", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task A_snapshot_can_be_empty(RaftCluster cluster)
     {
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         var crashed = cluster.Except(leader)[0];
@@ -255,7 +261,7 @@ public sealed class SnapshotScenarios
         // Fails the trial if these servers still have long logs on disk, as they do if they ignore empty snapshots.
         await Demand.ShortLogsAsync(cluster, cluster.Except(crashed));
         // Stop the snapshots, because the next one would have data again, and would rescue a server that ignores the empty snapshot.
-        cluster.SnapshotEvery(0);
+        cluster.SnapshotEvery(commands: 0);
         cluster.CrashAll();
         cluster.RestartAll();
         await cluster.AgreeAsync();
@@ -265,19 +271,21 @@ public sealed class SnapshotScenarios
     // third round, that server is the leader.
     private static async Task RunOutagesAsync(RaftCluster cluster, Action<RaftServer> remove, Action<RaftServer> bringBack, int rounds)
     {
-        cluster.SnapshotEvery(10);
+        cluster.SnapshotEvery(commands: 10);
         await cluster.AgreeAsync();
         for (var round = 0; round < rounds; round++)
         {
             var random = cluster.RandomFor(round);
+            // Messages may be lost, and the logs may differ, so the longer time limit for elections applies.
             var leader = await cluster.LeaderAsync(Rules.LongElection);
             var victim = round % 3 == 1 ? leader : cluster.Except(leader)[random.Next(2)];
-            using var story = cluster.World.Announce(victim == leader
+            using var phase = cluster.World.Announce(victim == leader
                 ? "the leader is away while the others get commands and create snapshots"
                 : "a follower is away while the others get commands and create snapshots");
             remove(victim);
             await cluster.AgreeAsync(cluster.Except(victim));
-            // More commands than lie between two snapshots, so the others' snapshots cover entries that the victim lacks.
+            // More commands than lie between two snapshots, so the others' snapshots cover entries that the victim lacks. They are
+            // committed in small batches, whose size is a heuristic.
             for (var commands = random.Next(12, 25); commands > 0; commands -= 6)
             {
                 await cluster.ProposeToLeadersAsync(cluster.Except(victim), Math.Min(commands, 6));
@@ -301,12 +309,12 @@ public sealed class SnapshotScenarios
 
         async Task ProposeAsync()
         {
-            await cluster.ProposeToLeadersAsync([leader], 1);
+            await cluster.ProposeToLeadersAsync([leader], commands: 1);
             await cluster.PassAsync(BetweenCommands);
         }
 
-        // If a server has applied too few of the commands, its long log is only a symptom. Keep the 180 and 200 in step with
-        // Demand.TooManyToSave, which is the number of commands that were proposed.
+        // A server that has applied less than nine tenths of the commands (a heuristic) is stuck, and its long log is only a symptom. The
+        // 200 in the text is Demand.TooManyToSave. If that constant changes, change the 180 and the 200 too.
         string AdviceFor(RaftServer server)
         {
             var applied = Math.Max(0, server.LastApplied - appliedBefore);

@@ -3,26 +3,26 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Part A: two candidates ask the same server for its vote in the same term, at the same time or one after the other (section 5.2
 /// of the Raft paper).</summary>
 /// <remarks>
-/// <para>If the voter grants both requests, the term gets two leaders, and the cluster fails the trial at once. So most scenarios need no
-/// check of their own. A solution that always elects the same server would never get there, so the final <see cref="Demand.FailoverAsync"/>
-/// forces a change of leader if there has been none.</para>
-/// <para>There are three servers. The scenarios control who starts an election by changing the speed of clocks, and by pausing servers: a
-/// paused server's clock runs on, so its election timer is overdue when it resumes. A wrong delay usually doesn't fail a scenario, but
-/// makes it miss its bug. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
-/// <para><c>LeaderAsync</c> and <c>KeepsLeadingAsync</c> fail the trial unless the given servers find or keep a leader.
-/// <c>PassUntilAsync</c> just gives up after its time. <c>EndFaults</c> repairs all links and clocks, and resumes and restarts all servers.
-/// </para>
+/// <para>If the voter grants both requests, the term gets two leaders, and the cluster fails the trial at once. So the scenarios mostly
+/// just stage the two requests, among three servers. They control who starts an election in two ways. A slow clock keeps a server from
+/// timing out. A paused server's clock runs on, so that server times out as soon as it resumes.</para>
+/// <para>The delays are heuristics, and their comments assume the README's recommended timings: a heartbeat every 100 ms, and election
+/// timeouts of 300 to 600 ms. A wrong delay usually doesn't fail a scenario, but makes it miss its bug. Any round may miss by chance too,
+/// so each scenario has several; more rounds would find more, but take longer. A solution that always elects the same server would dodge
+/// every round, so the final <see cref="Demand.FailoverAsync"/> forces a change of leader if there has been none.</para>
+/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to
+/// see that the faulty solutions still fail.</para>
 /// </remarks>
 public sealed class VoteOrderScenarios
 {
-    // A clock drift in parts per million, which gives a tenth of the normal speed. It keeps the voter from starting an election of its own.
+    // A value for ClockDrift, in parts per million: a tenth of the normal speed. It keeps the voter from starting an election of its own.
     private const int Slow = -900_000;
 
-    // The link between the two candidates.
+    // The link between the two candidates. Either kind lets the voter decide before the candidates hear from each other.
     private enum Link
     {
-        Cut,
-        Slow,
+        Cut, // The loser learns of the winner only after the repair, and must then follow it.
+        Slow, // The loser's request reaches the winner after its victory, and must not depose it.
     }
 
     /// <summary>If the requests of two candidates reach a voter within a millisecond, only one candidate wins the term, and the loser
@@ -33,11 +33,13 @@ public sealed class VoteOrderScenarios
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task Two_simultaneous_candidates_do_not_both_win(RaftCluster cluster)
     {
+        // Both kinds of link test the voter, and each tests another bug of the candidates. So they alternate.
         foreach (var link in new[] { Link.Cut, Link.Slow, Link.Cut, Link.Slow, Link.Cut })
         {
             var voter = await cluster.LeaderAsync(Rules.Election);
             var candidates = cluster.Except(voter);
-            using var story = cluster.World.Announce(link == Link.Cut
+            // Names the phase that a failure report quotes. With "using", the phase ends with this round at the latest.
+            using var phase = cluster.World.Announce(link == Link.Cut
                 ? "the leader restarts; two paused followers resume together, and can't reach each other"
                 : "the leader restarts; two paused followers resume together, with a slow link between them");
             // The leader restarts as a follower, and the other two stay paused for the longest election timeout that is allowed.
@@ -65,7 +67,7 @@ public sealed class VoteOrderScenarios
             // Long enough for the voter to answer, but shorter than the delay of the slow link.
             await cluster.PassAsync(10.Milliseconds());
             var winner = candidates.FirstOrDefault(candidate => candidate.Leads);
-            // Over the slow link, the loser's request has yet to reach the winner, and must not make it step down.
+            // Over the slow link, the loser's request has yet to reach the winner. The 90 ms must cover that link's delay.
             if (link == Link.Slow && winner is not null)
                 await cluster.KeepsLeadingAsync(winner, 90.Milliseconds(), [winner, voter]);
             else
@@ -74,7 +76,7 @@ public sealed class VoteOrderScenarios
             // Timers that were set under the slow clock would stay slow. The crash discards them, and EndFaults restarts the voter.
             voter.Crash();
             cluster.EndFaults();
-            // The loser hears from the winner, and must follow it.
+            // Wait for more than a heartbeat interval, so that the loser hears from the winner. The loser must follow it.
             await cluster.PassAsync(150.Milliseconds());
             var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Servers);
@@ -95,7 +97,7 @@ public sealed class VoteOrderScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var sleeper = cluster.Except(leader)[random.Next(2)];
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a server is paused while leaders restart; a voter crashes, and then meets only that server");
             // The sleeper stays in the current term. Call that term T.
             cluster.Isolate(sleeper);
@@ -120,6 +122,7 @@ public sealed class VoteOrderScenarios
             cluster.ConnectOnly(voter, sleeper);
             voter.Restart();
             sleeper.Node.Resume();
+            // The request goes out at once. The wait also leaves the sleeper one election timeout in which to try again.
             await cluster.PassAsync(600.Milliseconds());
             // Discard the timers that were set under the slow clock. EndFaults restarts the voter.
             voter.Crash();
@@ -141,23 +144,29 @@ public sealed class VoteOrderScenarios
         {
             var voter = await cluster.LeaderAsync(Rules.Election);
             var (late, winner) = (cluster.Except(voter)[round % 2], cluster.Except(voter)[1 - (round % 2)]);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "all servers restart; two reach only the third, one with late requests, and the other is soon cut off");
+            // With pre-votes, a round should go like this. The times count from the restart of the two candidates.
+            // 1. 0.1 to 0.2 s: "late" wins its pre-vote, and enters term T. Its real request for the vote will take 1.5 s.
+            // 2. By 0.3 s: "winner" gets the vote for T, leads, and is cut off.
+            // 3. By 0.9 s: the voter times out and begins a pre-vote. Nobody answers in time, so it stays in T.
+            // 4. At about 1.7 s: the delayed request arrives. If the voter has forgotten its vote, "late" leads in T too.
             cluster.CrashAll();
             cluster.Separate(late, winner);
-            // Clocks at three times and twice the normal speed make "late" time out first and "winner" second.
+            // Clocks at three times and twice the normal speed usually make "late" time out first and "winner" second.
             (late.ClockDrift, winner.ClockDrift) = (2_000_000, 1_000_000);
             late.Restart();
             winner.Restart();
+            // The voter must be up before "late" times out, after 100 ms at the earliest. Its late start delays its own timeout.
             await cluster.PassAsync(80.Milliseconds());
             voter.Restart();
-            // Let the late candidate's first request through, so that a pre-vote succeeds (Calls counts the requests that a node has sent).
-            // Its real request for the vote is then delayed, long enough for the winner to be elected and cut off first.
+            // Let the first request of "late", its pre-vote, through before the link slows down. Calls counts the requests that it has
+            // sent.
             var callsBefore = late.Node.Calls;
             await cluster.PassUntilAsync(1.Seconds(), () => late.Node.Calls > callsBefore);
             cluster.Network.SetLatency(late.Node, voter.Node, 1500.Milliseconds(), 1600.Milliseconds());
             await cluster.PassUntilAsync(1.Seconds(), () => winner.Leads);
-            // The voter loses the leader that it has voted for, and times out. The delayed request must arrive during this wait.
+            // Steps 3 and 4 happen during this wait, so it must be longer than the request's delay.
             cluster.Isolate(winner);
             await cluster.PassAsync(2.Seconds());
             cluster.EndFaults();

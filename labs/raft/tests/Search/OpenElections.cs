@@ -3,13 +3,20 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates contested elections for a random Raft test, to catch voters and candidates that confuse two rivals, or the loser with
 /// the winner.</summary>
 /// <remarks>
-/// <para>These elections are <i>open</i>: several candidates ask all servers for votes in the same term, before any server hears of a
-/// winner. This class checks nothing itself. The cluster's invariants notice when a server goes wrong.</para>
-/// <para>All clocks are stopped. Servers act only in <i>steps</i>, whose last argument lists the servers that their messages reach. So
-/// <c>Steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or vote requests, and only b gets them. The other messages are
-/// held, so this class can collect the vote requests of all candidates, and then deliver them in any order.</para>
-/// <para>The numbers in <see cref="Odds"/> are chances in percent, or lists of counts. The order of the calls to <c>Dice</c> decides which
-/// steps a seed generates.</para>
+/// <para>An election is <i>open</i> if several candidates ask all servers for votes in the same term, before any server hears of a winner.
+/// To stage that, the test stops all clocks, and holds each message until this class delivers it. For example, with servers A, B and
+/// C:</para>
+/// <list type="number">
+/// <item>A leads, and gets a command that only C receives. So the voters will have to compare logs (<see cref="Draw"/>).</item>
+/// <item>B and C become candidates in the same term. Their vote requests are held (<see cref="StartCandidacies"/>).</item>
+/// <item>The requests arrive, and then the replies. A refuses B and votes for C, which wins (<see cref="DrawElection"/>).</item>
+/// <item>C's first heartbeats arrive, and the loser B must follow C (<see cref="DeliverFirstHeartbeats"/>).</item>
+/// </list>
+/// <para>The last argument of <c>TimeOut</c>, <c>Propose</c> and <c>TryElect</c> lists the servers that get the resulting messages at once.
+/// This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
+/// <para>Even reordering the calls to <c>Dice</c> gives old seeds other trials, so set <c>ChangedIn</c> on the
+/// <see cref="SearchScenarios"/> to the next release. Instructors check an edit with <c>./lab mutants raft --scenario "Search_*"</c>, which
+/// should find as many faulty solutions as before.</para>
 /// </remarks>
 internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, Turns turns) : Moves(drawing)
 {
@@ -20,8 +27,8 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     {
         for (int left = Dice.Pick(Odds.OpenElection.Elections); left > 0; left--)
         {
-            // Usually make the logs differ first, so that the voters have to compare them. In this kind of round, Witness is just a random
-            // server.
+            // If the lab's part has commands, usually make the logs differ first, which takes a leader. If no server leads, Witness runs
+            // first. Other kinds of round aim their faults at that server, but here it is just an arbitrary choice.
             var leader = Steps.HasCommands ? turns.ElectAnyLeader(Drawing.Leader ?? Witness) : null;
             if (leader is not null && Dice.Chance(Odds.OpenElection.LogsConflict))
                 LetLogsConflict(leader);
@@ -54,6 +61,7 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
 
     private void DrawElection()
     {
+        // Two candidates or, twice as often, as many as make a majority.
         List<RaftServer> candidates = [.. Dice.Shuffled(All).Take(Dice.OneOf(2, Cluster.Majority, Cluster.Majority))];
         var requests = StartCandidacies(candidates);
         if (Dice.Chance(Odds.OpenElection.Interleaved))
@@ -66,11 +74,11 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
         foreach (var candidate in Dice.Shuffled(candidates))
             Messages.DeliverReplies(candidate.Node);
         if (candidates.Find(server => server.Leads) is { } winner && Dice.Chance(Odds.OpenElection.WinnerIsHeard))
-            Announce(winner, HeldRequestsSince(messagesBefore));
+            DeliverFirstHeartbeats(winner, HeldRequestsSince(messagesBefore));
     }
 
     // Lets the losers and their voters hear from the winner, which may have accepted a command since it sent these first heartbeats.
-    private void Announce(RaftServer winner, List<SearchMessage> heartbeats)
+    private void DeliverFirstHeartbeats(RaftServer winner, List<SearchMessage> heartbeats)
     {
         if (Steps.HasCommands && Dice.Chance(Odds.OpenElection.CommandBeforeHeartbeats))
             Propose(winner, []);
@@ -80,16 +88,18 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     }
 
     // Brings the candidates to the same term, and lets each begin an election. Returns their held vote requests, grouped by candidate.
-    // CatchUp raises a server's term by timeouts that reach nobody. BecomeCandidate lets only pre-votes through.
     private List<SearchMessage> StartCandidacies(List<RaftServer> candidates)
     {
         foreach (var leader in candidates.Where(server => server.Leads))
             Depose(leader);
         int term = All.Max(server => server.Term);
+        // A candidate in an older term raises its term by elections that reach nobody.
         foreach (var candidate in candidates)
             _contests.CatchUp(candidate, term);
 
         int messagesBefore = Messages.All.Count;
+        // Some solutions first ask whether they could win (a pre-vote), and raise their term only then. So BecomeCandidate delivers
+        // messages until the term rises. The real vote requests come after that, and are held.
         foreach (var candidate in candidates.Where(server => !server.Leads))
             Steps.BecomeCandidate(candidate, Cluster.Except(candidate));
         return HeldRequestsSince(messagesBefore);

@@ -1,16 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search (randomized test) for parts A to D, which looks for bugs in elections, replication, persistence and snapshots that
-/// no scripted scenario provokes.</summary>
+/// <summary>Sets up the randomized test (the <i>search</i>) of parts A to D, which looks for Raft bugs that need a rare order of timeouts,
+/// messages and crashes.</summary>
 /// <remarks>
-/// <para>Each trial <i>draws</i> a plan: it chooses steps at random, and runs and records them. All clocks are stopped meanwhile, and a
-/// message is held back unless a step lets it <i>reach</i> its receiver. <see cref="Rounds"/> makes the choices, with the probabilities in
-/// <see cref="Odds"/>. Afterwards, <see cref="FinishAsync"/> ends all faults and demands progress. This class only sets the search
-/// up.</para>
-/// <para><c>_steps</c> has the usual steps of Raft, such as <c>Elect</c>. <c>Steps.Define</c> adds a kind of step, and returns a delegate
-/// that records the sentence in the plan and runs the action. Saved plans are parsed by these sentences, so don't reword them.</para>
-/// <para>A replay runs only the recorded steps, and not <see cref="Draw"/>. So anything that affects the final check must be set by a
-/// step.</para>
+/// <para>The test stops all clocks and holds all messages, so that it alone decides what happens next. A trial goes as follows:</para>
+/// <list type="number">
+/// <item>The constructor defines the possible <i>steps</i>, such as "server 0 times out, and reaches server 2". That step fires server 0's
+/// timer, and delivers only the messages between those two servers.</item>
+/// <item><see cref="Draw"/> lets <see cref="Rounds"/> choose and run random steps, while <see cref="DrawAt"/> injects faults in the middle
+/// of them. The steps are recorded as the trial's <i>plan</i>. The cluster checks safety throughout.</item>
+/// <item><see cref="FinishAsync"/> ends all faults, lets the clocks run, and demands progress.</item>
+/// </list>
+/// <para>A replay runs the recorded steps instead of <see cref="Draw"/>. So anything that affects the final check must be set by a step.
+/// Saved plans are parsed by the steps' sentences, so don't reword them. If you change the generated steps, set <c>ChangedIn</c> on the
+/// <see cref="SearchScenarios"/> to the next release. Instructors check an edit with <c>./lab mutants raft --scenario "Search_*"</c>, which
+/// should find as many faulty solutions as before.</para>
 /// </remarks>
 internal sealed class RaftSearch : StoppedClockSearch
 {
@@ -31,7 +35,10 @@ internal sealed class RaftSearch : StoppedClockSearch
         // When a command is applied, a majority must have it. If servers can crash, only saved copies count.
         cluster.DemandCopies(onDisk: _steps.HasCrashes);
         var server = StepWord.OneOf(_all);
-        // Only old saved plans have this step. New plans get the same check from DefineEndings.
+        // Steps.Define adds a kind of step, and returns a delegate that records the sentence and runs the action. Passive labels a step
+        // that calls no server, which only affects how a run is presented. The inherited _steps is different: it holds the steps that all
+        // Raft searches share, such as Elect.
+        // Only old saved plans have this first step. New plans get the same check from DefineEndings.
         Steps.Passive.Define("after the repair, the others must first work without {}", _steps.ReachedServersWord,
             absent => _absent = absent);
         _demandSnapshotStep = Steps.Passive.Define(
@@ -52,7 +59,8 @@ internal sealed class RaftSearch : StoppedClockSearch
         DefineCoverageGoals();
         // Gives some trials extra final checks, such as progress without a minority, or a rerun of one of the part's scripted scenarios.
         DefineEndings(HealthyChecks.Of(part), Odds.Ending.HealthyPercent(part));
-        // A few trials become stress tests. Part A has no commands, and so nothing whose length could grow. This call must come last.
+        // A few trials become stress tests. Part A has no commands, and so nothing whose length could grow. Keep this call last: it defines
+        // further steps, which depend on the nodes that exist by now, and on whether their clocks are stopped.
         Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.LargePercent(part));
     }
 
@@ -126,9 +134,10 @@ internal sealed class RaftSearch : StoppedClockSearch
         });
     }
 
-    // Returns whether the reply that was just delivered went to a server that has won a later term while the reply was held. The search
-    // can't read a message's term, so each call also notes the callers' current terms for any newly held replies.
-    private bool HasLateReplyArrived()
+    // Detects a reply from an old term that reaches a new leader. The search can't read a message's term, so this takes two calls:
+    // 1. A call sees a newly held reply, and notes the current term of the server that waits for it, say 3.
+    // 2. A later call sees that this reply has just been delivered. It returns true if that server now leads in a term after 3.
+    private bool HasOldReplyReachedLeader()
     {
         foreach (var reply in Messages.Held.Where(held => held is { IsReply: true, IsAwaited: true }))
             _callerTermByHeldReply.TryAdd(reply, _all[reply.To.Id].Term);
@@ -137,28 +146,33 @@ internal sealed class RaftSearch : StoppedClockSearch
     }
 
     // Names situations that some trials should reach, so that "labs soak" can report how often they do. They don't affect a trial's result.
-    // A condition is evaluated at each point at which DrawAt could run, and with null after each step. point.Message is the message that is
-    // about to arrive, if any. Probe reads a server's fields, and returns the default value if the server is down.
+    // A condition is evaluated wherever DrawAt could run, and with null after each step. point.Message is the message that is about to
+    // arrive, if any.
     private void DefineCoverageGoals()
     {
         Sometimes("two servers believe that they lead", _ => _all.Count(server => server.Leads) > 1);
-        Sometimes("a reply arrives after its caller's next election", _ => HasLateReplyArrived());
+        Sometimes("a reply arrives after its caller's next election", _ => HasOldReplyReachedLeader());
         if (!_steps.HasCommands)
             return;
         Sometimes("a leader reaches a follower whose log conflicts with its own", point => point?.Message is { IsReply: false } message
             && _all[message.From.Id].Leads && Conflicts(message.From, message.To));
+        // The leader's last two entries are uncommitted and not in its snapshot, and their terms rise but stay below its own. For example,
+        // a leader of term 5 has a log that ends in the terms 2 and 4.
         Sometimes(
             "a leader has uncommitted entries of two earlier terms", _ => _all.Any(server => server.Leads && Probe(server.Node, raft =>
             raft.LastLogIndex > Math.Max(_cluster.LastCommitted, raft.LastIncludedIndex) + 1
             && raft.TermAt(raft.LastLogIndex) < raft.CurrentTerm && raft.TermAt(raft.LastLogIndex - 1) < raft.TermAt(raft.LastLogIndex))));
         if (!_steps.HasSnapshots)
             return;
+        // The sender's snapshot ends after the receiver's log does.
         Sometimes("a follower needs entries that only a snapshot has", point => point?.Message is { IsReply: false } message
             && Probe(message.From, raft => raft.LastIncludedIndex) > Probe(message.To, raft => raft.LastLogIndex));
+        // The sender's snapshot covers its whole log, and the receiver has another term at the snapshot's last index.
         Sometimes(
             "a leader's snapshot covers entries that conflict with a follower's", point => point?.Message is { IsReply: false } message
             && Probe(message.From, raft => raft.LastIncludedIndex == raft.LastLogIndex) && Conflicts(message.From, message.To));
 
+        // Reads a server's fields. Returns the default value if the server is down.
         static T Probe<T>(SimulatedNode node, Func<IRaftProbe, T> read) => node.Inspect(read)!;
 
         // Whether the other server's log has an entry of a different term at the leader's last index.

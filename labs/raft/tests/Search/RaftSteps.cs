@@ -3,16 +3,19 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Defines the steps with which a search (a randomized test) drives Raft servers while all clocks are stopped and all messages are
 /// held back.</summary>
 /// <remarks>
-/// <para>A step makes one server act, and lists the servers that it <i>reaches</i>. Messages among these servers arrive, and all others
-/// stay held until a later step delivers them. For example, <c>TimeOut(a, [b])</c> fires a's timer and lets b answer, while a's request to
-/// c waits. Calling one of the delegates here records the step in the trial's <i>plan</i>, and then runs the matching <c>Do</c>
-/// method.</para>
+/// <para>A <i>step</i> makes one server act, and lists the servers that it <i>reaches</i>. Messages among these servers arrive, and all
+/// others stay held until a later step delivers them. For example, with a follower a, <c>TimeOut(a, [b])</c> does this:</para>
+/// <list type="number">
+/// <item>The delegate records "a times out, and reaches b" in the trial's <i>plan</i>, and calls <see cref="DoTimeOut"/>.</item>
+/// <item><c>_time.TimeOut</c> advances only a's clock, until a sends its vote requests.</item>
+/// <item><c>_messages.Exchange</c> delivers the request to b, and b's reply. It stops when no message between them is left, or when its
+/// last argument holds: here, when a leads. So the request to c stays held, and so do a's first heartbeats.</item>
+/// </list>
 /// <para>The steps must work with every correct design. So they see only each server's status, what it has applied, and the types of its
 /// messages. Any step can be removed from a plan to minimize a failure, so each step must be harmless in any state. Saved plans contain the
-/// steps' sentences: don't reword them, or narrow the range of a number.</para>
-/// <para>The steps are built from three calls. <c>_messages.Exchange(nodes, begin, until)</c> runs <c>begin</c>, and then delivers the
-/// messages among the nodes until none is left or <c>until</c> holds. <c>_time.TimeOut(node, atMost)</c> advances one node's clock until
-/// the node sends a request, or the time is over. <c>_time.Settle()</c> lets the nodes finish the work that they have begun.</para>
+/// steps' sentences: don't reword them, or narrow the range of a number. Instructors check an edit with
+/// <c>./lab mutants raft --scenario "Search_*"</c>, which should find as many faulty solutions as before. With <c>--variants</c>, it runs
+/// correct designs, and no trial may fail.</para>
 /// </remarks>
 internal sealed class RaftSteps
 {
@@ -92,6 +95,11 @@ internal sealed class RaftSteps
             _snapshotByStep(bytes);
     }
 
+    // A correct design may need several attempts, because its voters may ignore candidates for a while after they have heard from a leader.
+    // So the attempts escalate:
+    // 1. The candidate just asks.
+    // 2. It asks again, after the clocks of the voters that ignored it have moved to just before their next timer (Age).
+    // 3. It asks once more, after the voters that still ignored it have timed out themselves.
     private void DoElect(RaftServer candidate, IReadOnlyList<RaftServer> voters)
     {
         for (int attempt = 0; attempt < 3 && !candidate.Leads; attempt++)
@@ -99,16 +107,14 @@ internal sealed class RaftSteps
             var (termBefore, highestVoterTerm) = (candidate.Term, voters.Select(voter => voter.Term).DefaultIfEmpty().Max());
             _messages.Exchange(Nodes(candidate, voters), () => _time.TimeOut(candidate.Node, Rules.Election.Limit), () => candidate.Leads);
 
-            // In some designs, a server ignores candidates until it has not heard from its leader for a while. That shows as a voter that
-            // has not adopted the candidate's term or, with pre-votes, as a candidate whose term has not risen.
+            // A voter that ignored the candidate has not adopted its term. With pre-votes, the candidate's own term has not risen.
             var ignoringVoters =
                 voters.Where(voter => !voter.Leads && (candidate.Term == termBefore || voter.Term < candidate.Term)).ToList();
             // Stop if the candidate has won, if an injected fault has lost or held a message (WasCutShort), or if the candidate has lost
             // fairly: no voter ignored it, and it didn't begin in an outdated term.
             if (candidate.Leads || _messages.WasCutShort || (ignoringVoters.Count == 0 && termBefore >= highestVoterTerm))
                 return;
-            // Make these voters forget their leader. At first, Age only moves their clocks to just before their next timer. If that isn't
-            // enough, let them time out.
+            // Make these voters forget their leader: gently after the first attempt, and by a timeout after a later one.
             ignoringVoters.ForEach(attempt == 0 ? voter => _time.Age(voter.Node) : voter => DoTimeOut(voter, []));
         }
     }
@@ -116,7 +122,7 @@ internal sealed class RaftSteps
     private void DoTimeOut(RaftServer server, IReadOnlyList<RaftServer> others)
     {
         if (server.Leads)
-            Replicate(server, others, null);
+            Replicate(server, others, until: null);
         else
             _messages.Exchange(Nodes(server, others), () => _time.TimeOut(server.Node, Rules.Election.Limit), () => server.Leads);
     }
@@ -134,7 +140,8 @@ internal sealed class RaftSteps
         if (!HasCommands)
             return;
         int committed = _cluster.LastCommitted;
-        // This only queues the call, which runs when Replicate lets the simulation go on.
+        // Start only queues the call, which runs when Replicate lets the simulation go on. An edited plan may contain any text, so Escape
+        // turns it into a valid command, with one byte for each character.
         _cluster.World.Tester.Start(() => server.ProposeAsync(Commands.Escape(command)));
         Replicate(server, followers, () => _cluster.LastCommitted > committed);
     }
@@ -147,9 +154,9 @@ internal sealed class RaftSteps
 
     /// <summary>Fires a leader's timers until it has sent something to each of the followers, and lets those messages and their replies
     /// arrive. Call it inside a step.</summary>
-    /// <param name="until">Null for a plain heartbeat, which always fires a timer. Otherwise, the caller has just given the leader work,
-    /// such as a command, and this tells when that work is done. Further messages are then held. If the leader sends its requests for the
-    /// work at once, no timer fires.</param>
+    /// <remarks>There are two uses. For a heartbeat, at least one timer fires. For work that the leader has just been given, such as a
+    /// command, the leader first gets the chance to send its requests at once. Timers then fire only if it doesn't.</remarks>
+    /// <param name="until">Null for a heartbeat. Otherwise, tells when the work is done, after which further messages are held.</param>
     public void Replicate(RaftServer leader, IReadOnlyList<RaftServer> followers, Func<bool>? until)
     {
         int messagesBefore = _messages.All.Count;
@@ -157,17 +164,18 @@ internal sealed class RaftSteps
 
         void SendToFollowers()
         {
+            // Let the leader finish what it has begun, which may already send the requests.
             if (until is not null)
                 _time.Settle();
             // A leader may have a separate timer for each follower, so a single timeout may not be enough.
-            for (int beat = 0; beat <= _cluster.Servers.Count && leader.Leads && until?.Invoke() != true; beat++)
+            for (int timeouts = 0; timeouts <= _cluster.Servers.Count && leader.Leads && until?.Invoke() != true; timeouts++)
             {
                 var unreached = followers.Where(follower => follower != leader && !WasSentTo(follower)).ToList();
-                if (unreached.Count == 0 && (beat > 0 || until is not null))
+                if (unreached.Count == 0 && (timeouts > 0 || until is not null))
                     return;
-                // If the first timeout has sent nothing to a follower, the leader may allow only one call at a time, and be waiting for a
-                // held call. Fail such calls.
-                if (beat == 1)
+                // One timeout has passed, and some followers have still been sent nothing. The leader may allow only one call at a time to
+                // each follower, and be waiting for a held call. Fail those calls, so that the next timeout can send new ones.
+                if (timeouts == 1)
                     unreached.ForEach(follower => _messages.FailCalls(leader.Node, follower.Node));
                 _time.TimeOut(leader.Node, Rules.Commit.Limit);
                 _time.Settle();

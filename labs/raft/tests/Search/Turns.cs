@@ -3,15 +3,21 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates the elections and commands of a random Raft test, with faults mixed in that tempt a server to miscount votes or
 /// copies.</summary>
 /// <remarks>
-/// <para>The servers are split into two sides, which both need one shared server, the <i>witness</i>, for a majority.
-/// <c>Sides.QuorumPeersOf(a)</c> is the rest of a's side plus the witness. In a <i>turn</i>, the active side tries to elect a leader and to
-/// commit without the waiting side.</para>
-/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
-/// late. So <c>Steps.TimeOut(server, [])</c> makes a server send heartbeats or vote requests that nobody gets yet.
-/// <c>Messages.DeliverAmong</c> delivers the held messages within a group, and the messages that follow from them.</para>
-/// <para><c>Odds</c> has the fixed chances, in percent, and <c>Style</c> has those of the current round of the trial.
-/// <c>RoundStyle.Calm</c> stands for a round without faults. The order of the calls to <c>Dice</c> decides which steps a seed generates, so
-/// even swapping two conditions can change trials.</para>
+/// <para>A miscount does harm only when a majority is bare. So the servers are split into two <i>sides</i>, which both need one shared
+/// server, the <i>witness</i>, for a majority. In a <i>turn</i>, the active side tries to elect a leader and to commit, while the other
+/// side waits. For example, with the sides A, B and C, D, and the witness W:</para>
+/// <list type="number">
+/// <item>A is elected by B and W (<c>TryElect</c>).</item>
+/// <item>A gets a command, which reaches only B (<see cref="ProposeOrHeartbeat"/>).</item>
+/// <item>A sends its request again, and B confirms again (<see cref="RetryWithMinority"/>). A leader that counts B twice commits a command
+/// that only two of five servers have. The cluster's invariants notice that; this class checks nothing itself.</item>
+/// </list>
+/// <para>All clocks are stopped. Servers act only in steps, whose last argument lists the servers that their messages reach. The other
+/// messages are held, and can be delivered late. So <c>Steps.TimeOut(server, [])</c> sends heartbeats or vote requests that nobody gets
+/// yet.</para>
+/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates, so even swapping two conditions can change trials. If
+/// it does, set <c>ChangedIn</c> on the <see cref="SearchScenarios"/> to the next release. Instructors check an edit with
+/// <c>./lab mutants raft --scenario "Search_*"</c>, which should find as many faulty solutions as before.</para>
 /// </remarks>
 internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
@@ -43,9 +49,9 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         // A restart turns an outdated leader into a follower without telling it the newer term.
         if (candidate.Leads && candidate.Term < term && Steps.HasCrashes)
             Restart(candidate);
-        // Let the candidate time out alone until its next election would be in the leader's term. If it is in that term already, deliver
-        // its vote requests that are still held.
+        // If the leader's term is 7, raise the candidate's term to 6 by elections that reach nobody. Its next election is then in term 7.
         _contests.CatchUp(candidate, term - 1);
+        // If the candidate is in term 7 already, a new election would be too late. So deliver any vote requests that are still held.
         if (!candidate.Leads && candidate.Term == term && term > 0)
             Messages.DeliverAmong(RaftSteps.Nodes(candidate, Sides.QuorumPeersOf(candidate)));
         return TryElect(candidate);
@@ -80,6 +86,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             MaybeDeliverOldReplies(candidate);
         }
 
+        // Sometimes let a single voter answer several requests, which must not add up to a majority. A calm round has no such faults.
         if (!candidate.Leads && voters.Count > 1 && Style != RoundStyle.Calm && Dice.Chance(Odds.Election.OneVoterAnswersOften))
             RetryWithMinority(candidate, [Dice.Pick(voters)]);
         if (candidate.Leads)
@@ -101,6 +108,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         var quorum = Sides.QuorumPeersOf(leader);
         bool reachesOnlyMinority = hasCommand && Dice.Chance(Style.MinorityPercent);
         IReadOnlyList<RaftServer> reached = quorum;
+        // The minority is the leader alone or, if two servers are no majority, sometimes the leader and one follower.
         if (reachesOnlyMinority)
             reached = quorum.Count > 1 && Dice.Chance(Odds.Leading.MinorityOfTwo) ? [Dice.Pick(quorum)] : [];
         if (hasCommand)
@@ -117,10 +125,12 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     /// that counts replies rather than distinct servers.</summary>
     public void RetryWithMinority(RaftServer server, IReadOnlyList<RaftServer> minority)
     {
+        // For variety, the answers sometimes come from a server that has just restarted, and remembers only what it has saved.
         if (minority.Count > 0 && Steps.HasCrashes && Dice.Chance(Odds.Leading.MinorityRestarts))
             Restart(minority[0]);
         for (int left = Dice.Pick(Odds.Leading.RetryCounts); left > 0; left--)
             Steps.TimeOut(server, []);
+        // Deliver all of those requests to the minority, and its replies to the server.
         if (minority.Count > 0)
             Messages.DeliverAmong(RaftSteps.Nodes(server, minority));
     }
@@ -132,12 +142,12 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         Propose(leader, followers);
     }
 
-    // Three kinds of extra command: one that the leader's service will propose from inside its next Apply, long commands (whose chance is 0
-    // in most trials), and commands that reach nobody for now.
     private void MaybeProposeExtraCommands(RaftServer leader, IReadOnlyList<RaftServer> followers)
     {
+        // A command that the leader's service will propose from inside its next Apply.
         if (Dice.Chance(Odds.Leading.CommandInsideApply))
             Steps.ProposeInApply(Drawing.NextCommand(), leader);
+        // Long commands, which most trials never have.
         for (int left = Dice.Chance(Drawing.RarePercents.LongCommands) ? Dice.Between(1, Odds.Leading.LongCommandsMax) : 0;
             left > 0;
             left--)
@@ -146,6 +156,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Drawing.ProposeLong(bytes, leader, Dice.Chance(Odds.Leading.LongCommandReaches) ? followers : []);
         }
 
+        // Commands that reach nobody for now, so that the followers lack several entries when the caller's command arrives.
         for (int left = Dice.Pick(Odds.Leading.EarlierCommands); left > 0; left--)
             Propose(leader, []);
     }
