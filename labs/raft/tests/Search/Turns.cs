@@ -125,7 +125,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
     /// that counts replies rather than distinct servers.</summary>
     public void RetryWithMinority(RaftServer server, IReadOnlyList<RaftServer> minority)
     {
-        // For variety, the answers sometimes come from a server that has just restarted, and remembers only what it has saved.
+        // The answers sometimes come from a server that has just restarted, and remembers only what it has saved.
         if (minority.Count > 0 && Steps.HasCrashes && Dice.Chance(Odds.Leading.MinorityRestarts))
             Restart(minority[0]);
         for (int left = Dice.Pick(Odds.Leading.RetryCounts); left > 0; left--)
