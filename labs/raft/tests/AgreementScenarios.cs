@@ -1,20 +1,18 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests the basics of Raft's log replication: a majority agrees on one log, within budgets for time, messages and bytes, and a
-/// minority commits nothing (part B, in which no server crashes).</summary>
+/// <summary>Tests that Raft servers execute the same commands in the same order, and only while a majority of them is connected (part B, in
+/// which no server crashes).</summary>
 /// <remarks>
-/// <para>Most assertions are implicit. The cluster checks every command that a server applies: indexes rise one by one, all servers apply
-/// the same command at an index, and each proposed command is applied only once. If the submission implements <c>IRaftProbe</c>, a failure
-/// report also shows which invariant of the paper's figure 3 broke first.</para>
-/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
-/// faults and then does the same. <c>CommittedAsync</c> waits until the given servers apply one particular proposal. These fail the trial
-/// if they take too long, whereas <c>PassAsync</c> only lets virtual time pass.</para>
-/// <para>Proposing doesn't wait for a commit. A server's <c>ProposeAsync</c> returns the entry's index and term, or null for a refusal. The
-/// cluster's <c>ProposeAsync</c> takes a command or a number of new commands, returns the last position, and fails the trial on a refusal
-/// (<c>NotTaken</c>). <c>ProposeToLeadersAsync</c> asks only servers that believe they lead, and tolerates refusals.</para>
-/// <para>Cutting a link doesn't stop messages in flight, so scenarios wait for <c>Waits.InFlight</c>. If you change what a scenario does,
-/// set its <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose
-/// Raft tests are the model for these. There are three servers by default.</para>
+/// <para>A typical scenario cuts off a follower, has the other two servers apply some commands, and reconnects the follower. It then calls
+/// <c>AgreeAsync</c>, which proposes new commands until all servers apply one, and fails the trial if that takes too long. Commands are
+/// applied in order, so this shows that the follower has caught up. No assertion compares the logs: in the background, the cluster checks
+/// that all servers apply the same command at each index, without gaps or repeats.</para>
+/// <para><c>Announce</c> only labels the steps that follow, for the failure report. The label lasts until the next one or, with
+/// <c>using</c>, at most until the end of the block. Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course,
+/// whose tests are the model for these. There are three servers by default.</para>
+/// <para>A cut doesn't stop messages in flight, so wait for <c>Waits.InFlight</c> before you rely on it. If you change a scenario's steps,
+/// old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Also check that faulty solutions still fail (instructors:
+/// <c>./lab mutants raft</c>).</para>
 /// </remarks>
 public sealed class AgreementScenarios
 {
@@ -40,7 +38,7 @@ public sealed class AgreementScenarios
         }
 
         cluster.World.Announce("the leader gets ten commands at once, without faults");
-        await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 10), Rules.Commit, cluster.Servers);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(leader, commands: 10), Rules.Commit, cluster.Servers);
     }
 
     /// <summary>The bytes that replicate commands stay within a small multiple of the commands' size (5.3).</summary>
@@ -62,7 +60,7 @@ public sealed class AgreementScenarios
         Rules.CommandBytes.Check(cluster.World, cluster.Network.Bytes - bytesBefore, "bytes to replicate 10 commands of 5,000 bytes on 3 servers");
     }
 
-    /// <summary>A leader with one of its two followers commits commands; without both, it commits nothing (5.3).</summary>
+    /// <summary>A leader commits commands while it reaches one of its two followers, but nothing while it reaches neither (5.3).</summary>
     /// <remarks>6.5840: TestFollowerFailure3B. Usual bugs: the leader waits for all followers; it counts one follower's replies twice; it
     /// counts <see langword="null"/> as a reply.</remarks>
     [Scenario(Part = "B")]
@@ -82,9 +80,9 @@ public sealed class AgreementScenarios
         cluster.World.Announce("the leader gets commands while both followers are cut off");
         cluster.Isolate(followers[1]);
         await cluster.PassAsync(Waits.InFlight);
-        var withoutMajority = await cluster.ProposeAsync(leader, 3);
+        var withoutMajority = await cluster.ProposeAsync(leader, commands: 3);
         await cluster.StaysUncommittedAsync(withoutMajority, Waits.NoCommit);
-        await cluster.ConvergeAsync();
+        await cluster.ConvergeAsync(); // Ends all faults, and demands that all servers apply a new command.
     }
 
     /// <summary>The next leader continues the same log, but only while a majority is connected (5.2, 5.3).</summary>
@@ -97,7 +95,7 @@ public sealed class AgreementScenarios
         for (var round = 0; round < 3; round++)
         {
             var first = await cluster.LeaderAsync(Rules.Election);
-            using var story = cluster.World.Announce("the leader is cut off, and the other two servers get commands");
+            using var phase = cluster.World.Announce("the leader is cut off, and the other two servers get commands");
             cluster.Isolate(first);
             await cluster.AgreeAsync(cluster.Except(first));
             await cluster.AgreeAsync(cluster.Except(first));
@@ -127,7 +125,7 @@ public sealed class AgreementScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var follower = cluster.Except(leader)[cluster.RandomFor(round).Next(2)];
-            using var story = cluster.World.Announce("a follower is cut off while the others get commands, and then returns");
+            using var phase = cluster.World.Announce("a follower is cut off while the others get commands, and then returns");
             cluster.Isolate(follower);
             for (var i = 0; i < 4; i++)
                 await cluster.AgreeAsync(cluster.Except(follower));
@@ -142,6 +140,7 @@ public sealed class AgreementScenarios
             await cluster.AgreeAsync();
         }
 
+        // A follower that misses just one request must catch up, too, and without an election.
         await LoseOneRequestAsync(cluster);
     }
 
@@ -158,10 +157,10 @@ public sealed class AgreementScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var cutOff = cluster.Except(leader).Skip(1).ToList();
-            using var story = cluster.World.Announce("the leader gets commands while it reaches only one follower");
+            using var phase = cluster.World.Announce("the leader gets commands while it reaches only one follower");
             cluster.Isolate(cutOff);
             await cluster.PassAsync(Waits.InFlight);
-            var withoutMajority = await cluster.ProposeAsync(leader, 3);
+            var withoutMajority = await cluster.ProposeAsync(leader, commands: 3);
             await cluster.StaysUncommittedAsync(withoutMajority, Waits.NoCommit);
 
             var committed = cluster.LastCommitted;
@@ -201,7 +200,7 @@ public sealed class AgreementScenarios
         for (var round = 0; round < 5; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
-            using var story = cluster.World.Announce("the leader gets ten commands at once, of which the last two are equal");
+            using var phase = cluster.World.Announce("the leader gets ten commands at once, of which the last two are equal");
             var commands = Enumerable.Range(0, 9).Select(_ => cluster.NextCommand()).ToList();
             var pendingProposals = commands.Append(commands[^1]).Select(command => leader.ProposeAsync(command)).ToList();
             foreach (var task in pendingProposals)
@@ -212,6 +211,7 @@ public sealed class AgreementScenarios
             }
         }
 
+        // After the bursts, a steady stream: commands must be applied even if the leader is never idle.
         await ProposeSteadilyAsync(cluster);
     }
 
@@ -252,7 +252,7 @@ public sealed class AgreementScenarios
         {
             var oldLeader = await cluster.LeaderAsync(Rules.Election);
             var withSameCommands = round == 1;
-            using var story = cluster.World.Announce(withSameCommands
+            using var phase = cluster.World.Announce(withSameCommands
                 ? "a leader is cut off and gets commands; its successor gets the same ones, and the two swap places"
                 : "a leader is cut off and gets commands; its successor gets another one, and the two swap places");
             cluster.Isolate(oldLeader);
@@ -274,6 +274,7 @@ public sealed class AgreementScenarios
             await cluster.AgreeAsync();
         }
 
+        // Entries must also go if the new leader has none to put in their place.
         await ReplaceLongerTailAsync(cluster);
     }
 
@@ -319,9 +320,9 @@ public sealed class AgreementScenarios
         cluster.World.Announce("the leader gets 12 commands at once, and the requests are counted");
         var (callsBefore, start) = (cluster.Network.Calls, cluster.World.Now);
         // All twelve are proposed in one event, so the leader can batch them.
-        var last = await cluster.ProposeTogetherAsync(leader, 12);
+        var last = await cluster.ProposeTogetherAsync(leader, commands: 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
-        // HeartbeatsOfThree is the most heartbeats per second that a leader may send to its two followers together.
+        // Heartbeats go on meanwhile, so add what the highest allowed rate (per second, to both followers together) gives in that time.
         var heartbeatAllowance = Rules.HeartbeatsOfThree * (cluster.World.Now - start).Ticks / TimeSpan.TicksPerSecond;
         Rules.BurstRequests.Plus(heartbeatAllowance).Check(
             cluster.World, cluster.Network.Calls - callsBefore, "requests to replicate 12 commands on 3 servers");
@@ -341,8 +342,9 @@ public sealed class AgreementScenarios
             cluster.World, cluster.Network.Calls - callsBefore, "requests in 5 s without commands, after a leader's messages had been slow");
     }
 
-    // Tries to make the original leader lead again before the delayed requests of its earlier term arrive. The loop deposes one leader
-    // after another by delaying its messages. It ends when the original leader is reelected, or when those old requests are due.
+    // Tries to make a leader get replies to requests that it sent in an earlier term:
+    // 1. Its messages are delayed by 3 to 4 s, so the other two servers elect a successor. Then the delay ends for new messages.
+    // 2. Each successor is deposed in the same way, until the original leader is reelected or its delayed requests are due.
     private static async Task ReplaceLeadersUntilReelectedAsync(RaftCluster cluster, RaftServer original)
     {
         var leader = original;
@@ -357,8 +359,9 @@ public sealed class AgreementScenarios
             }
             catch (FailureException) when (leader.Leads && cluster.Servers.All(server => server.Term == term))
             {
-                // No server has started an election, which is not a failure. The delay causes just one gap of 3 to 4 s between heartbeats.
-                // A correct follower that sleeps for a whole timeout, and then checks whether any heartbeat came, can miss it.
+                // AgreeAsync has timed out because the slow leader still leads and nobody has started an election. That is no bug: the
+                // delayed heartbeats still arrive, after a single gap. A correct follower can miss that gap if it sleeps for a whole
+                // timeout, and only then checks whether any heartbeat came.
                 cluster.World.Note("the followers have kept their slow leader");
             }
 
@@ -413,16 +416,16 @@ public sealed class AgreementScenarios
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
-        using var story = cluster.World.Announce("a follower is cut off for 10 ms as the leader gets a command; more commands follow");
+        using var phase = cluster.World.Announce("a follower is cut off for 10 ms as the leader gets a command; more commands follow");
         cluster.Isolate(follower);
-        await cluster.ProposeToLeadersAsync([leader], 1);
+        await cluster.ProposeToLeadersAsync([leader], commands: 1);
         await cluster.PassAsync(10.Milliseconds());
         cluster.Reconnect(follower);
         var proposing = cluster.RunAsync(async () =>
         {
             for (var i = 0; i < 40; i++)
             {
-                await cluster.ProposeToLeadersAsync([leader], 1);
+                await cluster.ProposeToLeadersAsync([leader], commands: 1);
                 await cluster.PassAsync(25.Milliseconds());
             }
         });
@@ -436,7 +439,7 @@ public sealed class AgreementScenarios
     private static async Task ProposeSteadilyAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        using var story = cluster.World.Announce("the leader gets a command every 10 ms, while each message takes 20 to 30 ms");
+        using var phase = cluster.World.Announce("the leader gets a command every 10 ms, while each message takes 20 to 30 ms");
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         var first = await cluster.ProposeAsync(leader);
         var proposing = cluster.RunAsync(async () =>
@@ -444,7 +447,7 @@ public sealed class AgreementScenarios
             for (var i = 0; i < 120; i++)
             {
                 await cluster.PassAsync(10.Milliseconds());
-                await cluster.ProposeToLeadersAsync([leader], 1);
+                await cluster.ProposeToLeadersAsync([leader], commands: 1);
             }
         });
         await cluster.CommittedAsync(first, Rules.Commit, cluster.Servers, "a command to be applied while more keep arriving");
@@ -460,16 +463,18 @@ public sealed class AgreementScenarios
         await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"all servers to apply {LongBacklog} commands");
     }
 
-    // Finds a follower that overwrites conflicting entries, but keeps the stale ones after them. The old leader gets more uncommitted
-    // entries than its successor later sends it. It helps the successor to commit a command, and then meets only the third server, which
-    // lacks that command. Votes go by the last entry's term, so with a stale last entry the old leader would vote for that server.
+    // Catches a server that overwrites conflicting entries, but keeps the stale entries after them:
+    // 1. The old leader is cut off, and gets eight commands that it can't commit. The other two servers elect a successor.
+    // 2. The old leader meets only its successor, and they commit a command. The successor's entries overwrite only a few of the eight.
+    // 3. The old leader meets only the third server, which lacks that command, and so must not be elected. But votes go by the term of the
+    //    last entry. If the old leader's log still ends in a stale entry, it votes for the third server, and the command is lost.
     private static async Task ReplaceLongerTailAsync(RaftCluster cluster)
     {
         var oldLeader = await cluster.LeaderAsync(Rules.Election);
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "a leader is cut off and gets eight commands; it then meets only its successor, and then only the third server");
         cluster.Isolate(oldLeader);
-        await cluster.ProposeToLeadersAsync([oldLeader], 8);
+        await cluster.ProposeToLeadersAsync([oldLeader], commands: 8);
         await cluster.AgreeAsync(cluster.Except(oldLeader));
         var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
         cluster.ConnectOnly(oldLeader, successor);

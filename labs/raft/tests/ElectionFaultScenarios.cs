@@ -1,22 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests Raft's elections under specific faults: links that work in only one direction, drifting clocks, pauses, and crashes
-/// around a vote (part A).</summary>
+/// <summary>Tests that Raft servers replace a failed leader, and never elect two in one term, despite one-way links, drifting clocks,
+/// pauses and crashes (part A).</summary>
 /// <remarks>
-/// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
-/// and that no server's term goes back while it stays up. So many helpers assert nothing: they set up a situation in which a faulty server
-/// would elect a second leader, and let time pass. Their short waits suit the README's suggested timings: a heartbeat every 100 ms, and
-/// election timeouts of 300 to 600 ms. A wrong wait silently disarms a test, so after a change, check that a faulty server still fails
-/// (instructors: <c>./lab mutants raft</c>). Old seeds then give other runs, so also set <c>ChangedIn</c> to the next release.</para>
-/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader. It and <c>StepsDownAsync</c> fail the trial
-/// at a time limit, whereas <c>PassUntilAsync</c> just gives up, because a correct server may never reach the staged situation.</para>
-/// <para><c>Network.Cut</c>, <c>CutOneWay</c> and <c>Join</c> affect only messages from the first server to the second. <c>Separate</c>
-/// cuts both directions, and <c>Isolate</c> all links of a server. Messages in flight still arrive, normally within <c>Waits.InFlight</c>
-/// (50 ms). <c>ConnectOnly</c> first resets all cuts and delays. <c>EndFaults</c> does too, and also resets clocks and restarts crashed
-/// servers.</para>
-/// <para>Clock speeds decide who times out first. <c>ClockDrift</c> is in parts per million: -900,000 is a tenth of the normal speed.
-/// Timers that are already set ignore a new speed, but a crash discards them. A scenario has three servers unless it sets <c>Servers</c>.
-/// Numbers such as 5.2 are sections of the Raft paper.</para>
+/// <para>Many of these bugs show only in a rare order of events, so the helpers stage that order. For example, A and B elect A. Then B
+/// restarts and meets only C, which asks for its vote in the same term. If B has forgotten its vote, C wins too. The helper asserts
+/// nothing, because after every event the cluster checks that no term has two leaders, that each leader was elected, and that no server's
+/// term goes back while it stays up.</para>
+/// <para>The tests can't tell a server to start an election. Instead they cut its links, and use clock speeds to decide who times out
+/// first. <c>ClockDrift</c> is in parts per million, so -900,000 is a tenth of the normal speed. A correct server may never reach the
+/// staged situation, so the steps wait with <c>PassUntilAsync</c>, which just gives up. Waits that take a rule fail the trial
+/// instead.</para>
+/// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. A wrong
+/// wait silently disarms a test, so after a change, check that faulty servers still fail (instructors: <c>./lab mutants raft</c>). Old
+/// seeds then give other runs, so also set <c>ChangedIn</c> to the next release.</para>
+/// <para>There are three servers by default. Numbers such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionFaultScenarios
 {
@@ -32,11 +30,11 @@ public sealed class ElectionFaultScenarios
             var term = mute.Term;
             using var phase = cluster.World.Announce("the leader receives messages, but can't send any");
             foreach (var other in cluster.Except(mute))
-                cluster.Network.Cut(mute.Node, other.Node);
+                cluster.Network.Cut(mute.Node, other.Node); // Only in this direction.
 
             await cluster.LeaderAsync(Rules.Election, cluster.Except(mute));
             await cluster.StepsDownAsync(mute, term);
-            cluster.EndFaults();
+            cluster.EndFaults(); // Repairs all links, and would also reset clocks and restart crashed servers.
         }
 
         await DeposeByVoteRequestAsync(cluster);
@@ -336,7 +334,7 @@ public sealed class ElectionFaultScenarios
         one.Node.CancelPlannedCrash();
         other.Node.CancelPlannedCrash();
         victim.Crash();
-        cluster.ConnectOnly([victim, outsider]);
+        cluster.ConnectOnly([victim, outsider]); // Replaces the partition.
         victim.Restart();
         await cluster.PassAsync(800.Milliseconds()); // Longer than a typical election timeout on the outsider's slow clock.
     }
@@ -368,39 +366,39 @@ public sealed class ElectionFaultScenarios
         await cluster.PassAsync(400.Milliseconds()); // The longest delay of a vote.
     }
 
-    // Tests that a server refuses a vote request of an old term. All servers must be down at the start, and termBefore is their term.
-    // 1. The candidate starts an election, but its requests are delayed.
-    // 2. The other two servers elect a leader in the same term.
-    // 3. That leader enters the next term without voting in it. It then gets the delayed request, and must refuse.
+    // Tests that a server refuses a vote request of an old term. All servers must be down at the start, in termBefore. If that is 4:
+    // 1. The candidate starts an election in term 5, but its requests are delayed.
+    // 2. The other two servers elect a leader in term 5.
+    // 3. That leader enters term 6 without voting in it.
+    // 4. It gets the delayed request. If it grants the vote, the candidate becomes a second leader of term 5.
     private static async Task DeliverOldVoteRequestAsync(
         RaftCluster cluster, int termBefore, RaftServer candidate, RaftServer one, RaftServer other)
     {
-        // The delay must leave time for steps 2 and 3, but stay below the shortest allowed election timeout on the candidate's slow clock
-        // (10 x 150 ms).
+        // The delay must leave time for steps 2 and 3. But the candidate must still be in the same election when its requests arrive, and
+        // its shortest allowed timeout is 1.5 s (150 ms on a clock at a tenth of the speed).
         foreach (var voter in cluster.Except(candidate))
         {
             cluster.Network.Cut(voter.Node, candidate.Node);
             cluster.Network.SetLatency(candidate.Node, voter.Node, 1200.Milliseconds(), 1400.Milliseconds());
         }
 
-        // The slow clock keeps the candidate in one election until its requests arrive. It also stretches the longest allowed election
-        // timeout from 2 s to 20 s, hence the long wait for that election to begin.
-        // A clock is slowed only while its server is down, because pending timers would otherwise fire early by that clock.
+        // Step 1. Slow the clock before the restart, because a timer that is already set ignores a new speed. The longest allowed election
+        // timeout, 2 s, now takes 20 s, hence the long wait for the election to begin.
         candidate.ClockDrift = -900_000;
         candidate.Restart();
         var end = cluster.World.Now + 20.Seconds();
         while (candidate.Term <= termBefore && cluster.World.Now < end)
             await cluster.PassAsync(50.Milliseconds());
 
-        // The other two have not heard from the candidate yet, so they hold their own election. If neither wins in time, the remaining
-        // steps are harmless, but may test nothing.
+        // Step 2. The other two have not heard from the candidate yet, so they hold their own election. If neither wins in time, the
+        // remaining steps are harmless, but may test nothing.
         cluster.RestartAll();
         await cluster.PassUntilAsync(1.Seconds(), () => one.Leads || other.Leads);
         var (leader, follower) = one.Leads ? (one, other) : (other, one);
         var term = leader.Term;
 
-        // The follower times out (at double speed) and starts the next term, but its vote request is lost. When the link is back, the
-        // leader learns that term from the reply to its next heartbeat.
+        // Step 3. The follower times out (at double speed) and starts the next term, but its vote request is lost. When the link is back,
+        // the leader learns that term from the reply to its next heartbeat.
         cluster.Separate(leader, follower);
         follower.ClockDrift = 1_000_000;
         await cluster.PassUntilAsync(1.Seconds(), () => follower.Term > term);
@@ -408,7 +406,8 @@ public sealed class ElectionFaultScenarios
         cluster.Network.Join(follower.Node, leader.Node);
         await cluster.PassUntilAsync(150.Milliseconds(), () => leader.Term > term);
 
-        // A slow clock keeps the former leader from starting an election, and so from voting for itself, until the old request arrives.
+        // Step 4. The former leader must not start an election, and so vote for itself, before the old request arrives. So restart it on a
+        // slow clock; the crash discards its timers.
         leader.Crash();
         leader.ClockDrift = -900_000;
         leader.Restart();
@@ -431,9 +430,11 @@ public sealed class ElectionFaultScenarios
         await LetStaleServerRunForElectionAsync(cluster, stale, term, voters);
     }
 
-    // Catches a server that saves its vote only together with a new term. The old leader first learns (and saves) the next term from a
-    // follower that has become a candidate, and only later gets that candidate's vote request. The third server is down during this term.
-    // After a restart of all servers, it asks the old leader for a second vote in the same term.
+    // Catches a server that saves its vote only together with a new term. If the old leader leads in term 4:
+    // 1. One follower, the stale server, goes down. The other, the candidate, starts term 5, but its vote request is delayed.
+    // 2. The old leader learns of term 5 from the candidate's reply to a heartbeat, and saves that term without a vote.
+    // 3. The request arrives, and the old leader elects the candidate. Its term doesn't change, so a faulty server saves nothing.
+    // 4. All servers restart. The stale server starts term 5, too, and asks the old leader, which must refuse a second vote.
     private static async Task VoteInKnownTermAsync(RaftCluster cluster)
     {
         var oldLeader = await cluster.LeaderAsync(Rules.Election);
@@ -443,7 +444,7 @@ public sealed class ElectionFaultScenarios
         cluster.CutOneWay(oldLeader, candidate);
         cluster.SlowDown(candidate, 200.Milliseconds(), 200.Milliseconds());
         await cluster.PassUntilAsync(2.Seconds(), () => candidate.Term > term);
-        // This also ends the delay, so the candidate's reply to the next heartbeat overtakes the vote request, which is still in flight.
+        // ConnectOnly also resets all delays. So the candidate's reply to the next heartbeat overtakes the vote request in flight.
         cluster.ConnectOnly(oldLeader, candidate);
         await cluster.PassUntilAsync(1.Seconds(), () => candidate.Leads);
         // Don't announce this earlier. A delayed vote from the caller's last round can still fail the trial during the steps above, and the

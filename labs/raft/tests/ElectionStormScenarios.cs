@@ -1,16 +1,16 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests Raft's elections on networks that lose, duplicate and delay messages, and in a <i>storm</i>, a random mix of all kinds of
-/// faults (part A).</summary>
+/// <summary>Tests that Raft servers elect one leader per term on networks that lose, duplicate and delay messages, and after a random mix
+/// of all kinds of faults, called a <i>storm</i> (part A).</summary>
 /// <remarks>
-/// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
-/// and that no server's term goes back while that server stays up.</para>
-/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>PassUntilAsync</c> just gives up at its time limit. <c>Demand.FailoverAsync</c> forces a change of leader if
-/// there has been none, so that a fixed leader can't pass.</para>
-/// <para>The README allows a heartbeat every 50 to 200 ms, and election timeouts from three heartbeat intervals to 2 s. It suggests 100 ms,
-/// and 300 to 600 ms. Numbers such as 5.2 are sections of the Raft paper. If you change a scenario's steps, old seeds give other runs, so
-/// set its <c>ChangedIn</c> to the next release.</para>
+/// <para>Each scenario injects faults for some rounds, ends them, and then demands a leader within a time limit. The rounds need few
+/// assertions. For example, if a candidate counts a duplicated vote twice and wins, the cluster itself fails the trial: after every event,
+/// it checks that each leader was elected, that no term has two leaders, and that no server's term goes back while that server stays
+/// up.</para>
+/// <para>No change may fail a solution with timings that the README allows: a heartbeat every 50 to 200 ms, and election timeouts from
+/// three heartbeat intervals to 2 s. Typical timings are 100 ms, and 300 to 600 ms. A wrong delay can also silently disarm a test, so check
+/// that faulty servers still fail (instructors: <c>./lab mutants raft</c>). If you change a scenario's steps, old seeds give other runs, so
+/// set its <c>ChangedIn</c> to the next release. Numbers such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionStormScenarios
 {
@@ -63,6 +63,7 @@ public sealed class ElectionStormScenarios
         cluster.EndFaults();
         await AskOneSlowVoterAsync(cluster);
         await cluster.LeaderAsync(Rules.Election);
+        // Force a change of leader if there has been none, so that a fixed leader can't pass.
         await Demand.FailoverAsync(cluster);
     }
 
@@ -86,12 +87,12 @@ public sealed class ElectionStormScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    // Checks that a lost heartbeat rarely causes an election. It cuts the leader off briefly, again and again, and the leader must keep its
-    // term at least Rules.ShortCuts.Limit times. That rule's sentence and the strings here repeat the three constants below.
-    // A correct submission can fail with the long cut. If it sends a heartbeat every 50 ms, the cut can lose two of them, and a follower
-    // may time out just as the third is due. With timeouts in coarse steps, that happens in up to half of the cuts, so no threshold can
-    // tell it from a bug. That is why a submission that fails gets a second try with the short cut, which loses at most one heartbeat at
-    // any allowed rate.
+    // Checks that a lost heartbeat rarely causes an election. The leader is cut off 20 times for 90 ms, and must keep its term at least
+    // Rules.ShortCuts.Limit times. If it doesn't, it gets a second try with cuts of 45 ms, which lose at most one heartbeat at any allowed
+    // rate.
+    // A correct submission may need that second try. With a heartbeat every 50 ms, a cut of 90 ms can lose two, and a follower may time out
+    // just as the third is due. With timeouts in coarse steps, that happens in up to half of the cuts.
+    // If you change the three constants, also change the rule's sentence, the message below and the caller's announcement.
     private static async Task LoseHeartbeatsAsync(RaftCluster cluster)
     {
         const int cuts = 20, longCutMs = 90, shortCutMs = 45;
@@ -124,35 +125,38 @@ public sealed class ElectionStormScenarios
         }
     }
 
-    // Delays the votes of a candidate's first election until it has started a second one, and then isolates the candidate. It must not win
-    // the second election with the votes of the first.
+    // Checks that a candidate doesn't win an election with the votes of the previous one. If the leader leads in term 4:
+    // 1. The leader is cut off, and the candidate asks for votes in term 5.
+    // 2. The voters answer, but their replies are delayed.
+    // 3. The candidate times out and starts term 6. It is cut off at once, so it should get no votes for that term.
+    // 4. The votes of term 5 are already in flight, so they still arrive. They must not make the candidate leader.
     private static async Task DeliverVotesInNextElectionAsync(RaftCluster cluster, Random random)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        var candidate = cluster.Except(leader)[random.Next(4)];
+        var candidate = cluster.Except(leader)[random.Next(4)]; // The scenario has five servers, and so four followers.
         using var phase = cluster.World.Announce(
             "the leader is cut off; a follower gets late replies, and is cut off, too, unless it wins");
-        // The candidate's clock runs 30 % fast and the others 30 % slow (ClockDrift is in parts per million), so that the candidate tends
-        // to time out first.
+        // Step 1. The candidate's clock runs 30 % fast and the others 30 % slow (ClockDrift is in parts per million). The amount is a
+        // heuristic that makes the candidate likelier to time out first. If another server does, the round may test nothing.
         foreach (var other in cluster.Except(candidate))
             other.ClockDrift = -300_000;
         candidate.ClockDrift = 300_000;
-        // PassUntilAsync notices the candidate's new term up to 1 ms late. Slow its requests down, so that they are still in flight then,
-        // and the replies can still be delayed.
+        // The new term is noticed up to 1 ms late. Slow the candidate's requests down, so that they aren't answered before step 2.
         cluster.SlowDown(candidate, 4.Milliseconds(), 5.Milliseconds());
         cluster.Isolate(leader);
         await PassUntilNextTermAsync();
-        // Delay the votes beyond a typical election timeout. Then wait just long enough for the requests (up to 5 ms) to be answered.
+        // Step 2. A reply's delay is fixed when it is sent. So make it longer than a typical election timeout just until the requests,
+        // which take up to 5 ms, have been answered.
         SetReplyLatency(600.Milliseconds(), 1500.Milliseconds());
         await cluster.PassAsync(6.Milliseconds());
-        // The delayed votes are in flight. Make later replies fast again, because a submission may hold a pre-vote (a trial election), and
-        // then needs replies before it starts its second term.
+        // Step 3. Make later replies fast again, because a submission may hold a pre-vote (a trial election), and then needs replies before
+        // it starts its next term.
         SetReplyLatency(100.Microseconds(), 500.Microseconds());
         await PassUntilNextTermAsync();
         if (!candidate.Leads)
         {
             cluster.Isolate(candidate);
-            // The candidate could reach a majority up to the previous term, so only a win in its current term or later is a failure.
+            // Step 4. Fail if the candidate leads in its current term or a later one. afterTerm is exclusive, hence the minus one.
             await cluster.HasNoLeaderAsync(2.Seconds(), [candidate], afterTerm: candidate.Term - 1);
         }
 

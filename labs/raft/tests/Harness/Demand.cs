@@ -1,13 +1,17 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Final steps for scenarios that a server could otherwise pass by not implementing the feature under test.</summary>
+/// <summary>Final steps for scenarios, which demand that the servers really use a feature, so that they can't pass by leaving it
+/// out.</summary>
 /// <remarks>
-/// <para>For example, a server that never shortens its log never gets a snapshot wrong. So these methods create a situation in which the
-/// rules force the server to use the feature. Some of them do nothing if the trial has already seen it in use. Call them only after all
-/// servers have agreed. They don't undo all of their faults and snapshot settings.</para>
-/// <para>The cluster checks every applied command in the background. Its waits demand progress: <c>LeaderAsync</c> fails the trial unless a
-/// leader is elected in time, and <c>AgreeAsync</c> unless a new command is applied. <c>ConvergeAsync</c> ends all faults, and then calls
-/// <c>AgreeAsync</c>. A <i>service</i> is the tests' state machine on each server, which creates the snapshots.</para>
+/// <para>For example, a server that never shortens its log never gets a snapshot wrong. So a snapshot scenario can end with
+/// <see cref="CompactionAsync"/>. If no log has been shortened yet, that method commits 200 more commands, and then checks that the saved
+/// logs are small. Most other methods have no check of their own: they cause a fault and wait for progress, while the cluster checks every
+/// applied command in the background.</para>
+/// <para>Call them only after all servers have agreed, and last, because some don't clean up. <see cref="FailoverAsync"/> leaves the old
+/// leader cut off. The methods that force snapshots leave each <i>service</i> (the tests' state machine on a server) creating a snapshot
+/// every ten commands.</para>
+/// <para>Many scenarios share these steps, so a change alters the runs of all their old seeds. Set their <c>ChangedIn</c> to the next
+/// release, and check that faulty solutions still fail (instructors: <c>./lab mutants raft</c>).</para>
 /// </remarks>
 internal static class Demand
 {
@@ -17,7 +21,8 @@ internal static class Demand
     /// <summary>The most commands that may be proposed at once if the time limit of <see cref="Rules.Commit"/> is to apply.</summary>
     public const int Burst = 25;
 
-    // The size of the services' snapshots. It equals the default of RaftCluster.SnapshotEvery, on which callers of ShortLogsAsync rely.
+    // The size of the services' snapshots. Keep it equal to the default size in RaftCluster.SnapshotEvery: scenarios call ShortLogsAsync
+    // after using that default, and any bytes beyond this size would count as log.
     private const int SnapshotBytes = 64;
 
     /// <summary>Forces a change of leader, unless more than one server has led already.</summary>
@@ -27,9 +32,11 @@ internal static class Demand
             return;
 
         var leader = await cluster.LeaderAsync(Rules.Election);
-        // With line 0, a failure report points to the scenario instead of this file.
-        using var story = cluster.World.Announce("the only leader so far is cut off, so another server must be elected", line: 0);
+        // Announce labels these steps in a failure report. "line: 0" omits this source line, so that the report points to the scenario.
+        using var phase = cluster.World.Announce("the only leader so far is cut off, so another server must be elected", line: 0);
         cluster.Isolate(leader);
+        // LongElection is the more generous of the two time limits for an election. Once any command has been proposed, LeaderAsync uses it
+        // in place of Election anyway.
         await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));
     }
 
@@ -42,10 +49,10 @@ internal static class Demand
         var text = withRestart
             ? "a leader whose messages take 2 s gets a command, is cut off and restarts; the others get another command"
             : "a leader whose messages take 2 s gets a command and is cut off; the others get another command";
-        using var story = cluster.World.Announce(text, line: 0);
+        using var phase = cluster.World.Announce(text, line: 0);
         // Delays only the messages that the old leader sends. Those in flight still arrive after it has been cut off.
         cluster.SlowDown(oldLeader, delay, delay);
-        await cluster.ProposeToLeadersAsync([oldLeader], 1);
+        await cluster.ProposeToLeadersAsync([oldLeader], commands: 1);
         // A leader may send the entry only with its next heartbeat.
         await cluster.PassAsync(Waits.FirstHeartbeat);
         cluster.Isolate(oldLeader);
@@ -58,13 +65,13 @@ internal static class Demand
         // The others commit a different command at that index, and then the delayed entry reaches them.
         await cluster.AgreeAsync(cluster.Except(oldLeader));
         await cluster.PassAsync(delay);
-        await cluster.ConvergeAsync();
+        await cluster.ConvergeAsync(); // Ends all faults, and demands that all servers apply a new command.
     }
 
     /// <summary>Checks that the committed commands are on disk, by restarting all servers and committing another command.</summary>
     public static async Task PersistenceAsync(RaftCluster cluster)
     {
-        using var story = cluster.World.Announce("all servers crash and restart, and must then apply a new command", line: 0);
+        using var phase = cluster.World.Announce("all servers crash and restart, and must then apply a new command", line: 0);
         cluster.CrashAll();
         cluster.RestartAll();
         await cluster.AgreeAsync();
@@ -132,10 +139,10 @@ internal static class Demand
         var text = among.Count < cluster.Servers.Count
             ? "a follower is down while the others get many more commands, and their services create snapshots"
             : "the servers get many more commands, and their services create snapshots";
-        using var story = cluster.World.Announce(text, line: 0);
+        using var phase = cluster.World.Announce(text, line: 0);
         cluster.World.Tell($"{TooManyToSave} more commands follow, so that the servers need their snapshots");
         // Rules.SavedState applies only with a snapshot at least every ten commands. Null restores the default time that a snapshot takes.
-        cluster.SnapshotEvery(10, SnapshotBytes);
+        cluster.SnapshotEvery(commands: 10, SnapshotBytes);
         cluster.SnapshotWithin(null);
         var end = cluster.LastCommitted + TooManyToSave;
         while (cluster.LastCommitted < end)

@@ -1,13 +1,13 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Phases of a snapshot scenario in which entries or a snapshot reach a server that no longer needs them, and must do no
-/// harm.</summary>
+/// <summary>Tests that a Raft server takes no harm from log entries or a snapshot that arrive when it no longer needs them.</summary>
 /// <remarks>
-/// <para>Each method expects three servers without faults, whose services (the state machines on top of Raft) create a snapshot every four
-/// commands, and leaves them that way. <c>SnapshotEvery</c> changes that number for all services at once; 0 turns snapshots off.</para>
-/// <para>The cluster's own checks notice if a server loses an entry or goes back to an older state. <c>AgreeAsync</c> fails the trial
-/// unless the given servers apply a new command in time, while <c>PassUntilAsync</c> just gives up. <c>SetLatency</c> and <c>CutOneWay</c>
-/// affect only the messages from the first server to the second.</para>
+/// <para>For example, a snapshot of entries 1 to 8 is delayed until the follower has entries 1 to 20. If the follower now goes back to the
+/// snapshot, it loses committed entries. The methods only stage such situations; the cluster's background checks notice the damage.</para>
+/// <para>Each method needs three servers without faults, and a snapshot every four commands (<c>SnapshotEvery(4)</c>; 0 turns snapshots
+/// off). It restores both conditions before it returns. A wrong delay silently disarms a test, so after a change, check that faulty
+/// solutions still fail (instructors: <c>./lab mutants raft</c>), and set the calling scenario's <c>ChangedIn</c> to the next
+/// release.</para>
 /// </remarks>
 internal static class LateSnapshots
 {
@@ -20,7 +20,7 @@ internal static class LateSnapshots
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
         cluster.CutOneWay(follower, leader);
-        var last = await cluster.ProposeAsync(leader, 4);
+        var last = await cluster.ProposeAsync(leader, commands: 4);
         await cluster.PassUntilAsync(1.Seconds(), () => leader.LastApplied >= last.Index);
         // Turn snapshots on after the leader has applied the commands, but before the follower does, so only the follower creates any.
         cluster.SnapshotEvery(1);
@@ -35,25 +35,26 @@ internal static class LateSnapshots
     public static async Task SendToNextLeaderAsync(RaftCluster cluster)
     {
         var oldLeader = await cluster.LeaderAsync(Rules.Election);
-        var (nextLeader, other) = (cluster.Except(oldLeader)[0], cluster.Except(oldLeader)[1]);
-        // The future leader misses enough commands to need a snapshot.
+        var (nextLeader, third) = (cluster.Except(oldLeader)[0], cluster.Except(oldLeader)[1]);
+        // 1. nextLeader misses enough commands to need a snapshot.
         nextLeader.Crash();
-        await cluster.CommittedAsync(await cluster.ProposeAsync(oldLeader, 12), Rules.Commit, [oldLeader, other]);
+        await cluster.CommittedAsync(await cluster.ProposeAsync(oldLeader, commands: 12), Rules.Commit, [oldLeader, third]);
         // A service may still be creating a snapshot.
         await cluster.PassAsync(Waits.InFlight);
-        // The future leader restarts, and the old leader sends it the snapshot over a slow link before crashing. The wait must cover a
-        // heartbeat interval, which is at most 200 ms. The third server then brings the future leader up to date.
+        // 2. nextLeader restarts, and the old leader sends it the snapshot over a slow link before crashing. The wait must cover a
+        //    heartbeat interval, which is at most 200 ms.
         cluster.Network.SetLatency(oldLeader.Node, nextLeader.Node, 5.Seconds(), 5.Seconds());
         nextLeader.Restart();
         await cluster.PassAsync(250.Milliseconds());
         oldLeader.Crash();
-        await cluster.AgreeAsync([nextLeader, other]);
-        // The old leader lacks the last command, so only nextLeader can win. KeepsLeadingAsync fails the trial if the winner loses its
-        // term. It must watch for as long as the link's delay, so that it covers the snapshot's arrival.
-        other.Crash();
+        // 3. The third server brings nextLeader up to date, and the two commit a command that the old leader misses.
+        await cluster.AgreeAsync([nextLeader, third]);
+        // 4. The old leader returns in place of the third server. Its log is now behind, so nextLeader wins the election.
+        third.Crash();
         cluster.ConnectOnly(oldLeader, nextLeader);
         oldLeader.Restart();
         var leader = await cluster.LeaderAsync(Rules.Election, [oldLeader, nextLeader]);
+        // 5. The snapshot arrives, and must not depose nextLeader. So watch for as long as the link's delay.
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), [oldLeader, nextLeader]);
         cluster.EndFaults();
         await cluster.AgreeAsync();
@@ -68,32 +69,34 @@ internal static class LateSnapshots
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var followers = cluster.Except(leader);
-        var (late, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
-        // The follower hears nothing for a while. A clock at half speed (the drift is in parts per million) keeps it from starting an
-        // election.
-        late.ClockDrift = -500_000;
-        cluster.Network.SetLatency(leader.Node, late.Node, 600.Milliseconds(), 900.Milliseconds());
-        // Enough commands for two snapshots. The wait after them must end before the first delayed message arrives.
+        var (receiver, bystander) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
+        // 1. The leader's messages to the receiver are delayed, so the receiver hears nothing until step 2. Its clock runs at half speed
+        //    (the drift is in parts per million), which stretches a typical election timeout to at least 600 ms.
+        receiver.ClockDrift = -500_000;
+        cluster.Network.SetLatency(leader.Node, receiver.Node, 600.Milliseconds(), 900.Milliseconds());
+        // Enough commands for two snapshots. The wait must exceed a heartbeat interval (up to 200 ms), so that the leader sends them. It
+        // must end before the first delayed message arrives, and should end before the receiver times out.
         await cluster.ProposeToLeadersAsync([leader], random.Next(8, 12));
         await cluster.PassAsync(random.Between(270.Milliseconds(), 320.Milliseconds()));
-        // The link is fast again, so new messages overtake the delayed ones. Without the other follower, each commit needs this one.
-        cluster.Isolate(absent);
-        cluster.Network.SetLatency(leader.Node, late.Node, TimeSpan.Zero, 1.Milliseconds());
-        await SlowFollower.ProposeSlowlyAsync(cluster, leader, random, 10);
+        // 2. The link is fast again, so new messages overtake the delayed ones. Without the bystander, each commit needs the receiver. Ten
+        //    commands, about 30 ms apart, let the receiver create newer snapshots of its own.
+        cluster.Isolate(bystander);
+        cluster.Network.SetLatency(leader.Node, receiver.Node, TimeSpan.Zero, 1.Milliseconds());
+        await SlowFollower.ProposeSlowlyAsync(cluster, leader, random, commands: 10);
         if (withRestart)
         {
             // Slow the link down again, so that the restarted follower gets the old messages before it hears anything newer.
-            cluster.Network.SetLatency(leader.Node, late.Node, 1.Seconds(), 2.Seconds());
+            cluster.Network.SetLatency(leader.Node, receiver.Node, 1.Seconds(), 2.Seconds());
             await cluster.PassAsync(Waits.InFlight);
-            late.Crash();
-            late.Restart();
+            receiver.Crash();
+            receiver.Restart();
         }
 
-        // Let the delayed messages arrive. Then the two followers must go on without the leader.
+        // 3. Wait longer than the delay of step 1. Then the two followers must go on without the leader.
         await cluster.PassAsync(1.Seconds());
-        late.ClockDrift = 0;
-        cluster.ConnectOnly([late, absent]);
-        await cluster.AgreeAsync([late, absent]);
+        receiver.ClockDrift = 0;
+        cluster.ConnectOnly([receiver, bystander]);
+        await cluster.AgreeAsync([receiver, bystander]);
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }

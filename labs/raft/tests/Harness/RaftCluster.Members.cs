@@ -1,13 +1,17 @@
 namespace Labs.RaftLab.Tests;
 
 /// <content>
-/// <para>Lets the scenarios of the optional part G add and remove members. All of the cluster's servers are started, but only the
-/// <i>members</i> vote and count towards a majority.</para>
-/// <para>A server that is not a member may never hear of a command. The cluster's ordinary waits, such as <c>AgreeAsync</c>, count all
-/// servers, so a scenario that changes the members needs the waits in this file.</para>
-/// <para>A <i>change</i> is a log entry with the new set of members. A leader may accept one only after it has committed all earlier
-/// changes and an entry of its own term. So the waits here commit an ordinary command first. Adding or moving an await changes the trial
-/// that a stored seed produces.</para>
+/// <para>Lets scenarios add servers to a running Raft group, and remove them (optional part G). All of the cluster's servers are started,
+/// but only the <i>members</i> vote and count towards a majority. The others may never hear of a command, so use the waits in this file,
+/// and not those that count all servers, such as <c>AgreeAsync</c>.</para>
+/// <para>A <i>change</i> is a log entry with the new set of members. For example, after <c>BeginWith(members: 3, spares: 1)</c>,
+/// <c>AddAsync(Servers[3])</c> takes these steps, and retries if a leader refuses or is deposed:</para>
+/// <list type="number">
+/// <item>Commit an ordinary command, because a leader may accept a change only after committing an entry of its own term.</item>
+/// <item>Ask that leader to change the members to 0, 1, 2 and 3, and wait for the commit.</item>
+/// <item>Wait until all four servers have applied one more command.</item>
+/// </list>
+/// <para>Adding or moving an await changes the trial that a stored seed produces.</para>
 /// </content>
 public sealed partial class RaftCluster
 {
@@ -36,7 +40,8 @@ public sealed partial class RaftCluster
         // too early fails the trial only at its end, so that any damage that the change does is reported instead.
         World.AddInvariant(node => watch.Check(Servers[node.Id]));
         World.AtAnyEnd(watch.CheckAtEnd);
-        // Turn off the check that a majority has each applied command: only the leader knows which members it counted.
+        // The cluster normally checks that a majority has a copy of each applied command. Turn that off, because with changing members,
+        // only the leader knows which servers it has counted.
         _committedLog.CopyWatch = null;
     }
 
@@ -46,12 +51,16 @@ public sealed partial class RaftCluster
     public Task<RaftServer> MembersAgreeAsync(IReadOnlyList<RaftServer>? among = null) =>
         CommitUntilAsync("all members to apply a command", among, _ => Task.FromResult(true));
 
-    /// <summary>Adds a member, and waits until all members that are up have applied a command after the change.</summary>
+    /// <summary>Adds a member, and waits until all connected members have applied a command after the change.</summary>
+    /// <param name="server">The new member.</param>
+    /// <param name="among">The servers that are connected; by default, all that are up.</param>
     /// <returns>The leader.</returns>
     public Task<RaftServer> AddAsync(RaftServer server, IReadOnlyList<RaftServer>? among = null) =>
         CommitChangeAsync(Ids(Members.Union([server])), among);
 
-    /// <summary>Removes a member, and waits until all members that are up have applied a command after the change.</summary>
+    /// <summary>Removes a member, and waits until all connected members have applied a command after the change.</summary>
+    /// <param name="server">The member to remove.</param>
+    /// <param name="among">The servers that are connected; by default, all that are up.</param>
     /// <returns>The leader.</returns>
     public Task<RaftServer> RemoveAsync(RaftServer server, IReadOnlyList<RaftServer>? among = null) =>
         CommitChangeAsync(Ids(Members.Except([server])), among);
@@ -71,14 +80,14 @@ public sealed partial class RaftCluster
     public async Task LacksMajorityAsync(Proposal proposal, string reason)
     {
         await PassAsync(Waits.NoCommit);
-        // The check holds if the index is not applied, if another leader's entry has taken it, or if a fault was left out to shrink a
-        // failed trial. The leader may then have had a majority after all. Cite makes the report show how the entry was applied, and
-        // WithHints picks the section of FAILURES.md that the report links to.
-        var holds = _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed;
-        if (!holds)
-            _committedLog[proposal.Index].Cite();
+        var isAllowed = _committedLog.Count < proposal.Index // Nothing is applied at that index.
+            || _committedLog[proposal.Index].Term != proposal.Term // Another leader's entry has taken the index.
+            || World.IsFaultSuppressed; // This rerun of a failed trial omits a fault, so the leader may have had a majority.
+        if (!isAllowed)
+            _committedLog[proposal.Index].Cite(); // Makes the report show how the entry was applied.
+        // Link the report to the section of FAILURES.md about majorities of members.
         Rules.Majority.WithHints("majority-of-the-members").Check(
-            holds,
+            isAllowed,
             $"index {proposal.Index} (term {proposal.Term}) was applied, but {reason}");
     }
 
@@ -86,7 +95,7 @@ public sealed partial class RaftCluster
     public async Task MembersConvergeAsync()
     {
         // Names this phase in a failure report. With line 0, the report doesn't point to this file.
-        using var story = World.Announce("all faults have ended, and all members must apply a new command", line: 0);
+        using var phase = World.Announce("all faults have ended, and all members must apply a new command", line: 0);
         EndFaults();
         await MembersAgreeAsync();
     }
@@ -100,9 +109,9 @@ public sealed partial class RaftCluster
         return Servers.Count > 1 ? RemoveAsync(Servers[0]) : Task.CompletedTask;
     }
 
-    // Requests the change until it is committed. After a request, the callback always returns false, so that another command follows the
-    // change. If a leader has removed itself, the remaining members may need that command to learn that the change is committed.
-    // RaftServer.ChangeAsync returns null if the leader refuses.
+    // Takes at least two rounds of CommitUntilAsync: one requests the change, and a later one finds it committed. So a command always
+    // follows the change. If a leader has removed itself, the remaining members may need that command to learn that the change is
+    // committed.
     private Task<RaftServer> CommitChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
         CommitUntilAsync("all members to apply a change", among, async leader =>
         {
@@ -110,7 +119,7 @@ public sealed partial class RaftCluster
                 return true;
             if (await leader.ChangeAsync(members) is { } change)
                 await WaitWhileLeadsAsync(leader, change, () => LastCommitted >= change.Index);
-            return false;
+            return false; // Not a failure: it asks for another round, whether the leader has accepted the change or not.
         });
 
     // Repeats these steps within the time limit of Rules.Change:
@@ -121,28 +130,27 @@ public sealed partial class RaftCluster
     private async Task<RaftServer> CommitUntilAsync(string what, IReadOnlyList<RaftServer>? among, Func<RaftServer, Task<bool>> isDoneAsync)
     {
         var servers = among ?? [.. Servers.Where(server => server.IsUp)];
-        // The bookkeeping of a hand-written wait: WaitingFor names it in case the run gets stuck, ApplyIn registers its limit with Labs'
-        // own tests, and NoteEndOfWait records how close it came to the limit.
+        // Name the wait in case the run gets stuck. Report its limit to the framework's regression tests, which notice if limits change.
         World.WaitingFor = what;
         Rules.Change.ApplyIn(World);
         var start = World.Now;
         for (; !IsPastLimit(Rules.Change, start); await PassAsync(PollInterval))
         {
-            // A server that is not a member may lead, too, until it has committed its own removal.
+            // Leaders is ordered by term, so this picks the newest. It need not be a member: a leader stays until its removal is committed.
             if (Leaders.LastOrDefault(servers.Contains) is not { } leader || await leader.ProposeAsync(NextCommand()) is not { } entry)
                 continue;
 
             await WaitWhileLeadsAsync(leader, entry, () => IsApplied(entry));
             if (IsApplied(entry) && leader.LeadsIn(entry.Term) && Members.Contains(leader) && await isDoneAsync(leader))
             {
-                NoteEndOfWait(Rules.Change, start, what);
+                NoteEndOfWait(Rules.Change, start, what); // Records how close the wait came to its limit.
                 return leader;
             }
         }
 
         var membersByServer = Servers.Where(server => server.IsUp)
             .Select(server => $"{server.Id}: {MemberWatch.Show(server.Members)}");
-        // The message shows the actual limit, including any extra time for failed elections and for stress tests (Grace).
+        // Quote the limit that really applied, with the extra time for failed elections (ExtendedSince) and for stress tests (Grace).
         var rule = ExtendedSince(Rules.Change, start);
         throw rule.Broken(
             $"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", membersByServer)}");
