@@ -1,15 +1,17 @@
 namespace Labs.RaftLab.Tests;
 
 /// <content>
-/// <para>Lets scenarios test the optional parts E (reads and leases) and F (leadership transfer).</para>
+/// <para>Lets scenarios test that a leader answers reads without stale data, and hands its leadership over on request (the lab's optional
+/// parts E and F).</para>
 /// <para>A <i>read</i> is a call of <see cref="IRaftReads.ReadIndexAsync"/>. It returns a log index that covers all earlier commits, or
-/// null if the server can't confirm that it leads. With a <i>lease</i>, a leader relies on its clock instead of asking a majority.
-/// <see cref="ReadWatch"/> checks every index that is returned, so the methods here only set up situations and demand progress.</para>
-/// <para>Three similar methods demand more and more: <see cref="ReadAsync"/> only that an index is correct, <see cref="ReadSoonAsync"/>
-/// also an answer in time, and <see cref="ReadsAsync"/> also that the answer is not null.</para>
-/// <para><c>UntilAsync</c> and <c>WithinAsync</c> fail the trial after their rule's time limit, and their strings describe the wait for the
-/// report. <c>PassUntilAsync</c> just gives up. Labs <i>shrinks</i> a failed trial by rerunning it with fewer faults or requests.
-/// <c>CreateFailure</c> creates a failure that doesn't count if such a run lacks one of the scenario's faults.</para>
+/// null if the server can't confirm that it leads. With a <i>lease</i>, a leader relies on its clock instead of asking a majority.</para>
+/// <para><see cref="ReadWatch"/> checks every returned index, so a scenario only sets up the situation. A typical one takes three steps:
+/// 1. It cuts off the leader, which has committed up to index 4.
+/// 2. <see cref="OvertakeAsync"/> lets a successor commit index 5, and reads at the old leader. The answer 4 would fail the trial.
+/// 3. <see cref="ResumeReadsAsync"/> ends the faults, and demands that reads work again.</para>
+/// <para>Demand no more than a correct server can deliver. During faults, use <see cref="ReadAsync"/>, which accepts null and any delay.
+/// Without faults, <see cref="ReadSoonAsync"/> adds a time limit. For an established leader, <see cref="ReadsAsync"/> also rejects null.
+/// After a change, <c>./lab mutants raft --variants</c> checks that correct solutions still pass.</para>
 /// </content>
 public sealed partial class RaftCluster
 {
@@ -68,12 +70,13 @@ public sealed partial class RaftCluster
     public async Task<int?> ReadSoonAsync(RaftServer server)
     {
         var read = ReadAsync(server);
+        // The rule sets the time limit. The strings describe the wait in the report of a timeout.
         await WithinAsync(Rules.Read, "the answer to a read", $"{server}", read);
         return await read;
     }
 
-    /// <summary>Reads, and fails the trial unless the leader returns an index. The leader must have committed a command of its term, and be
-    /// able to reach a majority.</summary>
+    /// <summary>Asserts that "the leader reads": fails the trial unless a single read returns an index in time.</summary>
+    /// <remarks>The leader must have committed a command of its term, and be able to reach a majority.</remarks>
     public async Task ReadsAsync(RaftServer leader)
     {
         if (await ReadSoonAsync(leader) is null)
@@ -84,7 +87,7 @@ public sealed partial class RaftCluster
     public async Task ResumeReadsAsync()
     {
         // Names this phase in a failure report. With line 0, the report doesn't point to this file.
-        using var story = World.Announce("all faults have ended, and a leader must return a read index", line: 0);
+        using var phase = World.Announce("all faults have ended, and a leader must return a read index", line: 0);
         EndFaults();
         await WaitForPendingReadsAsync();
         // Repeats CommitAndReadAsync until it returns an index. The last argument describes a wrong result for the report.
@@ -128,7 +131,7 @@ public sealed partial class RaftCluster
     /// <param name="atMost">The time to wait for a successor. If there is none by then, the read begins anyway.</param>
     public async Task OvertakeAsync(RaftServer old, int term, TimeSpan atMost)
     {
-        // LastLedTerm is the highest term in which any server has led so far.
+        // Wait until any server has led in a later term. Neither of these two waits fails the trial if its time runs out.
         await PassUntilAsync(atMost, () => LastLedTerm > term);
         if (Leaders is [.., var leader] && leader != old && await leader.ProposeAsync(NextCommand()) is { } proposal)
             await PassUntilAsync(Rules.Commit.Limit, () => LastCommitted >= proposal.Index);
@@ -165,9 +168,11 @@ public sealed partial class RaftCluster
             throw new InconclusiveException($"the scenario needs {count} servers, but there are only {Servers.Count}");
     }
 
-    // Makes the setup calls that the interfaces of the optional parts promise right after each constructor, including those of restarts.
+    // Gives a newly constructed server the scenario's settings for the optional parts. Their interfaces promise these calls right after
+    // each constructor, including those of restarts.
     private void Configure(IRaft raft)
     {
+        // Part G (RaftCluster.Members.cs): by default all servers are members, so only a smaller initial set has to be named.
         if (_memberWatch is not null && _memberWatch.First.Count < Servers.Count)
             ((IRaftMembership)raft).SetFirstMembers(_memberWatch.First.ToHashSet());
         if (UsesLeases)

@@ -1,10 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
 /// <content>
-/// <para>Calls the methods of the lab's optional parts F (leadership transfer) and G (membership changes) on the student's server, and
-/// checks each result.</para>
+/// <para>Asks the student's server to hand its leadership over (optional part F) or to change which servers vote (optional part G), and
+/// checks its answers.</para>
+/// <para>For example, leader 0 is asked to hand over to server 2. It must return true, and then refuse new entries, so that server 2 can
+/// catch up. <see cref="TransferAsync"/> tests that refusal at once. Whether server 2 really takes over is for the scenario to
+/// check.</para>
 /// <para>All servers of the cluster run, but only the <i>members</i> vote. Cast to <see cref="IRaftMembership"/> only if
-/// <see cref="HasMembers"/> is true, because a student may have done part F without part G.</para>
+/// <see cref="HasMembers"/> is true, because a student may have done part F without part G. After a change, <c>./lab mutants raft
+/// --variants</c> checks that correct solutions still pass.</para>
 /// </content>
 public sealed partial class RaftServer
 {
@@ -44,20 +48,24 @@ public sealed partial class RaftServer
             var (term, leads) = raft.Status;
             var members = HasMembers ? ((IRaftMembership)raft).Members.ToList() : Node.World.Nodes.Select(node => node.Id).ToList();
             var isValid = leads && target != Id && members.Contains(target);
+            // The same two excuses as in MayRefuse apply to a valid transfer, so keep the two conditions alike.
             var mayRefuse = !members.Contains(Id) || _lastTransfer == (Node.Incarnation, term);
             var hasBegun = raft.TransferLeadership(target);
             if (!isAlive())
                 return false;
 
             Rules.TransferAnswers.Check(
+                // An invalid request must be refused. A valid one must be accepted, unless the server has an excuse.
                 hasBegun == isValid || (!hasBegun && mayRefuse),
+                // The message names one of three cases: the server doesn't lead, it has refused a valid request, or the target is invalid.
                 $"TransferLeadership({target}) of {this} returned {(hasBegun ? "true" : "false")}, but {(!leads ? "the server doesn't lead" : isValid ? $"the server leads in term {term}, and has begun no transfer in that term" : "the target is not another member")}");
             if (!hasBegun)
                 return false;
 
             _lastTransfer = (Node.Incarnation, term);
-            // Test both refusals, unless the server crashes meanwhile. The change would remove the target. A correct server accepts
-            // neither, so they aren't registered with CommittedLog, the record of all proposals.
+            // Now offer a command, and a membership change that is otherwise well-formed (it drops the target). The server must refuse
+            // both, unless it crashes meanwhile. Accepting either fails the trial at once, so neither is registered with
+            // CommittedLog.Offer.
             Rules.TransferAnswers.Check(
                 raft.Propose(Commands.Bytes("too late")) is null || !isAlive(),
                 $"{this} accepted a command during its transfer to server {target}");
@@ -78,15 +86,18 @@ public sealed partial class RaftServer
         isNeeded,
         (IRaftMembership raft, Func<bool> isAlive) => MemberWatch!.Change(this, raft, members, isAlive));
 
-    // Runs a call on the student's object, in an event of the server's node. Returns default if the server is down or paused, or crashes.
-    // It also returns default if shrinking, which reruns a failed trial with fewer operations, leaves the call out (ShouldInclude). If the
-    // call isNeeded, a later failed check of the scenario then only makes that rerun inconclusive.
-    // The call's second argument, isAlive, says whether the server has survived so far. A planned crash can strike inside the student's
-    // method. That method still returns, but its result must not be checked.
+    /// <summary>Runs a call on the student's object, in an event of the server's node.</summary>
+    /// <param name="describe">Describes the call for a report.</param>
+    /// <param name="isNeeded">Whether the scenario's later checks rely on this call. To simplify a failed trial, Labs reruns it with calls
+    /// left out. If a needed call is missing, a failed check of the scenario proves nothing, so that rerun is inconclusive.</param>
+    /// <param name="call">Gets the student's object, and a function that says whether the server is still alive. A simulated crash can
+    /// strike inside the student's method. That method still returns, but its result must not be checked.</param>
+    /// <returns>The call's result; the default value if the server is down, is paused or crashes, or if the call is left out.</returns>
     private async Task<TResult?> AskAsync<TRaft, TResult>(
         Func<string> describe, bool isNeeded, Func<TRaft, Func<bool>, TResult> call)
         where TRaft : class
     {
+        // ShouldInclude is false only if a rerun leaves this call out.
         if (!IsUp || Node.IsPaused || !Node.World.ShouldInclude(Node.Address, describe, isNeeded))
             return default;
 

@@ -2,10 +2,11 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>A scenario's handle on one Raft server, through which it reads the server's status and proposes commands.</summary>
 /// <remarks>
-/// <para>The handle lasts for the whole trial, while the student's object is created anew at each restart, and is never exposed to
-/// scenarios. The <i>service</i> is the tests' state machine, to which the server applies its commands.</para>
-/// <para>The checkers keep their notes about a server in the internal properties here. An <i>event</i> is an uninterrupted run of the
-/// node's code. A node's <i>incarnation</i> is the number of its latest start.</para>
+/// <para>A crash destroys the student's object, and each restart creates a new one. So scenarios hold this handle instead, which lasts for
+/// the whole trial. For example, after <c>server.Crash()</c>, <see cref="Status"/> is null. After <c>server.Restart()</c>, the same handle
+/// reaches the new object. RaftServer.Optional.cs adds leadership transfer and membership changes.</para>
+/// <para>The <i>service</i> is the tests' state machine, to which the server applies its commands. An <i>event</i> is an uninterrupted run
+/// of the server's code, such as the handling of one message.</para>
 /// <para>Every proposal must be registered with <see cref="CommittedLog.Offer"/> before the server sees it. Otherwise, applying the command
 /// would count as applying something that nobody proposed.</para>
 /// </remarks>
@@ -19,7 +20,8 @@ public sealed partial class RaftServer : NodeHandle
     /// <summary>The server's current status; <see langword="null"/> while it is down.</summary>
     public RaftStatus? Status => Node.Inspect<IRaft, RaftStatus>(static raft => raft.Status);
 
-    /// <summary>The number of the event in which the server last became leader, for reports.</summary>
+    /// <summary>The trace event in which the server last became leader, which <see cref="ElectionWatch"/> notes for failure
+    /// reports.</summary>
     internal int ElectionEvent { get; set; }
 
     /// <summary>Whether the server is up and believes that it leads.</summary>
@@ -31,19 +33,20 @@ public sealed partial class RaftServer : NodeHandle
     /// <summary>The last index that the server's service has applied since its last start; 0 while the server is down.</summary>
     public int LastApplied => IsUp ? AppliedLog?.Last ?? 0 : 0;
 
-    /// <summary>The highest index that the server's service has ever applied, across restarts.</summary>
+    /// <summary>The highest index that the server's service has ever applied, across restarts; raised by
+    /// <see cref="AppliedLog"/>.</summary>
     internal int HighestApplied { get; set; }
 
-    /// <summary>The number of finished events in which the server's code has run. If it hasn't changed, the server can't have received
-    /// anything.</summary>
+    /// <summary>A counter that <see cref="Watch"/> increments after each of this server's events.</summary>
+    /// <remarks>Receiving a message is an event. So if the counter is the same at two moments, no message was handled in between.</remarks>
     internal long Events { get; set; }
 
-    /// <summary>Tracks what the server's service has applied since its last start. Each start replaces it; it is null before the
-    /// first.</summary>
+    /// <summary>Tracks what the server's service has applied since its last start; null before the first start.</summary>
+    /// <remarks>The cluster sets a new instance at each start.</remarks>
     internal AppliedLog? AppliedLog { get; set; }
 
-    /// <summary>A hook that the service calls at the end of each Apply, with the student's object and the command, so that a test can call
-    /// Raft reentrantly.</summary>
+    /// <summary>A hook that a test sets to call Raft reentrantly: the service calls it at the end of each Apply, with the student's object
+    /// and the command.</summary>
     internal Action<IRaft, string>? AfterApplyHook { get; set; }
 
     /// <summary>Lists the ids of these servers for a message.</summary>
@@ -55,8 +58,9 @@ public sealed partial class RaftServer : NodeHandle
 
     /// <summary>Proposes a command, and checks the result. The command may equal an earlier one.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the command. If so, and shrinking leaves the command out, a later failed
-    /// check of the scenario only makes that run inconclusive.</param>
+    /// <param name="isNeeded">Whether the scenario's later checks rely on this command. To simplify a failed trial, Labs reruns it with
+    /// commands left out. If a needed command is missing, a failed check of the scenario proves nothing, so that rerun is
+    /// inconclusive.</param>
     /// <returns>The index and term that the server has promised; <see langword="null"/> if it doesn't lead, is paused or down, or crashes
     /// before it answers.</returns>
     public Task<Proposal?> ProposeAsync(string command, bool isNeeded = true) => ProposeTogetherAsync([command], isNeeded);
@@ -67,7 +71,7 @@ public sealed partial class RaftServer : NodeHandle
     {
         if (!IsUp || Node.IsPaused)
             return null;
-        // ShouldInclude is always true, except during shrinking, which reruns a failed trial with fewer operations.
+        // All commands are included, except in a rerun that simplifies a failed trial.
         var included = commands
             .Where(command => Node.World.ShouldInclude(Node.Address, () => $"{command} is proposed to {this}", isNeeded))
             .ToList();
@@ -76,6 +80,7 @@ public sealed partial class RaftServer : NodeHandle
 
         foreach (string command in included)
             _committedLog.Offer(command);
+        // The incarnation counts the node's starts, so it reveals a restart during the call.
         var incarnation = Node.Incarnation;
         try
         {
@@ -85,8 +90,9 @@ public sealed partial class RaftServer : NodeHandle
                 foreach (string command in included)
                 {
                     proposal = raft.Propose(Commands.Bytes(command));
-                    // Answer fails the trial if the result contradicts the server's status or its earlier results. MayRefuse excuses a
-                    // leader that is handing over or is no longer a member. Skip the check if a planned crash has struck inside Propose.
+                    // A simulated crash can strike inside Propose, which still returns. So check the result only if the server has
+                    // survived. Answer fails the trial if the result contradicts the server's status or earlier results. MayRefuse
+                    // (RaftServer.Optional.cs) excuses a leader that is handing over or is no longer a member.
                     if (Node.IsRunning && Node.Incarnation == incarnation)
                         _committedLog.Answer(this, command, proposal, raft.Status, MayRefuse(raft));
                 }

@@ -3,20 +3,24 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Tests that a server remembers its vote across a restart, by making two of three servers run for election in the same
 /// term.</summary>
 /// <remarks>
-/// <para>The tests don't know a solution's election timeouts. So both candidates are paused until any allowed timeout has expired, and then
-/// resumed together. The <i>near</i> candidate's requests reach the third server, the voter, shortly before those of the <i>far</i>
-/// candidate. A server that has voted restarts in that gap.</para>
-/// <para>If that server has forgotten its vote, it votes again and the term gets two leaders, which the cluster's background checks detect.
-/// Nothing here verifies that the race has happened, so a wrong delay silently disarms the test.</para>
-/// <para>A solution may use <i>pre-votes</i>, a trial election that adds one round trip before the real vote.</para>
+/// <para>The <i>near</i> candidate has a faster link to the third server, the <i>voter</i>, than the <i>far</i> candidate has. The tests
+/// don't know a solution's election timeouts, so both candidates are paused until any allowed timeout has expired. Then
+/// <see cref="CrashVoterAsync"/> stages this race:
+/// 1. At 0 ms, both candidates resume, and ask for votes in the same term.
+/// 2. At 30 ms, the near request arrives. The voter grants its vote and crashes. The near candidate wins.
+/// 3. At 39 ms, the voter restarts.
+/// 4. At 40 ms, the far request arrives. A voter that has forgotten its vote grants it again.</para>
+/// <para>The term then has two leaders, which the cluster's background checks detect. A solution may use <i>pre-votes</i>, a trial election
+/// that adds one round trip before the real vote. The two real requests then arrive at about 60 and 80 ms.</para>
+/// <para>Nothing here verifies that the race has happened, so a wrong delay silently disarms the test. Before and after a change, compare
+/// which known bugs <c>./lab mutants raft --scenario 'A_server_that_crashes_around_its_vote*'</c> catches.</para>
 /// </remarks>
 internal static class RivalCandidates
 {
-    // The delays of the candidates' messages; the voter's replies take under 1 ms. Keep these bounds:
-    // - Two round trips (pre-vote and vote) must end long before the shortest allowed election timeout, 150 ms.
-    // - The far request must reach the voter before the winner's first heartbeat. With pre-votes, they arrive after twice FarDelay and
-    //   three times NearDelay, so FarDelay must be below 1.5 times NearDelay.
-    // - The difference must leave time for the duplicate of the near request, which follows within 5 ms, and for the voter's reply.
+    // The delays of the candidates' messages; the voter's replies take under 1 ms. Keep these bounds, which are shown with today's values:
+    // 1. 2 * FarDelay (80 ms) is well below the shortest allowed election timeout (150 ms), so that a pre-vote and a vote fit into it.
+    // 2. 2 * FarDelay (80 ms) is below 3 * NearDelay (90 ms), so that even with pre-votes the far request precedes the winner's heartbeat.
+    // 3. FarDelay - NearDelay (10 ms) leaves time for the duplicate of the near request (up to 5 ms later), and for the voter's reply.
     private static readonly TimeSpan NearDelay = 30.Milliseconds();
     private static readonly TimeSpan FarDelay = 40.Milliseconds();
 
@@ -34,7 +38,7 @@ internal static class RivalCandidates
         // Wait until 1 ms before the near candidate's vote request arrives, and plan a crash right after the voter's next reply.
         var arrival = withPreVote ? NearDelay + NearDelay : NearDelay;
         await cluster.PassAsync(arrival - 1.Milliseconds());
-        voter.CrashAt(EffectKind.Reply, 1, Boundary.After);
+        voter.CrashAt(EffectKind.Reply, ordinal: 1, Boundary.After);
         await cluster.PassAsync(FarDelay - NearDelay);
         // The far candidate's request is still to come. Restart does nothing if the voter hasn't replied, and so is still up.
         voter.Node.CancelPlannedCrash();
@@ -61,9 +65,9 @@ internal static class RivalCandidates
     // Returns at the instant at which both candidates resume with expired election timeouts. The current leader becomes the voter.
     private static async Task<(RaftServer Voter, RaftServer Near, RaftServer Far)> BeginAsync(RaftCluster cluster)
     {
-        // LeaderAsync fails the trial unless the servers agree on a leader within the rule's time limit.
         var voter = await cluster.LeaderAsync(Rules.Election);
         var (near, far) = (cluster.Except(voter)[0], cluster.Except(voter)[1]);
+        // Stop the leader's heartbeats. It stays down until the race begins, so it can't start an election of its own meanwhile.
         voter.Crash();
         // Let the last heartbeats arrive before the pause. Otherwise they would reset the election timers when the candidates resume.
         await cluster.PassAsync(2.Milliseconds());

@@ -5,12 +5,17 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>The first entry that any server applies at an index defines the group's log at that index. This log is never reset, so it reveals
 /// entries that are lost or changed after any number of restarts.</para>
-/// <para>A proposal is reported in two steps: <see cref="Offer"/> before the call of <c>Propose</c>, and <see cref="Answer"/> with its
-/// result. The index and term in that result are a <i>promise</i>. A command may be proposed several times and applied as often, but only
-/// at promised positions. While the result of one of its proposals is unknown, for example because the server has crashed, any position is
-/// accepted.</para>
+/// <para>For example, this is the life of the command "x":
+/// 1. <see cref="Offer"/> registers "x" before the server's <c>Propose</c> is called, because the server may apply it inside that call.
+/// 2. <see cref="Answer"/> gets the result of <c>Propose</c>, say index 3 of term 2. This position is a <i>promise</i>.
+/// 3. <see cref="Apply"/> hears that server 0 has applied "x" at index 3, checks that against the promise, and appends the entry.
+/// 4. <see cref="StampCommitTerm"/> then notes that server 0 is in term 2. So leaders of later terms must propose after index 3.
+/// 5. <see cref="Apply"/> hears of index 3 from each other server, and fails the trial unless the entry is the same.</para>
+/// <para>Step 3 may precede step 2, and a crash may prevent step 2 altogether. So while any proposal of a command has no known result, any
+/// position is accepted. A command that is proposed several times may be applied as often.</para>
 /// <para>A rule's <c>Check</c> fails the trial unless its condition holds. It formats its message only on failure, so a message may use an
-/// index that is otherwise out of range. <c>Cite</c>, called just before a failure, adds an event to the report as evidence.</para>
+/// index that is otherwise out of range. After a change, run <c>./lab mutants raft --variants</c>: correct solutions must still
+/// pass.</para>
 /// </remarks>
 internal sealed class CommittedLog
 {
@@ -26,8 +31,8 @@ internal sealed class CommittedLog
     /// <summary>The last index that any server has applied.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The number of entries, from the start of the log, that <see cref="StampCommitTerm"/> has stamped with a term
-    /// (<see cref="Entry.CommitTermMax"/>).</summary>
+    /// <summary>The last index whose <see cref="Entry.CommitTermMax"/> has been set; the entries after it were first applied in the current
+    /// event.</summary>
     public int StampedCount { get; private set; }
 
     /// <summary>The number of proposals so far. No log can be longer.</summary>
@@ -52,6 +57,7 @@ internal sealed class CommittedLog
     }
 
     /// <summary>Records that a server has refused one proposal of a command. Other proposals of an equal command still count.</summary>
+    /// <remarks>Call it instead of <see cref="Answer"/> if even a leader is free to refuse, as with a membership change.</remarks>
     public void RecordRefusal(string command)
     {
         _histories[command].Refusals++;
@@ -90,8 +96,9 @@ internal sealed class CommittedLog
 
     /// <summary>Like <see cref="Answer"/>, but for a proposal that the server's state machine makes from inside its Apply method.</summary>
     /// <remarks>Apply may itself run inside an outer <c>Propose</c>, which gets the lower index but returns later. The outer result must be
-    /// checked first, or the indexes would seem to be out of order. So this inner result waits for <see cref="CheckDeferredAnswer"/>. Only
-    /// one result can wait at a time.</remarks>
+    /// checked first, or the indexes would seem to be out of order. So this inner result waits for <see cref="CheckDeferredAnswer"/>, which
+    /// runs when the event ends. Call this at most once in an event: a second call would replace the first, whose result would go
+    /// unchecked. The hook that makes such a proposal ensures this by removing itself.</remarks>
     public void DeferAnswerCheck(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse) =>
         _deferredAnswer = (server, server.Node.Incarnation, () => Answer(server, command, answer, status, mayRefuse));
 
@@ -132,6 +139,7 @@ internal sealed class CommittedLog
         var isComplete = promise.Index > lastRequired;
         if (!isComplete)
         {
+            // Make the failure report show where the missing entry was applied, and the leader's election.
             this[promise.Index].Cite();
             leader.Node.Cite(leader.ElectionEvent);
         }

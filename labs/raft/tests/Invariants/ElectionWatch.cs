@@ -1,12 +1,16 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks that a server's term never goes back while it stays up, that each term has at most one leader ('election safety' in
-/// figure 3 of the Raft paper), and that each leader can have been elected.</summary>
+/// <summary>Fails the trial if a term has two leaders, if a running server's term goes back, or if a server claims to lead although it
+/// can't have won an election.</summary>
 /// <remarks>
-/// <para>It sees only each server's status after every event, and no votes. So it tests conditions that any real election must meet, such
-/// as a majority having reached the leader's term. These conditions must hold for every correct solution, however it is designed.</para>
-/// <para>An <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1. <c>Tell</c> and <c>Cite</c> only add a
-/// milestone or an earlier event to the failure report.</para>
+/// <para>The students design their own messages, so the tests can't count votes. They see only each server's term and whether it leads,
+/// after each run of its code. For example, suppose that server 0 of five starts to lead in term 7:
+/// 1. If another server has led in term 7, 'election safety' is broken (figure 3 of the Raft paper).
+/// 2. If server 0 has sent fewer than two requests since it last won, it can't have collected a majority.
+/// 3. If the scenario has cut server 0 off from any majority, it can't have been elected either.
+/// 4. If three servers are still in term 6, no majority can have voted in term 7.</para>
+/// <para>A new check must hold for every correct solution, however it is designed; <c>./lab mutants raft --variants</c> tries several. Take
+/// care with restarts. A node's <i>incarnation</i> is the number of its latest start, from 1.</para>
 /// </remarks>
 internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {
@@ -21,10 +25,12 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
     private readonly long[] _callsAtLastWin = new long[servers.Count];
 
     /// <summary>The servers that the scenario has cut off from any majority, so none of them may be elected.</summary>
+    /// <remarks><see cref="RaftCluster.HasNoLeaderAsync"/> sets this and <see cref="BarredAfterTerm"/>, and clears both when it
+    /// ends.</remarks>
     public IReadOnlyList<RaftServer> Barred { get; set; } = [];
 
-    /// <summary>The last term in which the <see cref="Barred"/> servers could still reach a majority. They may still win terms up to this
-    /// one.</summary>
+    /// <summary>The last term that a <see cref="Barred"/> server may still win, because it could collect that term's votes before it was
+    /// cut off.</summary>
     public int BarredAfterTerm { get; set; }
 
     /// <summary>The highest term in which any server has led; 0 before the first election.</summary>
@@ -64,8 +70,10 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
     {
         if (!_leadersByTerm.TryGetValue(term, out var leader))
         {
+            // This is the first leader of the term. Tell only adds a milestone to the failure report.
             server.Node.World.Tell($"{server} leads in term {term}");
             CheckElection(server, term);
+            // CommittedLog shows this event in its report if the leader turns out to lack a committed entry.
             server.ElectionEvent = server.Node.CurrentEvent;
             _electionEventsByTerm[term] = server.ElectionEvent;
             _leadersByTerm[term] = (server, server.Node.Incarnation);
@@ -73,18 +81,21 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
             return;
         }
 
+        // The usual case: the known leader still leads, and has not restarted.
         if (leader == (server, server.Node.Incarnation))
             return;
 
         if (leader.Server != server)
         {
+            // The check below will fail. Make its report show both elections.
             leader.Server.Node.Cite(_electionEventsByTerm[term]);
             server.Node.Cite(server.Node.CurrentEvent);
         }
 
         Rules.OneLeader.Check(leader.Server == server, $"term {term} has two leaders: servers {leader.Server.Id} and {server.Id}");
-        // The same server leads this term again after a restart. That is allowed if it has saved its role and just carries on. But if it
-        // restarted in a lower term, it has forgotten its term, and has been elected a second time.
+        // Only one case is left: the term's leader has restarted, and leads in that term again. Suppose that the term is 7. If the server
+        // came back in term 7, it may have saved its role, which is allowed. If it came back in term 6, it has forgotten its term, and has
+        // won term 7 twice.
         Rules.Terms.Check(
             _termAtStart[server.Id] >= term,
             $"{server} led in term {term}, restarted in term {_termAtStart[server.Id]}, and became leader of term {term} again");

@@ -1,17 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Checks Raft's membership changes: that leaders accept only safe changes, and that each server reports a member set that its log
-/// can justify (section 4.1 of Ongaro's dissertation).</summary>
+/// <summary>Checks that Raft adds and removes voting servers safely, and that each server knows who the current voters, the <i>members</i>,
+/// are (section 4.1 of Ongaro's dissertation).</summary>
 /// <remarks>
 /// <para>A change takes effect on a server as soon as it is in that server's log, committed or not, but this class can't see the logs. So
-/// it records every change that may be in some log, and accepts any member set that could result.</para>
-/// <para>A change is encoded as a command text (<c>Commands.EncodeChange</c>), so that <see cref="CommittedLog"/> checks it like any other
-/// proposal: <c>Offer</c> registers it, and then <c>Answer</c> or <c>RecordRefusal</c> checks the server's result.</para>
+/// <see cref="Change"/> records every change that may be in some log, and <see cref="Check"/> accepts any member set that could
+/// result.</para>
+/// <para>For example, the members are {0, 1, 2}, and the leader accepts a change to {0, 1, 2, 3} at index 5. A server that has applied up
+/// to index 4 may report either set. Once it has applied that change, it must report the new set.</para>
+/// <para>A change takes a log index like a command. So it is encoded as a command, and <see cref="CommittedLog"/> checks it like any other
+/// proposal. After editing a check, run <c>./lab mutants raft --variants</c>: correct solutions must still pass.</para>
 /// </remarks>
 /// <param name="firstMembers">The ids of the initial members, in ascending order like all member lists that this class stores.</param>
-/// <param name="machines">The number of servers, members or not.</param>
+/// <param name="serverCount">The number of servers, members or not.</param>
 /// <param name="committedLog">The record of all proposals, and of the entries that any server has applied, by 1-based index.</param>
-internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines, CommittedLog committedLog)
+internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int serverCount, CommittedLog committedLog)
 {
     // The changes that may be in some server's log. Index is null until the leader answers, and stays null if it crashes first.
     private readonly List<(IReadOnlyList<int> Members, int Term, int? Index)> _changes = [];
@@ -39,8 +42,9 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     {
         var (oldMembers, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.EncodeChange(members));
         // A leader may accept a change only after committing an entry of its own term. Commits are invisible here, so only the certain
-        // violation is detected: the term has no earlier entry at all. An earlier entry is either a proposal that the leader has accepted,
-        // or an applied entry whose index it never returned, because it crashed first and then resumed its term.
+        // violation is detected: the term has no earlier entry at all. HasAccepted knows only the entries whose index a leader has
+        // returned. A leader may also save an entry, crash before it returns, and restart as leader of the same term. So the last applied
+        // entry counts too.
         var hasEntryInTerm = committedLog.HasAccepted(term)
             || (committedLog.Count > 0 && committedLog[committedLog.Count].Term == term);
         // Record the change before the call, during which the server may already apply it, or save it and crash.
@@ -50,6 +54,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         if (!isAlive())
             return null;
 
+        // The last record is still this call's, because the tests never request a change from inside another one.
         if (answer is null)
         {
             _changes.RemoveAt(_changes.Count - 1);
@@ -61,8 +66,8 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         committedLog.Answer(server, command, answer, raft.Status);
         var differences = oldMembers.Except(members).Count() + members.Except(oldMembers).Count();
         Rules.SafeChange.Check(
-            differences == 1 && members.Count > 0 && members.All(id => id >= 0 && id < machines),
-            $"{server} accepted a change of the members from {Show(oldMembers)} to {Show(members)}, but a change adds or removes exactly one of the {machines} nodes, and leaves at least one");
+            differences == 1 && members.Count > 0 && members.All(id => id >= 0 && id < serverCount),
+            $"{server} accepted a change of the members from {Show(oldMembers)} to {Show(members)}, but a change adds or removes exactly one of the {serverCount} nodes, and leaves at least one");
         Rules.Members.Check(
             raft.Members.Order().SequenceEqual(members.Order()),
             $"{server} accepted a change to {Show(members)}, but its Members are {Show(raft.Members)}; a change counts as soon as it is in the log");
@@ -79,9 +84,10 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
         if (server.Status is null)
             return;
 
+        // RaftServer.Members is sorted like the lists here, so SequenceEqual compares them as sets.
         var (members, applied) = (server.Members, server.LastApplied);
-        // A change can follow the last applied entry only if its index is higher or unknown, and its term is no lower. The comparison of
-        // the indexes is negated so that it holds for null.
+        // The server may also have a later change in its log. Such a change has a term no lower than the last applied entry's, and an index
+        // that is higher or unknown. "!(Index <= applied)" is true for a null index, whereas "Index > applied" would be false.
         var term = applied == 0 ? 0 : committedLog[applied].Term;
         Rules.Members.Check(
             members.SequenceEqual(At(applied))

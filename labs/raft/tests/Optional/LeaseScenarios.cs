@@ -2,14 +2,17 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Tests leader leases, with which a leader answers reads without contacting its followers (optional part E).</summary>
 /// <remarks>
-/// <para>A lease is a period in which no other leader can be elected, because a majority has promised not to vote. It is most likely to
-/// last too long if the leader's clock is slow, the followers' clocks are fast, and the next leader commits at once. The scenarios on stale
-/// reads arrange this worst case, and then ask the old leader for a read. Numbers such as 6.2 are sections of Ongaro's dissertation, which
-/// describes leases in 6.4.1.</para>
-/// <para>Most assertions are implicit. A read returns a log index, and <see cref="ReadWatch"/> fails the trial if that index misses an
-/// earlier commit. <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old
-/// leader. <c>ResumeReadsAsync</c> ends all faults, commits a command, and requires that reads work.</para>
-/// <para><c>UseLeases</c> must come before a scenario's first wait, because the servers are told of it when they boot.</para>
+/// <para>A lease is a period in which no other leader can be elected, because a majority has promised not to vote. A lease that lasts too
+/// long lets a deposed leader return stale data. The scenarios on stale reads provoke that in rounds:
+/// 1. <see cref="SettleAsync"/> slows the leader's clock and speeds up the others, so the lease ends late and the promises end early.
+/// 2. A fault separates the leader from its majority.
+/// 3. <c>OvertakeAsync</c> lets a successor commit a command as soon as possible, say at index 8, and begins a read at the old leader.
+/// 4. A read returns a log index. If the old leader trusts its lease and returns 7, <see cref="ReadWatch"/> fails the trial.</para>
+/// <para>That check runs in the background, so the scenarios have few assertions. <c>ResumeReadsAsync</c> ends all faults, commits a
+/// command, and requires that reads work. Numbers such as 6.2 are sections of Ongaro's dissertation, which describes leases in
+/// 6.4.1.</para>
+/// <para><c>UseLeases</c> must come before a scenario's first wait, because the servers are told of it when they boot. A wrong delay can
+/// silently disarm a scenario, so after a change check with <c>./lab mutants raft</c> that the known bugs are still caught.</para>
 /// </remarks>
 public sealed class LeaseScenarios
 {
@@ -44,7 +47,8 @@ public sealed class LeaseScenarios
     [Scenario(Part = "E", Needs = typeof(IRaftReads), ServersFrom = [3, 3, 5], LimitSeconds = 600, ChangedIn = "1.8.0")]
     public async Task A_lease_ends_before_the_next_leader_commits(RaftCluster cluster)
     {
-        // Enable leases, and check that the solution really uses one. Then try each of four faults twice.
+        // The scenario above serves as the setup: it enables leases, and fails a solution that uses none, which would otherwise pass
+        // trivially. Then try each of four faults twice. By ServersFrom, about one trial in three has five servers instead of three.
         await A_leader_with_a_lease_answers_at_once(cluster);
         for (var round = 0; round < 8; round++)
         {
@@ -55,12 +59,16 @@ public sealed class LeaseScenarios
             switch (round % 4)
             {
                 case 0:
-                    // With five servers, the leader keeps one follower, whose replies must not renew the lease.
+                    // Move just enough followers for a majority to the other side. With three servers, the leader is left alone. With five,
+                    // it keeps one follower, whose replies must not renew the lease.
                     cluster.Partition([leader, .. followers.Skip(cluster.Majority)], [.. followers.Take(cluster.Majority)]);
                     break;
                 case 1:
-                    // Delay the replies, and wait until the first of them have arrived. Then the followers stop hearing the leader, but
-                    // their replies to earlier requests keep reaching it. News of the successor is just as slow, and so comes too late.
+                    // Catches a lease that is counted from a reply's arrival, and so ends 150 ms too late:
+                    // 1. From 0 ms, all messages to the leader take 150 ms, including any news of a successor.
+                    // 2. At 250 ms (a heuristic, after the first slow replies), the followers stop hearing the leader, so their promises
+                    //    begin to run out.
+                    // 3. Until 400 ms, their replies to earlier requests can still reach the leader.
                     followers.ForEach(
                         follower => cluster.Network.SetLatency(follower.Node, leader.Node, 150.Milliseconds(), 150.Milliseconds()));
                     cluster.BeginRead(leader);
@@ -68,7 +76,8 @@ public sealed class LeaseScenarios
                     followers.ForEach(follower => cluster.CutOneWay(leader, follower));
                     break;
                 case 2:
-                    // Pause the leader. The read waits for it, and is the first thing that it handles when the next round resumes it.
+                    // The leader is running, so this pauses it. The read waits, and is the first thing that the leader handles when the
+                    // next round resumes it.
                     leader.PauseOrResume();
                     cluster.BeginRead(leader);
                     break;
@@ -91,6 +100,7 @@ public sealed class LeaseScenarios
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 600, ChangedIn = "1.8.0")]
     public async Task A_follower_keeps_the_promise_of_a_lease(RaftCluster cluster)
     {
+        // A saved trial can be edited to have fewer servers. Such a replay ends here without a verdict.
         cluster.RequireServers(3);
         await A_leader_with_a_lease_answers_at_once(cluster);
         for (var round = 0; round < 4; round++)
@@ -161,8 +171,8 @@ public sealed class LeaseScenarios
             var leader = await cluster.LeaderAsync(Rules.LeaseElection);
             using var phase = cluster.World.Announce(
                 "a paused follower misses an election; it resumes, and meets only the winner, which has been cut off");
-            // Freeze one follower in the current term, once the messages in flight have arrived. Then restart the leader, so that the other
-            // two servers hold a new election.
+            // Freeze one follower in the current term, after 2 ms in which the messages in flight arrive. Then restart the leader, so that
+            // the other two servers hold a new election.
             var pausedFollower = cluster.Except(leader)[round % 2];
             cluster.Isolate(pausedFollower);
             await cluster.PassAsync(2.Milliseconds());
@@ -176,7 +186,8 @@ public sealed class LeaseScenarios
             await cluster.PassUntilAsync(Rules.Election.Limit, () => !leader.Leads);
             cluster.ConnectOnly(leader, pausedFollower);
             pausedFollower.Node.Resume();
-            // The cluster checks after every event that no term has two leaders, so waiting is enough.
+            // The cluster checks after every event that no term has two leaders, so waiting is enough. The length is a heuristic: the
+            // follower's election timeout has usually expired during the pause, so it asks for votes at once.
             await cluster.PassAsync(600.Milliseconds());
             cluster.EndFaults();
         }
@@ -200,10 +211,12 @@ public sealed class LeaseScenarios
         await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 500.Milliseconds()));
         if (cluster.HasReads)
             cluster.BeginRead(leader);
+        // Enough for that read's round trip on the reliable network.
         await cluster.PassAsync(2.Milliseconds());
         return leader;
     }
 
+    // The cases must match those of the switch in A_lease_ends_before_the_next_leader_commits.
     private static string DescribeFault(int round) => (round % 4) switch
     {
         0 => "the leader is cut off from a majority",
