@@ -157,15 +157,15 @@ internal sealed class LinearizationSearch : IDisposable
         // A blind write, such as a put, is legal in every state, and erases the effect of whatever came before it.
         bool isBlind = _classes[classId].Rule == StepRule.Always;
 
-        // The flag says that the last change of state came from an optional operation of any kind, and that no read has followed. Erasing
+        // HasUnreadOptionalWrite says that the last change of state came from an optional operation, and that no read has followed. Erasing
         // that change is the same as dropping the operation, which another branch tries. The flag is part of the key in _seen.
         if (isBlind && _current.At.HasUnreadOptionalWrite) return false;
         int next = StateAfter(operation);
         if (next == Automaton.Illegal) return false;
         bool isOptional = _input.IsOptional[operation];
         if (isOptional && IsAsGoodAsDropped(classId, next)) return false;
-        // An early form of the test of MayMeetDemands in TryMoveTo, which saves undoing the step. It misses some dead ends, because the
-        // look-ahead still counts this operation as available until MarkDone.
+        // Finding a dead end here saves undoing the step. TryMoveTo must still test again, because the look-ahead counts this operation as
+        // remaining until MarkDone.
         if (_current.LookAhead.IsDeadEnd(next, classId)) return false;
 
         // Unobserved writes are harmless just before a blind write overwrites them, so do them here. They may complete the order, if the
@@ -264,8 +264,8 @@ internal sealed class LinearizationSearch : IDisposable
         ref readonly var step = ref _classes[classId];
         return step.Rule switch
         {
-            // Always is a blind write. If is legal only in the state Needs, like a get. Unless is legal in all other states, like a refused
-            // compare-and-set. The remaining rule asks the model, as an append must.
+            // A put has the rule Always, a get has the rule If, and a refused compare-and-set has the rule Unless. For other operations,
+            // such as an append, the model computes the next state.
             StepRule.Always => step.Next,
             StepRule.If => _current.At.State == step.Needs ? step.Next : Automaton.Illegal,
             StepRule.Unless => _current.At.State != step.Needs ? _current.At.State : Automaton.Illegal,

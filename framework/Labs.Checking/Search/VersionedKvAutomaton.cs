@@ -50,7 +50,6 @@ internal sealed class VersionedKvAutomaton : Automaton
         }
 
         Initial = Missing;
-        // RegisterClass returns a StepClass's index in Classes, and adds the StepClass if it is new.
         ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
         var demands = Classes.Select(FindDemand).ToArray();
         // Number the demands by version. To save time, the search checks only the two lowest-numbered open demands, and a growing version

@@ -67,7 +67,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     /// <summary>Declares the trial a stress test, in which budgets, such as that of messages, no longer count.</summary>
     public void MakeLarge() => Rules = Rules with { IsLarge = true };
 
-    /// <summary>Adds a check that runs after the last event, even if the run has ended early.</summary>
+    /// <summary>Adds a check that runs after the last event, even if the run has ended early. It is skipped once a bug is proven, or after
+    /// a <see cref="SetupException"/>.</summary>
     public void AddFinalCheck(Action check) => _finalChecks.Add(check);
 
     /// <summary>Registers a fault that a scenario may inject and rely on, so that <see cref="SuppressedFault"/> considers it.</summary>
