@@ -31,7 +31,7 @@ internal sealed class ServiceLoad
     // The share of changes that go to operations such as dequeue. It is above half, so that the state stays small.
     private const int ConsumingPercent = 65;
 
-    // Limits for _rememberedCalls. The first equals the number of pairs of keys in one set.
+    // Limits for _rememberedCalls.
     private const int FirstCallsRemembered = KeySetSize * KeySetSize;
     private const int RememberedMax = 1000;
 

@@ -49,7 +49,7 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
             Scale.DrawNow();
         else if (stepsOfWrite is > 0 and <= 3)
             Scale.DrawCrowd(GeneratorTuning.CrowdMax, stepsOfWrite);
-        // Remove the trap, end the cut and the pause, await the retry, and let the client read.
+        // This ends the cut and the pause, so that the retry finally gets through.
         ClientMoves.DrawEndOfRetry(client);
     }
 

@@ -98,7 +98,7 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     }
 
     /// <summary>Cuts links between servers, in one direction or both, and then runs calls amid further waits and faults.</summary>
-    /// <remarks>It ends none of its faults.</remarks>
+    /// <remarks>It doesn't recover any server, so those of its faults that last <c>Forever</c> stay in force.</remarks>
     public void CutServerLinks()
     {
         var server = PickTarget();

@@ -14,9 +14,9 @@ namespace Labs.Testing;
 /// </code>
 /// <para>A replay runs only the recorded steps, and never this code. So act only through <c>Calls</c>, <c>Faults</c>, <c>Messages</c> and
 /// <c>Time</c>, which record what they do, or through the helpers of <see cref="Moves"/> that are built on them.</para>
-/// <para>The chances are heuristic percentages. An argument that <c>OneOf</c> gets twice is twice as likely. Changing a chance, or adding
-/// or removing a use of <c>Dice</c>, changes the trials of stored seeds. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run
-/// <c>.ci/long --only declared</c> to check that known bugs are still found.</para>
+/// <para>The chances are heuristic percentages. Changing a chance, or adding or removing a use of <c>Dice</c>, changes the trials of stored
+/// seeds. Then raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c> to check that known bugs are
+/// still found.</para>
 /// </remarks>
 internal sealed class PartialWrites(MoveContext context) : Moves(context), IStrategy
 {
@@ -88,7 +88,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         // Null means that no server fails this time: the round is a calm one, or no server has accepted the operation.
         var receiver = Dice.Chance(calmPercent) ? null : BeginOperation();
 
-        // The absent server returns only now. So this operation has gone to another server, which may lack the previous write.
+        // Recover the absent server only now, so that the operation goes to another server, which may lack the previous write.
         if (_absentServer is not null)
             Faults.Recover(_absentServer);
         _absentServer = null;
@@ -109,7 +109,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         }
     }
 
-    // A calm round: ends all faults, runs one call on the healed system, and lets time pass. If no client is ready, DrawCall does nothing.
+    // A calm round: ends all faults, runs one call on the healed system, and lets time pass.
     private void LetServersAgree()
     {
         ResetBlockedLinks(0);
