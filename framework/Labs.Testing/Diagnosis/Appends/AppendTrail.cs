@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Finds where a key/value service lost an append or applied it twice, by counting the copies of the appended text in each
 /// server's stored value over time.</summary>
 /// <remarks>
-/// <para>A change that raises a server's count is a <i>gain</i>, and one that lowers it is a <i>loss</i>. Most losses are not the bug.
+/// <para>A change that raises a server's count is a <i>gain</i>, and one that lowers it is a <i>loss</i>. A loss need not be the bug.
 /// Suppose that servers A, B and C all store "[1][2]", and then:</para>
 /// <list type="number">
 /// <item>A bug resets B's value to "[1]".</item>
@@ -34,7 +34,7 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     // The gains and losses on all servers, oldest first. ChangesOf stops at the wrong answer. Each change has two positions in time:
     // - StepIndex orders it among the other changes of fields (steps), on all nodes.
     // - Step.Event orders it among trace events. It is the ID of the first event after which the server has the new value, so a message
-    //   whose send event has this ID or a higher one was sent with the new value in place.
+    //   whose send event has this ID or a higher one counts as sent with the new value in place.
     private List<CountChange> Changes => field ??=
         [.. Servers.SelectMany(node => place.ChangesOf(append.Text, node)).OrderBy(change => change.StepIndex)];
 

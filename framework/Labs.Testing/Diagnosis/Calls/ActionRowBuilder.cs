@@ -16,8 +16,8 @@ namespace Labs.Testing;
 /// </code>
 /// <para>An optional clause brings its own leading punctuation, or else is an empty string.</para>
 /// <para>Each list of actions that a helper gets is non-empty and in chronological order. Its actions are either all calls or all file
-/// accesses, so the first can speak for the others. Only <see cref="SummaryRow"/> takes a mixture. A file access has no <c>Call</c>, so a
-/// helper that writes <c>Call!</c> is for calls only.</para>
+/// accesses, so the first can speak for the others. Only <see cref="SummaryRow"/> and <see cref="UntilClause"/> can get a mixture. A file
+/// access has no <c>Call</c>, so a helper that writes <c>Call!</c> is for calls only.</para>
 /// <para>The class is stateful: a request that the previous row has spelled out is shortened to <c>the same Get</c>. So use one instance
 /// per list of actions, and ask for the rows in chronological order. <c>CallTreeTests</c> checks the exact wording.</para>
 /// </remarks>

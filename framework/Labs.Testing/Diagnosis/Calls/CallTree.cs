@@ -162,7 +162,7 @@ internal sealed class CallTree(RunIndex index, PhraseFormatter words)
         var calls = actions.Select(action => action.Call).OfType<TracedCall>().Where(call => !IsShownElsewhere(call)).ToList();
         var servers = calls.SelectMany(_extractor.OfHandlers).OrderBy(action => action.Event.Id).GroupBy(action => action.Event.Node);
         var rows = servers.SelectMany(server => RowsOfServer([.. server], depth));
-        // The rows must be shown only for the last fold, and only if the handler of its last delivered request has any actions.
+        // The rows are background unless this is the last fold, and the handler of its last delivered request has any actions.
         bool isRelevant = isLastFold && calls.FindLast(call => call.Receive is not null) is { } last && _extractor.OfHandlers(last).Any();
         return isRelevant ? rows : rows.Select(AsBackground);
     }

@@ -8,14 +8,14 @@ namespace Labs.Testing;
 /// <para>For example, a server's background task dies of a <c>KeyNotFoundException</c>. Nobody awaits the task, so the test only sees a
 /// timeout. The report then gets the row <c>throws KeyNotFoundException, which is caught or never awaited</c>.</para>
 /// <para>The trace records caught exceptions, too, and correct code catches many on purpose. So <see cref="Find"/> reports at most one, and
-/// the less suspicious it is, the less prominent is its row. It takes the last exception of the first class that has any:</para>
+/// the less suspicious it is, the less prominent is its row. It takes the last exception of the first case that applies:</para>
 /// <list type="number">
 /// <item>In a run that timed out (a <i>stall</i>), an exception that suggests a bug and cut work short. Its row is always shown, and its
 /// kind, <c>StallingException</c>, ranks first among the possible causes.</item>
 /// <item>Any other unusual exception. Its row is <c>Background</c>, which a long report drops.</item>
 /// <item>A routine exception, such as a timeout. Its row is an <c>Aside</c>, which only a verbose report shows.</item>
 /// </list>
-/// <para>The last two are never blamed. Widening the first class risks blaming correct code. Check an edit with <c>StallTests</c>,
+/// <para>The last two are never blamed. Widening the first case risks blaming correct code. Check an edit with <c>StallTests</c>,
 /// <c>WrongAnswerTests</c> and <c>FailureReportTests</c>.</para>
 /// </remarks>
 internal static class ExceptionFinder
@@ -66,11 +66,8 @@ internal static class ExceptionFinder
 
     /// <summary>Returns a single row for the last exception among the events that suggests a bug and cut a node's work short; null if there
     /// is none.</summary>
-    /// <remarks>
-    /// <para>Code that catches an exception on purpose goes on to send, reply or save at the same instant. So "throw, reply" doesn't count,
-    /// but "reply, throw" and a lone "throw" do.</para>
-    /// <para>The result is a nullable array so that it can be chained with other lists of rows by <c>??</c>.</para>
-    /// </remarks>
+    /// <remarks>Code that catches an exception on purpose goes on to send, reply or save at the same instant. So "throw, reply" doesn't
+    /// count, but "reply, throw" and a lone "throw" do.</remarks>
     public static Evidence[]? FindStallingException(IEnumerable<TraceEvent> events)
     {
         // A burst is what one logical thread (activity) of a node does at one instant. Keep what follows each burst's last output, and then

@@ -79,8 +79,7 @@ internal sealed class KeyFinder(FailureScene scene)
         //   which only a verbose report shows.
         // - Otherwise it is Background, which a long report drops.
         bool isBestExplanation = !Failing.IsWrite && !isAppendCauseShown && loss is null && disagreement is null;
-        // Command is equal for all replicas' executions of one log entry. Without a log, it identifies the single step that made the
-        // change. It is never null, so this is false if there is no loss.
+        // Command is equal for all replicas' executions of one log entry. Without a log, it identifies the step that made the change.
         bool isShownAsLoss = loss?.Command == last.Command;
         if (isBestExplanation)
             yield return Trail.RowOf(last) with { Kind = FactKind.LastWrite };
@@ -96,8 +95,8 @@ internal sealed class KeyFinder(FailureScene scene)
     // Whether the operation's only mistake is that it returned at all. For example, a server that is cut off from the majority answers a
     // get that it should leave waiting. No loss of the key explains that. It is assumed in two cases:
     // - A read got the last value written, and the check didn't mark that write as wrong. So the value is right.
-    // - Any other operation's method returns no value (its Exit event has none). This covers every put or append without a result: such an
-    //   operation has no value that could be wrong, so a check can only have objected to its return.
+    // - The operation is not a read, and its method returns no value (its Exit event has none). It then has no value that could be wrong,
+    //   so a check can only have objected to its return.
     private bool ShouldNotHaveReturned()
     {
         if (Failing.IsRead)
