@@ -25,29 +25,26 @@ internal static class Ranking
     // In each list, an earlier kind is usually nearer to the bug: the point where something first went wrong precedes the code that merely
     // passed the damage on. FactKind defines each kind in full.
 
-    // A timeout: an exception left work undone; the last timer ended; something is awaited; replicas differ; a value was lost; it arrived
-    // but was ignored; it never arrived. The Wait facts form a chain, in order: A waits for B, which waits for C.
+    // A timeout. The Wait facts form a chain, in order: A waits for B, which waits for C.
     private static readonly FactKind[] OfStall = [StallingException, LastTimer, Wait, Divergence, Loss, Delivery, LostRequest];
 
     // A timeout in which a server never reacts to a value as its protocol demands. A server that has received the value needs no timer to
     // fetch it, so here LastTimer ranks below Delivery.
     private static readonly FactKind[] OfDemand = [StallingException, Wait, Divergence, Loss, Delivery, LastTimer, LostRequest];
 
-    // An exceeded limit: a late message rolled a value back; then the failing code, or the messages that make up most of the traffic.
+    // An exceeded limit. The second list is for a limit on messages or bytes.
     private static readonly FactKind[] OfBudget = [Undoing, FailingTurn];
     private static readonly FactKind[] OfTrafficBudget = [Undoing, Traffic];
 
-    // A wrong answer: damage to the key (the first three); its last write; a rollback; the code that set what the answer was computed from;
-    // the code that set a value which was merely passed on; the line that answered.
+    // A wrong answer. Damage to the key comes first, and the line that returned the answer comes last.
     private static readonly FactKind[] OfWrongResult =
         [Divergence, Loss, LostRequest, LastWrite, Undoing, AnswerSetter, LastSetter, Result];
 
-    // A broken invariant, such as two leaders: replicas differ; a value was lost; a removed value came back; a peer forgot its vote; it
-    // voted wrongly; a value was ignored; a rollback; the code that set the value; the code that the check rejected.
+    // A broken invariant, such as two leaders. Damaged state comes first, and the code that the check rejected comes last.
     private static readonly FactKind[] OfWrongState =
         [Divergence, Loss, Revival, Reset, Vote, Delivery, Undoing, LastSetter, FailingTurn];
 
-    // Anything else, such as an exception: the code that was running.
+    // Anything else, such as an exception.
     private static readonly FactKind[] OfFailedCode = [FailingTurn];
 
     /// <summary>Returns the informative facts, the most relevant first, with <see cref="Evidence.IsCause"/> set. Facts of equal rank keep

@@ -24,7 +24,7 @@ namespace Labs.Testing;
 /// fields at the wrong answer, whatever this event is.</param>
 internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
 {
-    // Keeps a row, one item of the report's timeline, short if many collections hold the key.
+    // Keeps a row of the report short if many collections hold the key.
     public const int EntriesPerRowMax = 2;
 
     // Only this many of an entry's last changes on a node are examined, so a return to an even older value goes unnoticed.

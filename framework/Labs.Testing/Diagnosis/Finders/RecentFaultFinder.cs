@@ -139,7 +139,6 @@ internal static class RecentFaultFinder
     }
 
     // Whether a stall's chain already shows the row's event. A restart, the only row here that has an Input, never counts as a repetition.
-    // RowMerge combines it with any other row that has the same Input.
     private static bool IsRepeatOfChain(FailureScene scene, Evidence row) =>
         row.Input is null && scene.Chain?.Clues.Any(clue => clue.Event == row.Event) == true;
 }

@@ -13,7 +13,7 @@ namespace Labs.Testing;
 /// and is not demoted to <c>Background</c>. So only code that decided the result may get such a row, and not code that forwarded it.
 /// <c>IsCited</c> assigns no blame, and only makes the report quote the row's source code. Run <c>WrongAnswerTests</c> after a
 /// change.</para>
-/// <para>An operation begins and ends with one of three pairs of events:</para>
+/// <para>A method call is traced with one of three pairs of events:</para>
 /// <code>
 /// Invoke, Return     a client's recorded operation, such as a get
 /// Called, Returned   a call that the scenario made directly on a node, and whose result proved wrong
@@ -45,7 +45,7 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         return [.. resultRows, .. isDirectCall ? EarlierDirectCallRows(operation, resultRows) : EarlierWriteRows(operation)];
     }
 
-    // For example: begins its put of "k", which takes 2 s. Work that begins with any other event, such as a worker's task, gets no title.
+    // For example: begins its put of "k", which takes 2 s. A direct call of the scenario or a worker's task gets no title.
     private IEnumerable<Evidence> Title(TracedOperation operation)
     {
         string time = operation.End is { Event: EventKind.Return or EventKind.Exit } end
@@ -86,8 +86,7 @@ internal sealed class ResultOriginFinder(FailureScene scene)
     private Evidence ReplyRow(TracedOperation operation, TracedCall call)
     {
         var row = _replies.RowOf(call, call.Send.Type!);
-        // The reply to a read may be blamed if the server didn't first confirm with its peers. Any other reply merely reports the server's
-        // state, so it is quoted without blame.
+        // The reply to a read may be blamed if the server didn't first confirm with its peers. Any other reply is quoted without blame.
         bool isSuspect = operation.IsRead && !_replies.IsConfirmed(call);
         return isSuspect ? row with { Kind = FactKind.Result } : row with { IsCited = true };
     }

@@ -43,8 +43,7 @@ internal sealed class ShardFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // Requires a key in a sharded lab, and a check that rejected something or timed out. If the recording of fields stopped early, the
-        // last commands are unknown.
+        // If the recording of fields stopped early, the last commands are unknown.
         if (scene.Key is not { Shard: not null } key || !scene.IsFailedCheck || !_fields.IsRecordedToEnd)
             yield break;
         var servers = Representatives();
@@ -59,7 +58,7 @@ internal sealed class ShardFinder(FailureScene scene)
     private List<string> Representatives()
     {
         var groups = _fields.Nodes.Where(node => scene.IsUp(node) && LogIndexOf(node) > 0).GroupBy(TracedEvents.GroupOf);
-        // A group without such a command (null) sorts last.
+        // LastCommandInGroupOf is null for a group that never changed the shard's status, and null sorts last.
         var servers = groups.Select(RepresentativeOf).OrderBy(RankInFailure).ThenByDescending(LastCommandInGroupOf);
         return [.. servers.Take(GroupsMax)];
     }

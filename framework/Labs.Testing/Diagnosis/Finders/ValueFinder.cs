@@ -12,10 +12,10 @@ namespace Labs.Testing;
 /// it.</para>
 /// <para>- "c4" was used. <see cref="LastGain"/> shows how server 1 got it.</para>
 /// <para>- For both, <see cref="HoldersRow"/> adds a line such as <c>"c3" is held by servers 0, 2 and 3 (3 of 5)</c>.</para>
-/// <para>The report may mark the first three rows as the likely bug. But correct code also drops values, in compactions and crashes, so
-/// much of this class excuses harmless losses. Narrowing an excuse can blame correct code. After a change, run <c>RestartMarkTests</c> and
-/// the benchmark that <see cref="Ranking"/> describes.</para>
-/// <para>A <c>Declared</c> event, such as <c>reports deliver(7)</c>, comes from a lab whose tests are generated from a declaration of its
+/// <para>The report may mark a row of the kind <c>Loss</c>, <c>Delivery</c> or <c>Revival</c> as the likely bug. But correct code also
+/// drops values, in compactions and crashes, so much of this class excuses harmless losses. Narrowing an excuse can blame correct code.
+/// After a change, run <c>RestartMarkTests</c> and the benchmark that <see cref="Ranking"/> describes.</para>
+/// <para>A <c>Declared</c> event, such as <c>reports deliver(700)</c>, comes from a lab whose tests are generated from a declaration of its
 /// protocol. That can be any protocol, so the rules below that assume a majority or a compaction method don't hold for it.</para>
 /// </remarks>
 internal sealed class ValueFinder(FailureScene scene)
@@ -25,7 +25,7 @@ internal sealed class ValueFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        // If a server failed to react in time to a Declared event, such as a broadcast of 7, follow only that event's value (its Type).
+        // If a server failed to react in time to a Declared event, such as a broadcast of 700, follow only that event's value (its Type).
         var citations = scene.DemandEvent is { } demand ? [new Citation(demand, demand.Type)] : scene.Citations;
         foreach (var (cited, value) in citations.Where(citation => citation.Value is not null))
         {
@@ -80,6 +80,7 @@ internal sealed class ValueFinder(FailureScene scene)
     // - Harmless: a proposer loses its own _proposal, while a majority has the value in _accepted.
     // - Harmless: a server loses a value that it learned only after the decision.
     // - Harmful: one of the servers that had accepted the value loses its _accepted.
+    // A copy is never spare for a Declared event, or on the node of the cited or the offending event.
     private bool IsSpareCopy(ValueTrail trail, string node, int place, TraceEvent cited)
     {
         if (cited.Variant == EventVariant.Declared || cited.Node == node || scene.OffendingEvent?.Node == node)
@@ -98,9 +99,9 @@ internal sealed class ValueFinder(FailureScene scene)
     private bool CanHaveInfluence(int stepIndex) => scene.Past.Includes(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
 
     // Whether a step merely discards a value that the node has already handed to the test suite (EventKind.Call). For example:
-    // - Harmless: a server applies "c3", and drops it when the suite asks it to compact its log.
-    // - Harmless: a server reports deliver(7), a Declared event, and drops 7 at any later time.
-    // - Harmful: a server applies "c3", and drops it while handling a peer's message, or in a restart.
+    // - A cleanup: a server applies "c3", and drops it when the suite asks it to compact its log.
+    // - A cleanup: a server reports deliver(700), a Declared event, and drops 700 at any later time.
+    // - No cleanup: a server applies "c3", and drops it while handling a peer's message, or in a restart.
     private bool IsCleanup(int stepIndex, TraceEvent cited)
     {
         var step = _fields.Steps[stepIndex];
@@ -111,8 +112,8 @@ internal sealed class ValueFinder(FailureScene scene)
         return !step.IsStart && hasHandedOver && (isInInterfaceMethod || cited.Variant == EventVariant.Declared);
     }
 
-    // Describes the cited event, and adds which servers of its group held the value at that time. Returns null for a Declared event, and
-    // unless the event is a call of the test suite or a node's becoming leader.
+    // Describes the cited event, and adds which servers of its group held the value at that time. Only a call of the test suite or a
+    // node's becoming leader gets this row, and a Declared event never does.
     private Evidence? HoldersRow(ValueTrail trail, TraceEvent cited)
     {
         if (cited.Variant == EventVariant.Declared || ObservedActionRow.Of(cited) is not { } output)
