@@ -2,18 +2,17 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Tests of part A: shards move between groups, and clients notice nothing but a pause.</summary>
+/// <summary>Tests of part A: shards of the data move between groups of servers, and clients notice nothing but a pause.</summary>
 /// <remarks>
 /// <para>A controller moves a shard with three <i>orders</i>: freeze at the old owner, install at the new owner, and delete at the old
-/// owner. It then writes the new configuration to the <i>store</i>, where each client's <i>clerk</i> (the student's client library) reads
-/// it. A put names the version that it replaces. Each result is checked at once, and <c>ConcludeAsync</c> checks linearizability.</para>
-/// <para><c>StartAsync(groups, clients)</c> joins the groups and puts all <c>ShardCluster.Keys</c> (two per shard, in shard order), leaving
-/// them at version 1. Unlike <c>PutAsync</c>, <c>PutsAsync</c> demands the result Ok. The cluster's <c>JoinAsync</c>, <c>LeaveAsync</c> and
-/// <c>MoveAsync</c> check the time taken and the new configuration; the controller's methods of the same names check neither.</para>
-/// <para><c>PatienceRule</c> limits the time of each later get and put, and <c>Patience = null</c> lifts that limit. <c>ChangedAsync</c>,
-/// <c>FinishAsync</c> and <c>WithinAsync</c> wait for a task, and fail after <see cref="Rules.Change"/>, <see cref="Rules.AfterFaults"/>
-/// and a given rule, respectively. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release. "6.5840" and "DSLabs"
-/// name the matching tests of other courses.</para>
+/// owner. It then writes the new configuration to the <i>store</i>, where each client's <i>clerk</i> (client library) reads it.</para>
+/// <para>Most scenarios have three steps. First, <c>StartAsync</c> joins the groups, and puts two keys in each shard, at version 1. Second,
+/// shards move while clients work and faults strike; each get and put is checked as it returns. Third, <c>ConcludeAsync</c> ends the
+/// faults, crashes each leader, gets all keys, and checks all results together for linearizability.</para>
+/// <para><c>cluster.MoveAsync</c> waits for a move and checks it. To strike during a move, a scenario calls <c>controller.MoveAsync</c>
+/// instead, and waits for it later. Short fixed waits are heuristics that let a typical solution reach the step under test.</para>
+/// <para>An edit to a wait or a random draw changes what old seeds do, so set the scenario's <c>ChangedIn</c> to the next release. Check an
+/// edit with <c>./lab soak shard-kv</c> and <c>./lab mutants shard-kv</c>. "6.5840" and "DSLabs" name other courses' matching tests.</para>
 /// </remarks>
 public sealed class MoveScenarios
 {
@@ -29,17 +28,18 @@ public sealed class MoveScenarios
     public async Task The_first_group_serves_all_shards(ShardCluster cluster)
     {
         var controller = cluster.AddController();
-        cluster.Asked = []; // Record which servers client 0 asks, so that LeaderMemory can tell if its clerk forgets the leader.
+        cluster.Asked = []; // Turns on the recording of the servers that client 0 asks, which shows if its clerk forgets the leader.
         cluster.AddClients(2);
+        // A failure's report quotes the current phase. A phase lasts until the next Announce or, with "using", to the end of its block.
         cluster.World.Announce("the first group joins, and clients put and get keys of all shards");
         await cluster.JoinAsync(controller, cluster.AddGroup());
-        cluster.PatienceRule = Rules.FirstOperation;
+        cluster.PatienceRule = Rules.FirstOperation; // The time limit for each get and put from now on.
         foreach (var key in ShardCluster.Keys)
-            await cluster.Clients[0].PutsAsync(key, "first", 0);
+            await cluster.Clients[0].PutsAsync(key, "first", version: 0); // Unlike PutAsync, this demands the result Ok.
         await cluster.GetAllAsync();
         cluster.World.Announce("a client puts with a wrong version after each kind of result, and after a crash of the leader");
         await LeaderMemory.CheckAfterEachResultAsync(cluster);
-        await cluster.ConcludeAsync(); // Ends all faults, crashes each group's leader, and gets all keys before its check.
+        await cluster.ConcludeAsync();
     }
 
     /// <summary>Each group that joins serves its share of the shards, and only the keys of a group that is down have to wait.</summary>
@@ -48,7 +48,7 @@ public sealed class MoveScenarios
     [Scenario(Part = "A")]
     public async Task A_group_that_joins_serves_its_share(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(1, Shards.Count);
+        var controller = await cluster.StartAsync(groups: 1, clients: Shards.Count);
         for (var round = 0; round < 2; round++)
         {
             var joining = cluster.AddGroup();
@@ -72,7 +72,7 @@ public sealed class MoveScenarios
         {
             cluster.World.Announce($"clients get a key of each shard while {group} is down for two seconds");
             group.CrashAll();
-            cluster.Patience = null;
+            cluster.Patience = null; // Lifts the time limit, because some gets must block.
             // Client i gets a key of shard i. Exactly the gets whose owner is up must return.
             var gets = cluster.Clients.Select(client => client.GetAsync(ShardCluster.Keys[2 * client.Id])).ToList();
             await cluster.PassAsync(Limits.NoAnswer);
@@ -94,7 +94,7 @@ public sealed class MoveScenarios
     [Scenario(Part = "A")]
     public async Task A_group_that_left_can_come_back(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 3);
+        var controller = await cluster.StartAsync(groups: 2, clients: 3);
         for (var round = 0; round < 3; round++)
         {
             var (leaving, staying) = (cluster.Groups[round % 2], cluster.Groups[(round + 1) % 2]);
@@ -112,22 +112,23 @@ public sealed class MoveScenarios
     }
 
     /// <summary>A shard's old owner refuses clients with an outdated configuration, because the new owner may have newer values.</summary>
-    /// <remarks>In the second round, the old owner's leader misses the move, catches up from a snapshot, and usually leads again. Usual
-    /// bugs: a group still reads a frozen or deleted shard; it refuses only puts; it reports a missing key; a server that receives a
-    /// snapshot keeps the shards that the snapshot lacks.</remarks>
+    /// <remarks>In each round: (1) a group joins, unnoticed by clients 1 to 4; (2) client 0 overwrites the moved keys; (3) the other
+    /// clients ask the old owner for them; (4) the groups swap roles. In the second round, the old owner's leader also misses the move,
+    /// catches up from a snapshot, and usually leads again. Usual bugs: a group still reads a frozen or deleted shard; it refuses only
+    /// puts; it reports a missing key; a server that receives a snapshot keeps the shards that the snapshot lacks.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task The_old_owner_refuses_moved_shards(ShardCluster cluster)
     {
         cluster.LogLimit = 500; // Servers take a snapshot every few commands.
-        var controller = await cluster.StartAsync(1, 5);
+        var controller = await cluster.StartAsync(groups: 1, clients: 5);
         var (oldOwner, newOwner) = (cluster.Groups[0], cluster.AddGroup());
         foreach (var (round, leaderCase) in Enum.GetValues<KnownLeader>().Index())
         {
-            // Every clerk learns the current owner. Then all but client 0 are cut off from the store, so that they miss the move.
+            // (1) Every clerk learns the current owner. Then all but client 0 are cut off from the store, so that they miss the move.
             foreach (var client in cluster.Clients)
                 await client.GetAsync(ShardCluster.Keys[0]);
             foreach (var client in cluster.Clients.Skip(1))
-                client.ReachOnly([], [cluster.Store]);
+                client.ReachOnly(reached: [], among: [cluster.Store]);
             var cutOffLeader = leaderCase == KnownLeader.MissesTheMove ? await oldOwner.LeaderAsync() : null;
             using var phase = cluster.World.Announce(cutOffLeader is null
                 ? "a group joins, and a client that knew the old owner gets and puts the keys that have moved"
@@ -142,7 +143,7 @@ public sealed class MoveScenarios
             await cluster.JoinAsync(controller, newOwner, cutOffLeader is null ? Rules.Change : Rules.SlowChange);
             var after = await controller.QueryAsync();
             string[] moved = [.. ShardCluster.Keys.Where(key => before.Owners[Shards.Of(key)] != after.Owners[Shards.Of(key)])];
-            var versions = new Dictionary<string, long>();
+            var versions = new Dictionary<string, long>(); // (2) Overwrite the moved keys, and keep their versions from before.
             foreach (var key in moved)
             {
                 versions[key] = (await cluster.Clients[0].GetAsync(key)).Version;
@@ -158,11 +159,11 @@ public sealed class MoveScenarios
                 await cluster.Clients[0].PutsAsync(unmoved, new string('x', 500), (await cluster.Clients[0].GetAsync(unmoved)).Version);
                 cluster.World.Announce("the old owner's former leader returns after a move, and the rest of its group restarts");
                 oldOwner.Reconnect(cutOffLeader);
-                await cluster.PassAsync(500.Milliseconds());
+                await cluster.PassAsync(500.Milliseconds()); // Time to receive the snapshot.
                 await oldOwner.ElectAsync(cutOffLeader); // Restarts the other servers with a delay, so that this one usually wins.
             }
 
-            // The cluster's history fails the trial if the old owner returns a stale value, or accepts a put.
+            // (3) The cluster's history fails the trial if the old owner returns a stale value, or accepts a put.
             cluster.Patience = null;
             var random = cluster.RandomFor(round);
             cluster.World.Announce("clients that have missed a move, and can't reach the store, get and put the moved keys");
@@ -174,7 +175,7 @@ public sealed class MoveScenarios
             cluster.PatienceRule = Rules.Operation;
             cluster.World.Announce("the old owner leaves, so that its other shards move, too");
             await cluster.LeaveAsync(controller, oldOwner);
-            (oldOwner, newOwner) = (newOwner, oldOwner);
+            (oldOwner, newOwner) = (newOwner, oldOwner); // (4) One group owns all shards again.
 
             Task UseKeyAsync(Client client, string key) => client.Id % 2 == 0
                 ? client.PutAsync(key, $"by {client}, {round}", versions[key]) // This version is outdated, except in the old owner's copy.
@@ -192,7 +193,7 @@ public sealed class MoveScenarios
     [Scenario(Part = "A")]
     public async Task A_put_whose_shard_moves_is_executed_once(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 2);
+        var controller = await cluster.StartAsync(groups: 2, clients: 2);
         Move[] moves = [Move.Prompt, Move.Stalled, Move.Prompt, Move.Stalled, Move.Prompt, Move.Stalled];
         foreach (var (round, move) in moves.Index())
         {
@@ -208,8 +209,8 @@ public sealed class MoveScenarios
                 cluster.Network.Cut(server.Node, client.Node);
             cluster.Patience = null;
             var put = client.PutAsync(key, $"round {round}", beforePut.Version);
-            await cluster.PassAsync(random.Between(0.Milliseconds(), 50.Milliseconds()));
-            var newOwner = cluster.Groups[2 - owner]; // The other group: owner is 1 or 2, and that group's index is owner - 1.
+            await cluster.PassAsync(random.Between(0.Milliseconds(), 50.Milliseconds())); // The put may or may not be executed by then.
+            var newOwner = cluster.Groups[2 - owner]; // The other group: for owner 1, index 1 (group 2); for owner 2, index 0 (group 1).
             if (move == Move.Prompt)
                 await cluster.MoveAsync(controller, Shards.Of(key), newOwner);
             else
@@ -220,7 +221,7 @@ public sealed class MoveScenarios
                 await cluster.PassAsync(500.Milliseconds());
                 cluster.Network.Heal(); // This restores all links, so the controller's must be cut again.
                 CutControllerOffFrom(newOwner);
-                await cluster.PassAsync(1.Seconds());
+                await cluster.PassAsync(1.Seconds()); // The clerk retries, and the old owner refuses.
                 cluster.Network.Heal();
                 await cluster.ChangedAsync($"{controller}", change);
             }
@@ -252,7 +253,7 @@ public sealed class MoveScenarios
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task Shards_that_stay_are_served_all_the_time(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(2, 5);
+        var controller = await cluster.StartAsync(groups: 2, clients: 5);
         var workingClients = cluster.Clients.Take(3).ToList();
         for (var round = 0; round < 2; round++)
         {
@@ -276,11 +277,11 @@ public sealed class MoveScenarios
                 PauseMax = 40.Milliseconds(),
             };
             load.Start(workingClients);
-            await cluster.PassAsync(2.Seconds());
-            // This clerk starts during the change and must first read the configuration and find the leader, so it gets extra time.
+            await cluster.PassAsync(2.Seconds()); // Outlasts the strict limit, so an operation that waits for the change fails.
+            // This clerk must first read the configuration and find the leader, so the same rule applies with a longer limit.
             var newcomer = cluster.Clients[workingClients.Count + round];
             await cluster.WithinAsync(
-                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit),
+                Rules.UndisturbedOperation.Plus(Rules.FirstOperation.Limit - Rules.UndisturbedOperation.Limit), // FirstOperation's limit.
                 "a new clerk's get of a shard that doesn't move",
                 $"{newcomer}, while the change waits for {joining}",
                 newcomer.LookAsync(load.Keys[0])); // A get that bypasses PatienceRule and the checks of the history.
@@ -300,7 +301,7 @@ public sealed class MoveScenarios
     public async Task Shards_survive_the_crashes_of_their_groups(ShardCluster cluster)
     {
         cluster.LogLimit = 500; // Servers take a snapshot every few commands.
-        var controller = await cluster.StartAsync(2, 3);
+        var controller = await cluster.StartAsync(groups: 2, clients: 3);
         cluster.Patience = null;
         // The first eight keys are in shards 0 to 3, which are the shards that move.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Take(8)] };
@@ -309,7 +310,7 @@ public sealed class MoveScenarios
         {
             var random = cluster.RandomFor(round);
             int shard = random.Next(4);
-            int owner = (await controller.QueryAsync()).Owners[shard]; // 1 or 2, so Groups[2 - owner] is the other group.
+            int owner = (await controller.QueryAsync()).Owners[shard]; // Group 1 or 2, at index 0 or 1, so Groups[2 - owner] is the other.
             var isNewOwnerDown = round % 2 == 0;
             using var phase = cluster.World.Announce(isNewOwnerDown
                 ? "a shard moves to a group that is down at first; clients work, and other servers may crash"
@@ -321,7 +322,7 @@ public sealed class MoveScenarios
             if (isNewOwnerDown)
                 cluster.Groups[2 - owner].CrashAll();
             var change = controller.MoveAsync(shard, cluster.Groups[2 - owner]);
-            await cluster.PassAsync(random.Between(20.Milliseconds(), 1000.Milliseconds()));
+            await cluster.PassAsync(random.Between(20.Milliseconds(), 1000.Milliseconds())); // Lets the move reach a random step.
             if (random.Next(3) == 0)
                 cluster.Groups[random.Next(2)].CrashAll();
             cluster.EndFaults();
@@ -337,7 +338,7 @@ public sealed class MoveScenarios
     [Scenario(Part = "A")]
     public async Task Clients_get_answers_without_a_minority_of_each_group(ShardCluster cluster)
     {
-        var controller = await cluster.StartAsync(3, 5);
+        var controller = await cluster.StartAsync(groups: 3, clients: 5);
         var watch = new OperationWatch(cluster, Rules.Rerouted); // Times each operation until it is disposed.
         // With only a few keys, each is overwritten often, so a stale read is soon noticed.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Where((_, i) => i % 4 == 0)] };
@@ -375,7 +376,7 @@ public sealed class MoveScenarios
     {
         // The budgets in Rules assume these sizes: this log limit, and a move of 6 of the 12 shards, with two 1,000-byte values each.
         cluster.LogLimit = 4000;
-        var controller = await cluster.StartAsync(1, 1);
+        var controller = await cluster.StartAsync(groups: 1, clients: 1);
         var client = cluster.Clients[0];
         await PutLongValuesAsync(1);
         var joining = cluster.AddGroup();
@@ -397,7 +398,7 @@ public sealed class MoveScenarios
         cluster.World.Announce("a client gets a key whose shard moves to a group that is down for two seconds");
         joining.CrashAll();
         var change = controller.MoveAsync(0, joining);
-        await cluster.PassAsync(100.Milliseconds());
+        await cluster.PassAsync(100.Milliseconds()); // Time for the old owner to freeze the shard.
         cluster.Patience = null;
         callsBefore = cluster.Network.Calls;
         var get = client.GetAsync(ShardCluster.Keys[0]);
@@ -462,7 +463,7 @@ public sealed class MoveScenarios
         ShardCluster cluster, int groups, TimeRule changeRule, Action<Random, Controller> degradeNetwork,
         Func<Controller, Task>? afterJoins = null)
     {
-        var controller = await cluster.StartAsync(1, 6);
+        var controller = await cluster.StartAsync(groups: 1, clients: 6);
         cluster.Patience = null;
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients.SkipLast(1)); // The last client stays idle, for afterJoins to use.
@@ -471,7 +472,7 @@ public sealed class MoveScenarios
         {
             degradeNetwork(cluster.RandomFor(cluster.Groups.Count), controller);
             await cluster.JoinAsync(controller, cluster.AddGroup(), changeRule);
-            await cluster.PassAsync(200.Milliseconds());
+            await cluster.PassAsync(200.Milliseconds()); // Lets clients work in each configuration.
         }
 
         await (afterJoins?.Invoke(controller) ?? Task.CompletedTask);

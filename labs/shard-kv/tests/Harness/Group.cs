@@ -4,13 +4,15 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A replica group: the servers that together serve some of the shards.</summary>
+/// <summary>A set of simulated servers that keep copies of the same shards, and that a scenario can crash, cut off or wait for.</summary>
 /// <remarks>
-/// <para>Each server stacks three of the student's classes: the shard server, on the replicated state machine of <c>kv-raft</c>, on Raft. A
-/// course may replace the student's Raft with the suite's stand-in, the <i>model</i> of Raft.</para>
-/// <para>The searches (scenarios with generated steps and faults) may use groups of a single server, which always run on the model. A
-/// student's Raft may need a heartbeat interval to commit each command in such a group, and that would slow down every operation.</para>
-/// <para>The base class provides faults and waits for this group's servers. The world and the network are shared by all groups.</para>
+/// <para>Each server stacks three of the student's classes. A put reaches the shard server, which submits it to the replicated state
+/// machine of <c>kv-raft</c>, which appends it to Raft's log. <see cref="Boot"/> builds this stack anew at each start of a server.</para>
+/// <para>The suite's stand-in, the <i>model</i> of Raft, replaces the student's Raft if the course asks for that, or if the group has only
+/// one server. In such a group, a student's Raft may need a heartbeat interval to commit each command, which would slow down every
+/// operation.</para>
+/// <para>Inherited faults, such as <c>CrashAll</c>, hit only this group's servers. The clock and the network are shared by all
+/// groups.</para>
 /// </remarks>
 public sealed class Group : Cluster<Server>
 {
@@ -27,6 +29,7 @@ public sealed class Group : Cluster<Server>
         : base(trial)
     {
         (Id, _logLimit, _commandTime) = (id, logLimit, commandTime);
+        // AddGroup only schedules the calls of Boot. They run in later events, when Servers and _modelLog have been assigned.
         Servers = [.. World.AddGroup($"group-{id}", size, Boot).Select(node => new Server(node))];
         // Subject.Models lists the earlier labs that the course replaces with stand-ins, and ModelLog.Lab names the Raft lab.
         _modelLog = size == 1 || Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
@@ -38,7 +41,7 @@ public sealed class Group : Cluster<Server>
     /// <summary>The group's number, from 1.</summary>
     public int Id { get; }
 
-    /// <summary>The group's number and addresses, in the form that is passed to the student's controller.</summary>
+    /// <summary>The group as the student's API represents it: the number and addresses that are passed to the controller.</summary>
     public ServerGroup Contract { get; }
 
     /// <summary>The highest log index that any server of the group has executed.</summary>
@@ -61,6 +64,8 @@ public sealed class Group : Cluster<Server>
     {
         foreach (var other in Except(server))
             other.Crash();
+        // The server's election timer keeps running, while the others will start theirs afresh. The length of this head start is a
+        // heuristic.
         await PassAsync(200.Milliseconds());
         RestartAll();
         await LeaderAsync();
@@ -78,7 +83,7 @@ public sealed class Group : Cluster<Server>
         }
     }
 
-    // Describe names every server, so a timeout's report shows its text in the timeline, and not in the failure's sentence.
+    // Describe's text is too long for the first sentence of a timeout's report. This moves it to the report's timeline.
     protected override bool ListsAllServers => true;
 
     public override string Describe() => string.Join(", ", Servers.Select(server => server.Status switch
@@ -89,17 +94,22 @@ public sealed class Group : Cluster<Server>
 
     public override string ToString() => $"group {Id}";
 
-    // Builds a server at each start or restart. The student's constructors create the layers from the top down, through the two factories.
+    // Builds a server at each start or restart. Each student constructor gets a factory for the layer below, so the code runs in this
+    // order:
+    // 1. The return statement constructs the shard server, which calls StartStateMachine.
+    // 2. StartStateMachine constructs the replicated state machine (the "service" above Raft), which calls startRaft.
+    // 3. startRaft constructs Raft, and connects it to the service in both directions.
     private object Boot(INode node, SimulatedNode handle)
     {
         var server = Servers[handle.Id];
         Func<IRaftHost, IRaft> startRaft = service =>
         {
-            // The guard keeps Raft from calling back into the state machine from inside Propose.
+            // Committed commands flow from Raft through the guard and AppliedHost to the service. The guard defers them while Propose is
+            // running, and AppliedHost records their index for AppliedIndex.
             var guard = new ProposeGuard(node);
             var host = guard.ForRaft(new AppliedHost(service, server));
             server.Raft = _modelLog is not null ? new ModelRaft(_modelLog, node, host) : Subject.Create<IRaft>(node, host);
-            // offersReads passes on the optional interface for reads that bypass the log, if this Raft implements it.
+            // The service's calls to Raft pass through the guard too. With offersReads, it still sees Raft's optional IRaftReads.
             return guard.ForService(server.Raft, offersReads: true);
         };
         // Subject.Create finds the student's class that implements the interface, and passes the arguments to its constructor.

@@ -2,15 +2,24 @@ using static Labs.ShardKvLab.Tests.TransactionScenarios;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Checks that a transaction has only one outcome, even if its home fails or moves around the time of the decision.</summary>
+/// <summary>Checks that a transaction across several groups of servers takes effect in all of them or in none, even if the group that
+/// records its outcome fails or hands its data over.</summary>
 /// <remarks>
-/// <para>A transaction locks its keys, and then has the group of one key, its <i>home</i>, record the decision to commit or abort. Any
-/// client that finds a leftover lock asks the home for that decision.</para>
-/// <para>The suite can't see inside the student's clerk (the client library), so it aims the faults at what most clerks do: they lock the
-/// keys in ordinal order, and take the first key as the home. Other clerks are hit at another point, and must pass too.</para>
-/// <para>Each method needs three groups and two idle clients. The keys come from <c>Lists</c>, of which the first two in ordinal order must
-/// be in different groups. Each key holds a list of numbers, and <c>log.TransactAsync(client, reads, _ => true)</c> appends to all lists
-/// that were read. At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.</para>
+/// <para>A transaction on keys a and b usually locks a, locks b, has a's group record the decision to commit, and then writes both values.
+/// Key a is called its <i>home</i>. A client that finds a leftover lock on b asks the home's group for the decision. Each method tests
+/// this:</para>
+/// <list type="number">
+/// <item>One client begins a transaction, and is paused or crashed half-way, so that its locks remain.</item>
+/// <item>The home's leader crashes, or the home's shard is <i>frozen</i>: a move has begun, and the old owner must refuse all
+/// requests.</item>
+/// <item>Another client reads the locked keys. <c>UseLockedAsync</c> fails the trial if that exceeds <see cref="Rules.OldLocks"/>.</item>
+/// <item>At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.</item>
+/// </list>
+/// <para>The waits and message counts are heuristics, aimed at what most clerks (the students' client libraries) do: they lock the keys in
+/// ordinal order, and take the first as the home. Other clerks are hit at another point, and must pass too. A wrong aim merely misses bugs,
+/// so check a change with <c>./lab mutants shard-kv</c>.</para>
+/// <para>Each method needs three groups and two idle clients. <c>Lists</c> holds the test's keys, so named because each key's value is a
+/// list of numbers. Its first two keys in ordinal order must be in different groups.</para>
 /// </remarks>
 internal static class HomeFaults
 {
@@ -25,8 +34,8 @@ internal static class HomeFaults
         // Use no other key of the home's group, so that its leader's first reply is for the lock, and its second is for the decision.
         string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] != homeGroupId)];
         var reads = await log.ReadAsync(paused, keys);
-        (await cluster.Groups[homeGroupId - 1].LeaderAsync()).CrashAt(EffectKind.Reply, 2, Boundary.After);
-        var transaction = log.TransactAsync(paused, reads, _ => true);
+        (await cluster.Groups[homeGroupId - 1].LeaderAsync()).CrashAt(EffectKind.Reply, ordinal: 2, Boundary.After);
+        var transaction = log.TransactAsync(paused, reads, isAppended: _ => true);
         // Long enough for the locks and the decision, but too short for the group to elect another leader.
         await cluster.PassAsync(100.Milliseconds());
         paused.Node.Pause();
@@ -36,9 +45,9 @@ internal static class HomeFaults
         await cluster.FinishAsync($"{paused}", transaction);
     }
 
-    /// <summary>Freezes the home's shard for a move before the decision, and then lets the client continue.</summary>
-    /// <remarks>The new owner is down at first, and later receives the shard as it was at the freeze. So a decision that the old owner
-    /// still made would be lost.</remarks>
+    /// <summary>Checks that the home's old owner records no decision once the shard is frozen.</summary>
+    /// <remarks>The new owner receives the shard as it was at the freeze. If the old owner accepted a commit after that, the new owner
+    /// would not know of it, and could abort the same transaction.</remarks>
     public static async Task FreezeHomeAsync(ShardCluster cluster, TransactionLog log, Controller controller)
     {
         var (paused, other) = (cluster.Clients[0], cluster.Clients[1]);
@@ -49,7 +58,7 @@ internal static class HomeFaults
         string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] == secondGroupId)];
         var target = cluster.Groups.First(group => group.Id != homeGroupId && group.Id != secondGroupId);
         var reads = await log.ReadAsync(paused, keys);
-        var transaction = log.TransactAsync(paused, reads, _ => true);
+        var transaction = log.TransactAsync(paused, reads, isAppended: _ => true);
         // Each lock takes about a millisecond, so the client is paused before the decision.
         await cluster.PassAsync(2.Milliseconds());
         paused.Node.Pause();
@@ -73,8 +82,9 @@ internal static class HomeFaults
         await cluster.FinishAsync($"{paused}", transaction);
     }
 
-    /// <summary>Freezes the home's shard for a move after the decision, when the client has crashed.</summary>
-    /// <remarks>Another client finds the second key locked, and can't learn the decision until the move is complete.</remarks>
+    /// <summary>Checks that a decision which was recorded before the freeze moves with the home's shard.</summary>
+    /// <remarks>The transaction's client has crashed. Another client finds the second key locked, and can't learn the decision until the
+    /// move is complete.</remarks>
     public static async Task FreezeDecisionAsync(ShardCluster cluster, TransactionLog log, Controller controller)
     {
         var (crashing, other) = (cluster.Clients[0], cluster.Clients[1]);
@@ -83,8 +93,8 @@ internal static class HomeFaults
         var target = cluster.Groups.First(group => keys.All(key => owners[Shards.Of(key)] != group.Id));
         var reads = await log.ReadAsync(crashing, keys);
         // Crash after the third request, which for most clerks is the decision that follows two locks. Then give it time to be executed.
-        crashing.CrashAt(EffectKind.Send, 3, Boundary.After);
-        await ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(crashing, reads, _ => true));
+        crashing.CrashAt(EffectKind.Send, ordinal: 3, Boundary.After);
+        await ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(crashing, reads, isAppended: _ => true));
         await cluster.PassAsync(20.Milliseconds());
 
         // The move freezes the home and stalls, while the other client runs into the lock on the second key.
@@ -95,7 +105,7 @@ internal static class HomeFaults
         await cluster.PassAsync(100.Milliseconds());
         // A clerk that measures its wait for the lock by the time of day would now wait an extra hour.
         other.Node.JumpClock(-3600.Seconds());
-        // Keep the decision out of reach for a while, and then let the move complete.
+        // The read stays blocked during this wait, because no group serves the home. Then the move completes, and the read must return.
         await cluster.PassAsync(Limits.NoAnswer);
         target.RestartAll();
         await cluster.ChangedAsync($"{controller}", change);

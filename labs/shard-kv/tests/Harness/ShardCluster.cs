@@ -3,19 +3,22 @@ using Labs.KvRaftLab.Tests;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The whole sharded key/value service of one trial, through which a scenario starts nodes, changes the configuration and checks
-/// the results.</summary>
+/// <summary>A simulated key/value service whose keys are spread over several groups of servers, for a test scenario to start, disturb and
+/// check.</summary>
 /// <remarks>
-/// <para>Groups of servers hold the shards. The <i>configuration</i> says which group owns which shard, and lives in the <i>store</i>, a
-/// node that the suite implements and that never fails. Controllers change the configuration and move the shards, and clients read it to
-/// find a key's group. Servers, controllers and clients run the student's code.</para>
-/// <para>A typical scenario calls <see cref="StartAsync"/>, injects faults, and ends with <see cref="ConcludeAsync"/>. The
-/// <see cref="History"/> records the clients' gets and puts, and checks each when it returns. <see cref="ConcludeAsync"/> then checks them
-/// together for linearizability, key by key.</para>
-/// <para>Time limits are <see cref="Rules"/>. The inherited <c>WithinAsync</c> fails the trial if a task exceeds a rule's limit.
-/// <c>PatienceRule</c> limits each recorded get or put that begins afterwards, and <c>Patience = null</c> removes that limit.</para>
-/// <para>Each <c>await</c> that has to wait is an event of the simulation, so adding or moving one changes the trials of stored
-/// seeds.</para>
+/// <para>The <i>configuration</i> says which group owns which shard of the keys. It lives in the <i>store</i>, a node that the suite
+/// implements and that never fails. A <i>controller</i> moves shards and updates the configuration, which clients read to find a key's
+/// group. Servers, controllers and clients run the student's code. A scenario looks like this:</para>
+/// <code>
+/// var controller = await cluster.StartAsync(groups: 2, clients: 3);
+/// await cluster.JoinAsync(controller, cluster.AddGroup()); // Checks the time taken and the new configuration.
+/// await cluster.Clients[0].GetAsync(ShardCluster.Keys[0]); // History records the result, and checks it at once.
+/// await cluster.ConcludeAsync(); // Checks all recorded results together for linearizability.
+/// </code>
+/// <para>To inject a fault during a change, begin the change on the controller itself, and wait for it later. <c>ChangedAsync</c> then
+/// checks only the time taken, and <c>ChangedToAsync</c> also checks the configuration.</para>
+/// <para>Each <c>await</c> that has to wait is an event of the simulation, so adding or moving one changes the trials of stored seeds. To
+/// find out, run <c>./lab record shard-kv before.txt</c> before an edit, and <c>./lab compare shard-kv before.txt</c> after it.</para>
 /// </remarks>
 public sealed class ShardCluster : Cluster
 {
@@ -25,7 +28,7 @@ public sealed class ShardCluster : Cluster
     private readonly List<Client> _clients = [];
     private readonly List<SimulatedNode> _controllers = [];
 
-    // The configuration after the last change that went through ChangeAsync. It misses changes made directly on a controller.
+    // The configuration after the last call of MakeAndCheckAsync. It misses changes made directly on a controller.
     private Configuration _lastChecked = Configuration.Empty;
 
     /// <summary>Starts the store. The scenario starts everything else.</summary>
@@ -33,6 +36,7 @@ public sealed class ShardCluster : Cluster
         : base(trial)
     {
         _trial = trial;
+        // Limits each get or put that begins from now on. This also sets Patience, the bare duration; Patience = null lifts the limit.
         PatienceRule = Rules.Operation;
         Store = World.AddGroup("store", 1, (node, self) => new StoreProgram(node, self))[0];
         // Rules.OfHistory maps each kind of failure that the history can find to the lab's rule under which it is reported.
@@ -72,15 +76,16 @@ public sealed class ShardCluster : Cluster
 
     internal VersionedHistory History { get; }
 
-    /// <summary>Collects the address of each server to which the first client sends a request. To turn this on, set it to a list before
-    /// that client starts.</summary>
+    /// <summary>The addresses of the servers that client 0 has sent requests to, in order; null if they are not recorded.</summary>
+    /// <remarks>To record them, assign an empty list before that client starts.</remarks>
     internal List<string>? Asked { get; set; }
 
-    /// <summary>The number of servers per group that the seed chose, for a search (a scenario with generated steps and faults).</summary>
+    /// <summary>The number of servers per group in a randomized scenario, as drawn from the trial's seed.</summary>
     internal int DrawnGroupSize => _trial.Servers;
 
     /// <summary>The time at which the last in-flight request of a crashed controller reaches the store; null if there is no such
     /// request.</summary>
+    /// <remarks>A recovery is held back until then, because the student's code may assume that no such request arrives later.</remarks>
     internal TimeSpan? LastArrivalFromDeadControllers => _controllers.Max(node => Network.LastArrivalAfterCrash(node, Store));
 
     // ---- Startup -------------------------------------------------------------------------------------------------------------
@@ -130,11 +135,11 @@ public sealed class ShardCluster : Cluster
         PatienceRule = Rules.FirstOperation;
         foreach (var key in Keys)
         {
-            // PutsAsync asserts that the result is Ok; version 0 creates the key. Also check that the put goes through the log of the key's
-            // owner, which is known only if this method has made a join.
+            // Version 0 creates the key, and PutsAsync fails the trial unless the result is Ok. The put must also advance the log of the
+            // key's owner, which is known only if this method has made a join.
             var owner = groups > 0 ? _groups[_lastChecked.Owners[Shards.Of(key)] - 1] : null;
             int indexBefore = owner?.AppliedIndex ?? 0;
-            await _clients[0].PutsAsync(key, "first", 0);
+            await _clients[0].PutsAsync(key, "first", version: 0);
             owner?.CheckExecutedPut(key, indexBefore);
         }
 
@@ -149,18 +154,18 @@ public sealed class ShardCluster : Cluster
 
     /// <summary>Adds a group to the configuration within the time limit of a rule, and checks the result.</summary>
     internal Task JoinAsync(Controller controller, Group group, TimeRule rule) =>
-        ChangeAsync(controller, rule, before => before.With(group.Contract), () => controller.JoinAsync(group));
+        MakeAndCheckAsync(controller, rule, before => before.With(group.Contract), () => controller.JoinAsync(group));
 
     /// <summary>Removes a group from the configuration, and checks the result. The time limit assumes that all groups are up.</summary>
     public Task LeaveAsync(Controller controller, Group group) => LeaveAsync(controller, group, Rules.Change);
 
     /// <summary>Removes a group from the configuration within the time limit of a rule, and checks the result.</summary>
     internal Task LeaveAsync(Controller controller, Group group, TimeRule rule) =>
-        ChangeAsync(controller, rule, before => before.Without(group.Id), () => controller.LeaveAsync(group));
+        MakeAndCheckAsync(controller, rule, before => before.Without(group.Id), () => controller.LeaveAsync(group));
 
     /// <summary>Moves a shard, and checks the new configuration. The time limit assumes that all groups are up.</summary>
     public Task MoveAsync(Controller controller, int shard, Group group) =>
-        ChangeAsync(controller, Rules.Change, before => before.WithOwner(shard, group.Id), () => controller.MoveAsync(shard, group));
+        MakeAndCheckAsync(controller, Rules.Change, before => before.WithOwner(shard, group.Id), () => controller.MoveAsync(shard, group));
 
     /// <summary>Waits for a change to return, without checking the configuration. The time limit assumes that all groups are up.</summary>
     /// <param name="of">Names the controller in the message of a timeout.</param>
@@ -177,13 +182,14 @@ public sealed class ShardCluster : Cluster
         Check(await controller.QueryAsync(), expected);
     }
 
-    // Makes a change, and compares the new configuration with the one that "expected" predicts from the old configuration.
-    private async Task ChangeAsync(Controller controller, TimeRule rule, Func<Configuration, Configuration> expected, Func<Task> change)
+    // Runs a change from start to end, and compares the new configuration with the one that "predict" computes from the old one.
+    private async Task MakeAndCheckAsync(
+        Controller controller, TimeRule rule, Func<Configuration, Configuration> predict, Func<Task> change)
     {
         var before = await controller.QueryAsync();
         await ChangedAsync($"{controller}", change(), rule);
         var after = await controller.QueryAsync();
-        Check(after, expected(before));
+        Check(after, predict(before));
         _lastChecked = after;
     }
 
@@ -236,7 +242,8 @@ public sealed class ShardCluster : Cluster
     internal void RecordTimeMargin(TimeRule rule, TimeSpan start, string what) => NoteEndOfWait(rule, start, what);
 
     /// <summary>Checks that no server keeps the data of shards that have moved away, by limiting the size of its disk.</summary>
-    /// <remarks>The limit assumes that each group serves twelve values of 1,000 bytes, and has taken a snapshot since the move.</remarks>
+    /// <remarks>The limit fits only this setup: two groups share the 24 <see cref="Keys"/> evenly, each value has 1,000 bytes,
+    /// <see cref="LogLimit"/> is 4,000, and each server has taken a snapshot since the move.</remarks>
     internal void CheckDisks()
     {
         foreach (var server in _groups.SelectMany(group => group.Servers))
@@ -267,6 +274,6 @@ public sealed class ShardCluster : Cluster
 
     public override string Describe() => string.Join("; ", _groups.Select(group => $"{group}: {group.Describe()}"));
 
-    // Describe names every server, so a timeout's report shows its text in the timeline, and not in the failure's sentence.
+    // Describe's text is too long for the first sentence of a timeout's report. This moves it to the report's timeline.
     protected override bool ListsAllServers => true;
 }

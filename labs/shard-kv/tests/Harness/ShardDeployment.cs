@@ -4,13 +4,13 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Describes how <c>labs run</c> starts the student's sharded service as real processes, outside the simulator.</summary>
+/// <summary>Describes how to start the student's sharded key/value service as real processes, outside the simulator.</summary>
 /// <remarks>
-/// <para>Consecutive servers form the groups, each of which replicates some shards with Raft. One more process, the coordinator, hosts the
-/// store that says which group owns which shard, and the student's controller that changes this assignment. The controller adds the groups
-/// one after the other, so that shards move while clients work.</para>
-/// <para>Each <c>Start</c> method builds one server, coordinator or client on the given node. <c>subject.Create</c> constructs the
-/// student's class that implements an interface.</para>
+/// <para>By default, <c>./lab run shard-kv</c> starts nine servers: 0 to 2 form group 1, 3 to 5 group 2, and 6 to 8 group 3. One more
+/// process, the <i>coordinator</i>, hosts the store that says which group owns which shard, and the student's controller that changes this
+/// assignment. The controller adds the groups one after the other, so that shards move while clients work.</para>
+/// <para><see cref="StartServer"/> must build the same layers as <see cref="Group"/> does in the simulator. To check a change, run <c>./lab
+/// run shard-kv --clients 10 --duration 30s --faults kill,pause,cut</c> with a working solution.</para>
 /// </remarks>
 public sealed class ShardDeployment : Deployment
 {
@@ -27,7 +27,7 @@ public sealed class ShardDeployment : Deployment
 
     public override int ServersDefault => 3 * GroupSize;
 
-    // The name of the extra process, which may be paused or cut off, but is never killed.
+    // The name by which the user and the addresses refer to the coordinator. It may be paused or cut off, but is never killed.
     public override string Coordinator => "store";
 
     // The faults that a user may inject, each with the scenarios that simulate it. The scenarios are only suggested to the user.
@@ -45,17 +45,21 @@ public sealed class ShardDeployment : Deployment
         // Hides the servers of the other groups, and renumbers this group's servers from 0.
         var groupNode = new GroupNode(node, GroupSize);
         IRaft? raft = null;
-        // The student's constructors create the layers from the top down, through these factories: shard server, replicated state machine,
-        // Raft. The guard keeps Raft from calling back into the state machine from inside Propose.
+        // subject.Create constructs the student's class for an interface. Each constructor gets a factory for the layer below:
+        // 1. The shard server's constructor calls startStateMachine.
+        // 2. The replicated state machine's constructor calls startRaft, and passes in the "service" that executes committed commands.
+        // 3. startRaft constructs Raft, and keeps it in "raft" for the status function at the end.
         Func<IRaftHost, IRaft> startRaft = service =>
         {
+            // The guard wraps the calls in both directions, so that Raft can't call back into the service from inside Propose.
             var guard = new ProposeGuard(groupNode);
             raft = subject.Create<IRaft>(groupNode, guard.ForRaft(service));
+            // With offersReads, the service still sees Raft's optional interface for reads that bypass the log.
             return guard.ForService(raft, offersReads: true);
         };
-        Func<IStateMachine, IReplicatedStateMachine> startGroup =
+        Func<IStateMachine, IReplicatedStateMachine> startStateMachine =
             machine => subject.Create<IReplicatedStateMachine>(groupNode, machine, startRaft, LogLimit);
-        var server = subject.Create<IShardServer>(groupNode, startGroup);
+        var server = subject.Create<IShardServer>(groupNode, startStateMachine);
         string group = $"group {(node.Id / GroupSize) + 1}";
         return () => raft?.Status switch
         {
@@ -84,6 +88,7 @@ public sealed class ShardDeployment : Deployment
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         var clerk = subject.Create<IShardClerk>(node, new StoreClerk(node, CoordinatorAddress, isReadOnly: true));
+        // Translates between the clerk's own result types and the generic Operation that the linearizability check reads.
         return Contract.Answers.Client(clerk.GetAsync, clerk.PutAsync);
     }
 

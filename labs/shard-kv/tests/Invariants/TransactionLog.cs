@@ -4,17 +4,16 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Runs and records the clients' reads, appends and transactions in a scenario, and checks that they are strictly
-/// serializable.</summary>
+/// <summary>Runs and records the clients' reads and writes, and checks that they could have happened one at a time, each between its call
+/// and its return (strict serializability).</summary>
 /// <remarks>
-/// <para>This is the list-append workload of Jepsen's Elle. Each key holds a list of numbers as text, such as "1 4 5". A client appends by
-/// reading the list, and putting a longer list with the version that it has read. No number is appended twice, so each read reveals the
-/// order of the appends to its key. <see cref="Check"/> looks for contradictions between these orders and the times of the calls.</para>
+/// <para>As in the list-append workload of Jepsen's Elle, each key holds a list of numbers, and no number is appended twice. So each read
+/// reveals which writes came before it. For example, a transaction appends 4 to key a and 5 to key b. A client reads "1 4" in a, and
+/// afterwards "2" in b. The first read follows the transaction and the second precedes it, so <see cref="Check"/> fails the trial.</para>
 /// <para>The check also runs if the trial ends early, so the history must be valid at every moment. A write is therefore recorded as
 /// <i>unconfirmed</i> before it is sent, and that entry is replaced or removed once the outcome is certain.</para>
-/// <para>The cluster's own history can't represent transactions, so this class uses the get and the put that bypass it: <c>LookAsync</c>
-/// and <c>PutUnrecordedAsync</c>. Times come from <c>NextMoment</c>, which never returns the same value twice. With <c>Now</c>, consecutive
-/// operations could look concurrent.</para>
+/// <para>Keep two more rules. Use only the client's unrecorded calls, because the cluster's own history can't represent transactions. Take
+/// times from <c>NextMoment</c>, which never repeats a value; with <c>Now</c>, consecutive operations could look concurrent.</para>
 /// </remarks>
 internal sealed class TransactionLog
 {
@@ -23,8 +22,11 @@ internal sealed class TransactionLog
     // The history to check. A single read or append counts as a transaction with one step.
     private readonly List<Transaction> _transactions = [];
 
-    // Only a traced run (IsLogging) fills the next three tables, which let the report point at the operations that conflict. Began and
-    // Ended are the numbers that NoteOperation gave to the trace events for a call and its return. Ended is 0 for an unconfirmed write.
+    // The next three tables never affect the verdict. A traced run (IsLogging) fills them, so that its report can point at the operations
+    // that conflict. Began and Ended number the trace events of a call and its return; Ended is 0 for an unconfirmed write.
+    // 1. When a call returns, RunAsync leaves its events in _lastEventsOfClient.
+    // 2. Add then files them in _eventsOfTransaction. This works because a client runs one operation at a time.
+    // 3. If the check fails, MarkInTrace looks up the events of each transaction involved.
     private readonly Dictionary<Client, (int Began, int Ended)> _lastEventsOfClient = [];
     private readonly Dictionary<Transaction, (Client Client, int Began, int Ended)> _eventsOfTransaction =
         new(ReferenceEqualityComparer.Instance);
@@ -106,6 +108,7 @@ internal sealed class TransactionLog
         string text = $"puts at one instant {string.Join(", ", puts)}";
         var unconfirmed = AddUnconfirmed(client, appends, called);
         bool isDone = await RunAsync(client, text, reads[0].Key, () => client.PutAllAsync(puts), unconfirmed);
+        // Unlike a put's refusal, this outcome is certain even with duplicates: PutAllAsync may return false only if it can never commit.
         _transactions.Remove(unconfirmed);
         if (!isDone)
             return false;
@@ -124,27 +127,26 @@ internal sealed class TransactionLog
         var (reader, key) = first.FindConflict();
         // The report focuses on the operation that is marked last, so mark the transaction with the offending read after all others.
         foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction == reader))
-            Mark(transaction, key, anomaly.Summary);
+            MarkInTrace(transaction, key, anomaly.Summary);
 
-        // Shrinking reruns a failed trial with fewer faults, and a failed Rule.Check then only makes the run inconclusive. This failure
-        // must count in any run, so use Fail.
+        // Fail and Rule.Check both fail an ordinary trial. They differ when a failed trial is rerun with fewer faults to simplify it: a
+        // failed Rule.Check may then count as inconclusive. An anomaly proves a bug under any faults, so use Fail.
         var details = anomaly.Tell(time: TimeOf).Append($"Only the reads up to {TimeOf(first.Time)} count here.");
         throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', details));
 
         static string TimeOf(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
     }
 
-    // Adds a trace event that tells the report that this transaction is involved in the anomaly, and what it wrote to the key. In such an
-    // event, Type holds the key, and Call and Cause hold the events of the operation's call and return.
-    private void Mark(Transaction transaction, string key, string summary)
+    // Tells the report, through a trace event, that this transaction is involved in the anomaly, and what it wrote to the key.
+    private void MarkInTrace(Transaction transaction, string key, string summary)
     {
         if (!_eventsOfTransaction.TryGetValue(transaction, out var events))
             return;
         long? appended = transaction.Steps.LastOrDefault(step => step.Key == key)?.Appended;
         _cluster.World.NoteOperation(new TraceEvent(_cluster.World.Now, events.Client.Node.Address, "conflict", summary)
         {
-            Type = key,
-            Call = events.Began,
+            Type = key, // TraceEvent's members are named for messages, and operations reuse them.
+            Call = events.Began, // The report uses these two events to locate the operation.
             Cause = events.Ended,
             Operation = appended is { } value ? new OperationDetail { Value = _listTexts[value] } : null,
         });

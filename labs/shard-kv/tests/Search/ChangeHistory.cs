@@ -1,16 +1,18 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Lets the student's controllers change the configuration (the assignment of shards to groups of servers), and checks each
-/// configuration that they return.</summary>
+/// <summary>Asks the student's controllers to reassign shards to groups of servers, and checks the resulting assignments (configurations),
+/// although the requests may overlap and the controllers may crash.</summary>
 /// <remarks>
-/// <para>A controller makes a <see cref="Change"/> (a join, a leave or a move) by moving shards between groups, and then storing the
-/// configuration with the next number. If it crashes half-way, the change stays under way until a <i>recovery</i> completes it.</para>
-/// <para>Changes can overlap and controllers can crash, so there is no single expected configuration. Instead, this class records each call
-/// for a change as an <see cref="Attempt"/>. The result of a query is right if some sequence of the changes that were under way leads to it
-/// from the last known configuration. A change may occur in that sequence more than once, because its controller repeats it if another
-/// controller has undone it.</para>
-/// <para>The class also acts as a careful operator, who asks only for what the lab's contract allows. For example, it silently skips a
-/// change that contradicts one under way, or that might remove the last group.</para>
+/// <para>There is no single expected configuration. Suppose that configuration 4 is known, controller A crashes while it adds group 3, and
+/// controller B is moving shard 0. A query may now return 4, a configuration 5 with either change, or a configuration 6 with both.</para>
+/// <para>So <see cref="MakeAsync"/> records each request as an <see cref="Attempt"/>. An attempt is under way until its call returns or,
+/// after a crash, until a <i>recovery</i> by a controller has completed it. A query's result is right if some sequence of the changes that
+/// were under way leads to it from the last known configuration. A change may occur in that sequence more than once, because its controller
+/// repeats it if another controller has undone it.</para>
+/// <para>Changes that the lab's contract forbids are silently skipped, such as one that might remove the last group.</para>
+/// <para>Add all groups to the cluster before the first change, because an attempt has data only for the groups that existed when it began.
+/// After an edit, check that correct code still passes (<c>./lab soak shard-kv</c>) and bugs are still found (<c>./lab mutants
+/// shard-kv</c>).</para>
 /// </remarks>
 /// <param name="start">The configuration before the first of these changes; by default, the empty one.</param>
 internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start = null)
@@ -26,8 +28,9 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     // The changes that are not attempts yet, because their controllers must first complete the change of a crashed controller.
     private readonly List<Change> _waitingForRecovery = [];
 
-    // The newest result of a query, and the value of _clock when that query began. The result reflects all attempts that had ended by then.
-    private (Configuration Configuration, int AskedAt) _known = (start ?? Configuration.Empty, 0);
+    // The newest result of a query, and the value of _clock when that query began. Attempts that had ended by then are already reflected in
+    // the result, so only the others can explain a later configuration.
+    private (Configuration Configuration, int QueriedAt) _known = (start ?? Configuration.Empty, 0);
 
     // A logical clock that ticks when a query begins or an attempt ends. It orders them even if they happen at the same virtual time.
     private int _clock;
@@ -47,18 +50,21 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     /// <summary>Whether a group is certainly in the configuration, whatever has become of the changes under way.</summary>
     public bool IsMember(Group group) =>
-        IsInLatestConfiguration(group) && !AttemptsPendingSince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Leave(group));
+        IsInLatestConfiguration(group) && !AttemptsPendingSince(_known.QueriedAt).Any(attempt => attempt.Change == new Change.Leave(group));
 
     /// <summary>Whether a group is certainly not in the configuration. While its join or leave is under way, a group may be neither outside
     /// nor a member.</summary>
     public bool IsOutside(Group group) =>
-        !IsInLatestConfiguration(group) && !AttemptsPendingSince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
+        !IsInLatestConfiguration(group) && !AttemptsPendingSince(_known.QueriedAt).Any(attempt => attempt.Change == new Change.Join(group));
 
-    /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
-    /// <remarks>A query can show that a group is outside before its leave has returned. So being outside is enough only if no change is
-    /// under way. Otherwise, the last change of this group that has ended, if any, must be a leave.</remarks>
-    public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (PendingCount == 0
-        || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
+    /// <summary>Whether a group may be shut down, because no controller still needs its servers.</summary>
+    /// <remarks>The group must be outside the configuration, with no join waiting. But a query can show it outside before its leave has
+    /// returned. So in addition, either no change is under way, or the group's last ended change, if it has one, must be a leave.</remarks>
+    public bool HasLeft(Group group) => IsOutside(group)
+        && !_waitingForRecovery.Contains(new Change.Join(group))
+        && (PendingCount == 0
+            || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group)
+                is null or { Change: Change.Leave });
 
     /// <summary>Makes a change, and then queries and checks the configuration. Skips the change if it is not allowed now.</summary>
     /// <remarks>If a controller has crashed during an earlier change, a recovery comes first.</remarks>
@@ -154,9 +160,9 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     // Queries the configuration, and fails the trial unless it can follow from "before". If the query checks a change that has just
     // returned, "required" is that change, and "before" is what was known when the change began.
-    private async Task QueryAsync(Controller controller, (Configuration Configuration, int AskedAt) before, Change? required)
+    private async Task QueryAsync(Controller controller, (Configuration Configuration, int QueriedAt) before, Change? required)
     {
-        int askedAt = ++_clock;
+        int queriedAt = ++_clock;
         var found = await controller.QueryAsync();
         if (found is not { Owners: not null, Groups: not null })
             throw Rules.RightConfiguration.Fail(cluster.World, $"{controller} returns null instead of a configuration");
@@ -168,15 +174,15 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         }
 
         // Of several attempts at the same change, keep the first. It began earliest, so it can explain whatever a later attempt can.
-        var attempts = AttemptsPendingSince(before.AskedAt).DistinctBy(attempt => attempt.Change).ToList();
-        if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => FindUnaskedGroup(attempt, from, to) is null))
+        var attempts = AttemptsPendingSince(before.QueriedAt).DistinctBy(attempt => attempt.Change).ToList();
+        if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => FindSkippedGroup(attempt, from, to) is null))
         {
-            // The result is wrong; the rest only chooses the message. Search again, but now let shards move between groups that have run no
-            // code. If that explains the result, the controller has skipped a group. Blame the first such group that the search meets.
-            Group? unasked = null;
+            // The result is wrong; the rest only chooses the message. Search again, with a filter that accepts every transition and merely
+            // notes the first skipped group. If this search succeeds, the controller has reassigned a shard without that group.
+            Group? skipped = null;
             bool skipsAGroup = CanReach(before.Configuration, found, attempts, required, (attempt, from, to) =>
             {
-                unasked ??= FindUnaskedGroup(attempt, from, to);
+                skipped ??= FindSkippedGroup(attempt, from, to);
                 return true;
             });
             var others = attempts.Select(attempt => attempt.Change).Where(change => change != required).Distinct().ToList();
@@ -187,18 +193,18 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
                     + $"even with {string.Join(" and ", others)} under way";
             throw skipsAGroup
                 ? Rules.OneOwner.Fail(
-                    cluster.World, $"{told}, but {unasked} must give or take a shard, and has executed no command since the change began")
+                    cluster.World, $"{told}, but {skipped} must give or take a shard, and has executed no command since the change began")
                 : Rules.RightConfiguration.Fail(cluster.World, $"{told}{instead}");
         }
 
         // Concurrent queries can return out of order. Keep the highest number, and for equal numbers the query that began last.
-        if ((found.Number, askedAt).CompareTo((LatestConfiguration.Number, _known.AskedAt)) > 0)
-            _known = (found, askedAt);
+        if ((found.Number, queriedAt).CompareTo((LatestConfiguration.Number, _known.QueriedAt)) > 0)
+            _known = (found, queriedAt);
     }
 
-    /// <summary>Returns a group that must give or take a shard in this transition, but whose servers have run no code since the attempt
-    /// began; null if there is none.</summary>
-    private Group? FindUnaskedGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
+    /// <summary>Returns a group that must give or take a shard in this transition, but that the controller can't have asked, because its
+    /// servers have run no code since the attempt began; null if there is none.</summary>
+    private Group? FindSkippedGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
         TurnsOf(group) == attempt.Turns[group.Id - 1]
         && GivesOrTakes(group, from, to));
 

@@ -2,17 +2,18 @@ using System.Numerics;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Checks that gets, puts and transactions are strictly serializable, by searching for a sequential order that explains all
-/// results and respects real time.</summary>
+/// <summary>Checks that concurrent gets, puts and transactions could have happened one at a time, each between its call and its return
+/// (strict serializability).</summary>
 /// <remarks>
-/// <para>This is a depth-first search with memoization, as in Wing and Gong's check for linearizability, but over all keys at once. Among
-/// the operations not yet placed in the order, the one that returned first is <i>due</i>. Only an operation that was called before that
-/// return may be placed next.</para>
-/// <para>Each operation tests its own result: <see cref="KeyOperation.Apply"/> returns the next state of the keys, or null if the result is
-/// impossible in the given state. If nothing is written, it returns the same object. An operation that is not <i>answered</i> has never
-/// returned, and has the largest possible return time.</para>
-/// <para>The cost can be exponential, but is small for the few clients of a randomized scenario. Unlike the list-append check of
-/// <see cref="TransactionLog"/>, this one doesn't need the written values to be unique.</para>
+/// <para>Suppose that a put of x runs from time 1 to 5, and a get of x from 2 to 3 returns the put's value. The search first finds the
+/// operation with the earliest return, here the get, and calls it <i>due</i>. Whatever was called after that return must follow the due
+/// operation, so only the put and the get can come first. Placing the get first fails, as x lacks the value. Placing the put first works,
+/// and the search repeats with the remaining operations, backtracking when nothing fits.</para>
+/// <para>This is Wing and Gong's check for linearizability, with memoization, but over all keys at once. The cost can be exponential, but
+/// is small for the few clients of a randomized scenario. Unlike <see cref="TransactionLog"/>, it doesn't need unique values.</para>
+/// <para>An <i>unanswered</i> operation has never returned. Its return time is the largest possible, and it may take effect late or
+/// never.</para>
+/// <para>Pruning away a valid order would fail correct solutions. Check an edit with <c>./lab soak shard-kv --scenario Search_</c>.</para>
 /// </remarks>
 internal sealed class KeyOrder
 {
@@ -22,7 +23,8 @@ internal sealed class KeyOrder
     private readonly IReadOnlyList<KeyOperation> _operations;
 
     // The search states seen so far, as two bit sets over _operations: those that are placed, and those among them that have written. The
-    // order of the writes need not be stored, because each key holds the write with the highest version.
+    // order of the writes need not be stored: a write succeeds only on the version that it names, so the same writes always give the same
+    // values.
     private readonly HashSet<(BigInteger Placed, BigInteger Written)> _visited = [];
 
     private readonly List<KeyOperation> _order = [];
@@ -41,7 +43,8 @@ internal sealed class KeyOrder
     public IReadOnlyDictionary<string, Put> Keys { get; private set; } = new Dictionary<string, Put>();
 
     /// <summary>Searches for an order of the operations, which must be sorted by the times of their calls.</summary>
-    /// <remarks>An operation whose <c>Claims</c> is null says nothing about the keys, and is left out.</remarks>
+    /// <remarks>An operation whose result says nothing about the keys (<c>Claims</c> is null), such as an unanswered get, is left
+    /// out.</remarks>
     /// <exception cref="InconclusiveException">There are too many orders to try.</exception>
     public static KeyOrder Of(IEnumerable<KeyOperation> operations)
     {
@@ -69,11 +72,12 @@ internal sealed class KeyOrder
             return true;
         if (BlockedOperation is null || (due.ReturnedAt, _order.Count).CompareTo((BlockedOperation.ReturnedAt, LongestPrefix.Count)) > 0)
             (BlockedOperation, LongestPrefix, Keys) = (due, [.. _order], keys);
+        // TakeWhile only restates the bound of Candidates. It drops nothing as long as each return is later than its call.
         foreach (int i in WorthTrying([.. candidates.TakeWhile(i => _operations[i].CalledAt < due.ReturnedAt)]))
         {
             var (operation, bit) = (_operations[i], BigInteger.One << i);
-            // Skip an operation whose result doesn't fit here. Also skip an unanswered one that would write nothing, since it can't explain
-            // any other result.
+            // Apply returns null if the operation's result is impossible in this state, and the same object if it writes nothing. An
+            // unanswered operation that writes nothing is skipped too, since it can't explain any other result.
             if (operation.Apply(keys) is not { } next || (next == keys && !operation.IsAnswered))
                 continue;
             _order.Add(operation);
@@ -89,12 +93,14 @@ internal sealed class KeyOrder
 
     // Prunes and sorts the candidates, because otherwise every subset of the unanswered operations would be tried. An unanswered candidate
     // is kept only if it shares a key with an answered one, directly or through a chain of other candidates. Even then it is tried last.
+    // This loses no order: a dropped candidate can't affect the kept ones, and it has no return that would keep it from being placed later.
     private IEnumerable<int> WorthTrying(List<int> candidates)
     {
         HashSet<int> chosen = [.. candidates.Where(i => _operations[i].IsAnswered)];
         for (int previousCount = 0; previousCount < chosen.Count && chosen.Count < candidates.Count;)
         {
             previousCount = chosen.Count;
+            // Puts lists the keys of any operation, even of a get.
             HashSet<string> keys = [.. chosen.SelectMany(i => _operations[i].Puts, (_, put) => put.Key)];
             chosen.UnionWith(candidates.Where(i => _operations[i].Puts.Any(put => keys.Contains(put.Key))));
         }
