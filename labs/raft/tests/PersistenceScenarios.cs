@@ -1,30 +1,34 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests that committed commands survive when Raft's servers crash and restart with only their saved state (part C; 'persistent
-/// state' in the paper's figure 2).</summary>
+/// <summary>Tests that committed commands survive when Raft's servers crash, and restart with only what they have saved (part C).</summary>
 /// <remarks>
-/// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
-/// and all servers apply the same command at an index, also across restarts. So if a committed command is lost, the trial fails as soon as
-/// a new command is applied at its index. If the submission implements <c>IRaftProbe</c>, a failure report also shows which invariant of
-/// the paper's figure 3 broke first.</para>
-/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and returns its position.
-/// <c>ConvergeAsync</c> first ends all faults, and then does the same. <c>ProposeAsync</c> gives commands to a leader that must accept
-/// them, and returns the position of the last. <c>CommittedAsync</c> waits until the given servers have applied such a position, and
-/// proposes nothing. These waits and <c>LeaderAsync</c> fail the trial if they take too long.</para>
-/// <para>Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.
-/// If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
+/// <para>The scenarios never read a server's disk. They make a loss visible by committing another command:</para>
+/// <list type="number">
+/// <item><c>AgreeAsync</c> proposes c1, and waits until the servers (by default, all) have applied it, say at index 1.</item>
+/// <item>The servers crash and restart. A faulty solution comes back with an empty log.</item>
+/// <item>The next <c>AgreeAsync</c> then puts c2 at index 1. The cluster remembers what any server has ever applied at each index, so it
+/// fails the trial as soon as c2 is applied.</item>
+/// </list>
+/// <para>So a scenario needs few assertions, but a restart proves little unless a new command follows it. A wait also fails the trial if it
+/// exceeds its time limit in <see cref="Rules"/>. There are three servers, unless a scenario's attribute says otherwise.</para>
+/// <para>If you change a scenario's steps or waits, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Instructors
+/// check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
+/// <para>Numbers such as 5.3 refer to the Raft paper. "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
 /// </remarks>
 public sealed class PersistenceScenarios
 {
     /// <summary>The log continues after restarts of all servers, of the leader, and of a follower (figure 2).</summary>
-    /// <remarks>6.5840: TestPersist13C. Usual bugs: a server doesn't save its log, or doesn't load it; it expects the commit index to be
-    /// saved; a leader sends followers what they lack only when it gets another command.</remarks>
+    /// <remarks>A restarted follower must also catch up without a new command, and must not depose the leader if its replies are slow.
+    /// 6.5840: TestPersist13C. Usual bugs: a server doesn't save its log, or doesn't load it; it expects the commit index to be saved; a
+    /// leader sends followers what they lack only when it gets another command.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task Logs_survive_restarts(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
         {
+            // Announce names the current phase for a failure report. Each call replaces the previous phase. One "using" is enough: it
+            // ends whichever phase is current at the end of the round.
             using var phase = cluster.World.Announce("all servers crash and restart");
             cluster.CrashAll();
             cluster.RestartAll();
@@ -43,6 +47,7 @@ public sealed class PersistenceScenarios
             leader.Restart();
             await cluster.AgreeAsync();
 
+            // Each round has its own random numbers, so that a change in one round doesn't affect the choices of the others.
             var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[cluster.RandomFor(round).Next(2)];
             cluster.World.Announce("a follower crashes, misses a command, and restarts many seconds later");
             follower.Crash();
@@ -88,7 +93,7 @@ public sealed class PersistenceScenarios
 
     /// <summary>A group of one server elects itself, commits commands, and still has them all after a restart (5.2, 5.3, figure
     /// 2).</summary>
-    /// <remarks>Usual bugs: a server counts votes and copies only when a reply arrives; it saves only before it sends messages; it commits
+    /// <remarks>Usual bugs: a server checks for a majority only when a reply arrives; it saves only before it sends messages; it commits
     /// inside Propose, and applies a command twice if its service proposes another one from inside Apply.</remarks>
     [Scenario(Part = "C", Servers = 1)]
     public async Task A_single_server_keeps_what_it_committed(RaftCluster cluster)
@@ -96,14 +101,14 @@ public sealed class PersistenceScenarios
         for (var life = 0; life < 4; life++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
-            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 3), Rules.Commit, cluster.Servers);
-            // Has the service propose a second command from inside the Apply of a first, and waits until both are applied.
+            await cluster.CommittedAsync(await cluster.ProposeAsync(leader, commands: 3), Rules.Commit, cluster.Servers);
+            // Test a reentrant call: while the service applies one command, it proposes a second. Both must be applied.
             await cluster.ProposeInsideApplyAsync(leader);
             leader.Crash();
             leader.Restart();
         }
 
-        await cluster.ConvergeAsync();
+        await cluster.ConvergeAsync(); // Ends all faults, and requires that all servers apply a new command.
     }
 
     /// <summary>Committed commands survive when two successive majorities in a group of five have only one server in common
@@ -175,8 +180,8 @@ public sealed class PersistenceScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Leaders_that_crash_during_a_command_leave_one_log(RaftCluster cluster)
     {
-        // Adds the check that a majority has saved something between a command's proposal and its first application. This call must come
-        // before the first proposal.
+        // Random crashes can miss the moment at which a command is applied but not yet saved. So also check directly that, when a command
+        // is first applied, a majority has written to disk since its proposal. This call must come before the first proposal.
         cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
         cluster.World.Announce("leaders get commands, and often crash within milliseconds");
@@ -184,7 +189,8 @@ public sealed class PersistenceScenarios
         {
             var random = cluster.RandomFor(round);
             await cluster.ProposeToLeadersAsync(); // One command for each server that believes it leads, if any does.
-            // Most waits are so short that the crash interrupts the replication. The occasional long wait leaves time for an election.
+            // Most waits are so short that the crash interrupts the replication. The occasional long wait leaves time for an election. Both
+            // ranges come from the test in 6.5840.
             await cluster.PassAsync(random.Next(10) == 0
                 ? random.Between(TimeSpan.Zero, 500.Milliseconds())
                 : random.Between(TimeSpan.Zero, 13.Milliseconds()));
@@ -212,8 +218,8 @@ public sealed class PersistenceScenarios
         cluster.Profile = cluster.Unreliable;
         for (var round = 0; round < 12; round++)
         {
-            // Five clients run at once: these four, and a fifth that is awaited directly. Each waits only until one server has applied its
-            // command.
+            // Five clients run at once: these four, and a fifth that is awaited directly. "by: 1" is a number of servers: each client waits
+            // only until any one server has applied its command.
             var clients = Enumerable.Range(0, 4).Select(_ => cluster.AgreeAsync(cluster.Servers, by: 1)).ToList();
             await cluster.AgreeAsync(cluster.Servers, by: 1);
             foreach (var client in clients)
@@ -301,6 +307,7 @@ public sealed class PersistenceScenarios
     {
         // Crashes a follower, commits a command without it, and forces a new election. The follower is still down afterwards.
         var (leader, lagging) = await cluster.LeaveBehindAsync();
+        // This delay exceeds the election timeouts that the README suggests, 300 to 600 ms.
         cluster.Network.SetLatency(lagging.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
         lagging.Restart();
         await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(lagging)); // Fails if the leader loses its term in that time.
@@ -308,15 +315,17 @@ public sealed class PersistenceScenarios
         await cluster.AgreeAsync();
     }
 
-    // A new leader must bring a restarted follower up to date although no new command is proposed. In general, a leader can't commit
-    // entries of earlier terms without a new command (5.4.2). But here, the only server that can be elected has already applied them, so it
-    // knows that they are committed.
+    // A new leader must bring a restarted follower up to date although no new command is proposed:
+    // 1. While lagging is down, the other two servers apply three commands.
+    // 2. The leader crashes, and lagging restarts. Only nextLeader can win the election, because it has the longer log.
+    // 3. A leader can't commit entries of earlier terms without a new command (5.4.2). But nextLeader has applied these in step 1, so it
+    //    knows that they are committed, and must get lagging to apply them.
     private static async Task CatchUpWithoutCommandAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (nextLeader, lagging) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
         lagging.Crash();
-        var last = await cluster.ProposeAsync(leader, 3);
+        var last = await cluster.ProposeAsync(leader, commands: 3);
         await cluster.CommittedAsync(last, Rules.Commit, [leader, nextLeader]);
         leader.Crash();
         lagging.Restart();
@@ -332,7 +341,7 @@ public sealed class PersistenceScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.CutOneWay(cluster.Except(leader)[0], leader); // From the follower to the leader.
         var proposal = await cluster.ProposeAsync(leader);
-        await cluster.PassAsync(150.Milliseconds());
+        await cluster.PassAsync(150.Milliseconds()); // A heuristic: a little more than the suggested heartbeat interval, 100 ms.
         cluster.EndFaults();
         await cluster.KeepsLeadingAsync(leader, 1.Seconds(), cluster.Servers);
         await cluster.CommittedAsync(proposal, Rules.CatchUp, cluster.Servers, "all servers to apply a command after lost replies");

@@ -1,18 +1,19 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Part B: what happens to the entries of older terms when a new leader has not yet committed a command of its own (section 5.4 of
-/// the Raft paper).</summary>
+/// <summary>Tests that Raft keeps the right log entries when a new leader has not yet committed a command of its own (part B).</summary>
 /// <remarks>
-/// <para>Raft elects only a server whose log is at least as up to date as a majority's, judged by the last entry's term and then its index.
-/// A term without commands adds no entries, so a server's current term says nothing about its log.</para>
-/// <para>The cluster checks throughout that all servers apply the same commands. So a round often just ends with <c>AgreeAsync</c>, which
-/// proposes a new command and waits until the given servers (by default, all) apply it. If a committed command was lost, the new command
-/// takes its index, and the trial fails. <c>LeaderAsync</c> and <c>AgreeAsync</c> fail the trial if they take too long, whereas
-/// <c>PassUntilAsync</c> just gives up. <c>ConnectOnly</c> first resets all earlier cuts and delays. Messages in flight still arrive after
-/// a cut.</para>
+/// <para>The class is named after <i>quiet</i> terms, in which no command is proposed. Such a term adds no entries, so a server's current
+/// term says nothing about its log. For example, A gets an entry in term 1, and is cut off. B and C lack the entry, and go on to term 2.
+/// When A returns, it has the oldest term, but the most up-to-date log.</para>
+/// <para>Each round stages such a situation by cutting links, and then calls <c>AgreeAsync</c>, which requires that the given servers apply
+/// a new command in time. That is the only assertion needed. If a committed command was lost, the new command takes its index, and the
+/// cluster fails the trial, because two commands were applied at one index.</para>
 /// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. With other
-/// timings, a round may miss its situation and test less. Numbers in parentheses are sections of the Raft paper. If you change a scenario's
-/// steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
+/// timings, a round may miss its situation and test less. It must not fail for that, so the staging uses <c>PassUntilAsync</c>, which just
+/// gives up when its time is over.</para>
+/// <para>If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. A wrong wait can
+/// silently make a scenario test nothing, so instructors then run <c>./lab mutants raft</c>, to see that faulty solutions still fail.
+/// Numbers in parentheses are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class QuietTermScenarios
 {
@@ -38,7 +39,7 @@ public sealed class QuietTermScenarios
             await cluster.ProposeAsync(leader); // Doesn't wait for a commit.
             await cluster.PassAsync(150.Milliseconds()); // The leader may send the command only with its next heartbeat.
             // The other three enter a newer term, but their logs don't grow.
-            cluster.ConnectOnly(rest);
+            cluster.ConnectOnly(rest); // Replaces all earlier cuts and delays.
             var newerLeader = await cluster.LeaderAsync(Rules.Election, rest);
             // Without the two leaders, a candidate needs all three remaining votes, including that of the server with the longer log.
             cluster.ConnectOnly(cluster.Except(leader, newerLeader));
@@ -47,6 +48,7 @@ public sealed class QuietTermScenarios
         }
 
         await cluster.AgreeAsync();
+        // Repeat the situation with a committed command. The servers in the newer terms must again lose, or that command would be lost.
         for (var round = 0; round < 2; round++)
             await ElectDespiteStaleCandidatesAsync(cluster);
     }
@@ -87,8 +89,16 @@ public sealed class QuietTermScenarios
     }
 
     /// <summary>A former leader's old entries don't count as copies of the new leader's commands at the same indexes (5.3).</summary>
-    /// <remarks>The commands are proposed while the former leader's reply to its first heartbeat is in flight. Usual bug: a follower
-    /// replies with the last index of its log, and the leader assumes that their logs match up to that index.</remarks>
+    /// <remarks>
+    /// <para>Usual bug: a follower replies with the last index of its log, and the leader assumes that their logs match up to that index.
+    /// In milliseconds since the new leader's election, a round goes like this:</para>
+    /// <code>
+    ///  90   The new leader is connected only to the former leader, whose log is long and uncommitted.
+    /// 100   A heartbeat arrives. The former leader steps down and replies. While that reply is in flight, the new leader gets commands.
+    /// 130   The reply arrives. With the bug, the new leader counts it for these commands, and applies them.
+    /// 135   The new leader is cut off, and the other two servers commit a command. That fails the trial if it takes an applied index.
+    /// </code>
+    /// </remarks>
     [Scenario(Part = "B")]
     public async Task Entries_of_a_former_leader_are_not_counted(RaftCluster cluster)
     {
@@ -101,7 +111,7 @@ public sealed class QuietTermScenarios
             // The leader is cut off, and its log fills with entries that it can't commit. They must cover the indexes of the three commands
             // that its successor gets below.
             cluster.Isolate(former);
-            await cluster.ProposeAsync(former, cluster.RandomFor(round).Next(4, 10));
+            await cluster.ProposeAsync(former, commands: cluster.RandomFor(round).Next(4, 10));
             var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(former));
             // Reconnect just before the next heartbeat is due, so that the former leader learns of the newer term from that heartbeat.
             await cluster.PassAsync(90.Milliseconds());
@@ -109,7 +119,7 @@ public sealed class QuietTermScenarios
             cluster.Network.SetLatency(former.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
             // The former leader steps down when the heartbeat arrives, so its slow reply is then in flight.
             await cluster.PassUntilAsync(300.Milliseconds(), () => !former.Leads);
-            await cluster.ProposeToLeadersAsync([leader], 3);
+            await cluster.ProposeToLeadersAsync([leader], commands: 3);
             // Let the slow reply arrive, and then cut the new leader off. Whatever it has applied must survive without it.
             await cluster.PassAsync(35.Milliseconds()); // Just over the reply's delay.
             cluster.ConnectOnly(cluster.Except(leader));

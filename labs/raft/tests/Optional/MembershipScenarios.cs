@@ -1,21 +1,25 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests membership changes, which add or remove one server at a time while the group keeps working (optional part G).</summary>
+/// <summary>Tests that a Raft group can gain and lose servers, one at a time, while it keeps working (optional part G).</summary>
 /// <remarks>
-/// <para>All servers run from the start, but only the <i>members</i> count towards a majority. <c>BeginWith</c> must come before the first
-/// wait, and makes the servers with the lowest ids the first members. A <i>change</i> is a log entry with the new member set, and takes
-/// effect on a server as soon as it is in that server's log. <c>cluster.Members</c> follows only the changes that have been applied, and
-/// <c>cluster.Except</c> includes non-members. Numbers such as 4.1 are sections of Ongaro's dissertation.</para>
-/// <para>Most assertions are implicit. <see cref="MemberWatch"/> checks each accepted change, and the members that a server reports after
-/// each event. The helpers fail the trial, too, unless what they wait for happens in time:</para>
-/// <list type="bullet">
-/// <item><c>MembersAgreeAsync</c>: the members that are up, or those listed, apply a new command. It returns their leader, which is then
-/// ready to accept a change. <c>MembersConvergeAsync</c> does the same after ending all faults, including crashes.</item>
-/// <item><c>AddAsync</c>, <c>RemoveAsync</c>: the members that are up, or those listed, apply the change, which is retried if necessary.
-/// Both return the leader.</item>
-/// <item><c>AcceptsChangeAsync</c>: a leader accepts the given member set, which need not commit. In contrast, a server's own
-/// <c>ChangeAsync</c> allows a refusal, and then returns null.</item>
-/// </list>
+/// <para>All servers run from the start, but only the <i>members</i> count towards a majority. A <i>change</i> is a log entry with a new
+/// set of members. A server uses a change as soon as it is in its log, so servers can disagree about what a majority is. For
+/// example:</para>
+/// <code>
+/// cluster.BeginWith(members: 3, spares: 1);         // 0, 1 and 2 are members. There must be at least one more server.
+/// var leader = await cluster.MembersAgreeAsync();   // The members apply a command. Only now may their leader accept a change.
+/// cluster.Isolate(leader);
+/// await cluster.AcceptsChangeAsync(leader, [.. cluster.Members, cluster.Servers[3]]);
+/// // The leader now counts four members. cluster.Members follows only applied changes, so it still has three.
+/// await cluster.MembersConvergeAsync();             // All faults end, and the members must apply another command.
+/// </code>
+/// <para>The scenarios need few assertions. Each of these waits fails the trial if it takes too long, and <see cref="MemberWatch"/> checks
+/// after every event that a server reports the right members. <c>LimitSeconds</c> is only a cap on the virtual time of a whole
+/// trial.</para>
+/// <para><c>BeginWith</c> must come before the first await. Don't use the ordinary <c>AgreeAsync</c> here, because it waits for non-members
+/// too. If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. On a new scenario,
+/// set <c>AddedIn</c>. Instructors check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
+/// <para>Numbers such as 4.1 are sections of Ongaro's dissertation.</para>
 /// </remarks>
 public sealed class MembershipScenarios
 {
@@ -30,6 +34,7 @@ public sealed class MembershipScenarios
         cluster.World.Announce("three times, a server is added, and an old member is removed and switched off");
         for (var old = 0; old < 3; old++)
         {
+            // Each call retries its change if necessary, and returns when the members that are up have applied it.
             await cluster.AddAsync(cluster.Servers[old + 3]);
             await cluster.RemoveAsync(cluster.Servers[old]);
             cluster.Servers[old].Crash();
@@ -47,6 +52,7 @@ public sealed class MembershipScenarios
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 7, LimitSeconds = 300)]
     public async Task A_majority_is_counted_among_the_members(RaftCluster cluster)
     {
+        // Of the seven servers, 3 becomes a member for a while. Servers 4 to 6 never do, and only tempt a solution to count them.
         cluster.BeginWith(members: 3, spares: 1);
         var leader = await cluster.MembersAgreeAsync();
         var (members, newcomer) = (cluster.Members, cluster.Servers[3]);
@@ -63,8 +69,8 @@ public sealed class MembershipScenarios
         await cluster.MembersAgreeAsync();
         await cluster.AddAsync(newcomer);
 
-        // Leave the leader with non-members only. If the removed newcomer still counted, it and the leader would look like two of three
-        // members. They must neither commit a command nor win an election.
+        // Connect the leader only to the four servers that are not members. If the removed newcomer still counted, it and the leader would
+        // look like two of three members. They must neither commit a command nor win an election.
         leader = await cluster.RemoveAsync(newcomer);
         cluster.World.Announce("the leader reaches only servers that are not members; it gets a command, and later restarts");
         cluster.ConnectOnly([leader, .. cluster.Except(members)]);
@@ -99,10 +105,11 @@ public sealed class MembershipScenarios
         cluster.World.Announce("the leader is cut off, and is asked to remove one follower after the other");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, followers[0]]);
-        // The first removal can't commit. A leader that accepted the second would be a majority by itself, and would commit a command that
-        // conflicts with the followers' command. The refusal is checked last, so that the report shows this damage if it happens.
+        // The first removal can't commit, so the second comes too early. ChangeAsync doesn't catch that, and only returns null for a
+        // refusal. A leader that accepted would be a majority by itself, and would commit a command that conflicts with the followers'
+        // command. The refusal is checked last, so that the report shows this damage if it happens.
         var secondChange = await leader.ChangeAsync([leader.Id]);
-        await cluster.ProposeToLeadersAsync([leader], 1);
+        await cluster.ProposeToLeadersAsync([leader], commands: 1);
         await cluster.MembersAgreeAsync(followers);
         Rules.SafeChange.Check(
             secondChange is null, $"{leader} was cut off, and accepted a change while the one before was not committed");
@@ -167,7 +174,7 @@ public sealed class MembershipScenarios
         await cluster.AddAsync(cluster.Servers[3]);
         await RestartAllAsync();
         cluster.World.Announce("a member is removed, while services create a snapshot after each command");
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         await cluster.RemoveAsync(cluster.Servers[0]);
         await RestartAllAsync();
 
@@ -179,7 +186,7 @@ public sealed class MembershipScenarios
         await RestartAllAsync();
 
         cluster.World.Announce("");
-        cluster.SnapshotEvery(0);
+        cluster.SnapshotEvery(commands: 0);
         var leader = await cluster.MembersAgreeAsync();
         var followers = cluster.Members.Except([leader]).ToList();
         cluster.World.Announce("the leader is cut off, is asked to remove a follower, and gets a snapshot; the others go on");
@@ -273,6 +280,7 @@ public sealed class MembershipScenarios
     {
         cluster.BeginWith(members: 3, spares: 2);
         var old = await cluster.MembersAgreeAsync();
+        // The followers are the two other members. The connected servers also include the two future newcomers.
         var (followers, connected) = (cluster.Members.Except([old]).ToList(), cluster.Except(old));
         cluster.World.Announce("the leader is cut off, and the others add two servers");
         cluster.Isolate(old);
@@ -351,6 +359,7 @@ public sealed class MembershipScenarios
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 5, ChangedIn = "1.8.0")]
     public async Task Changes_survive_a_storm(RaftCluster cluster)
     {
+        // A saved trial can be replayed with fewer servers, even with fewer than three.
         cluster.BeginWith(members: Math.Min(3, cluster.Servers.Count));
         // Between its faults, the storm runs this callback for each server that believes it leads.
         await Storm.RunAsync(cluster, (leader, random) =>

@@ -1,15 +1,23 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests linearizable reads that bypass the log (optional part E; section 6.4 of Ongaro's dissertation).</summary>
+/// <summary>Tests that a Raft leader can serve reads without adding to its log, and yet never serves stale data (optional part
+/// E).</summary>
 /// <remarks>
-/// <para>A service asks the leader for a <i>read index</i>, and may read its own state once it has applied that index. The main assertion
-/// is implicit: <see cref="ReadWatch"/> checks that every returned index is committed, and no lower than any index that was committed
-/// before the call. Most scenarios tempt a leader with outdated knowledge into answering.</para>
-/// <para><c>ReadsAsync</c> requires an index in time, <c>ReadSoonAsync</c> also accepts null, and <c>BeginRead</c> doesn't wait.
-/// <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old leader.
-/// <c>ResumeReadsAsync</c> ends all faults, and requires that all reads return and that a leader returns indexes again.</para>
-/// <para>A leader has no read index until it has committed a command of its own term. <c>AgreeAsync</c> and <c>ResumeReadsAsync</c> both
-/// commit such a command.</para>
+/// <para>To read, a service asks the leader for a <i>read index</i>, waits until it has applied that index, and then looks at its own state
+/// (section 6.4 of Ongaro's dissertation). The danger is a leader whose knowledge is out of date. Most scenarios stage a variant of
+/// this:</para>
+/// <list type="number">
+/// <item>Leader A has committed index 5, and is cut off.</item>
+/// <item>The others elect B, which commits index 6. Then A is asked for a read index. <c>OvertakeAsync</c> does this whole step.</item>
+/// <item>A may wait, or return null. If it returns 5, <see cref="ReadWatch"/> fails the trial: every read index must be committed, and must
+/// cover all commits before the call. This check runs in the background, so the scenarios don't look at the indexes.</item>
+/// <item><c>ResumeReadsAsync</c> ends all faults. A's read must now return, and some leader must return indexes again.</item>
+/// </list>
+/// <para>A leader has no read index until it has committed a command of its own term. <c>ResumeReadsAsync</c> commits such a command, so
+/// scenarios also call it as their setup.</para>
+/// <para>The randomized tests rerun the first two scenarios on used servers (see <see cref="HealthyChecks"/>), so those two must not assume
+/// an empty log. If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Instructors
+/// check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
 /// </remarks>
 public sealed class ReadScenarios
 {
@@ -18,14 +26,14 @@ public sealed class ReadScenarios
 
     /// <summary>A leader that has committed a command returns a read index, even if a minority is down. A follower returns none.</summary>
     /// <remarks>Usual bugs: the leader waits for all followers, or for a reply although it is a majority by itself.</remarks>
-    [Scenario(Part = "E", Needs = typeof(IRaftReads), ServersFrom = [3, 3, 5, 1])]
+    [Scenario(Part = "E", Needs = typeof(IRaftReads), ServersFrom = [3, 3, 5, 1])] // The seed picks a size: 3 in half of the trials.
     public async Task A_leader_returns_a_read_index(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("each server is asked for a read index, without faults");
-        await cluster.ReadsAsync(leader);
-        // ReadWatch fails the trial if a follower returns anything but null.
+        await cluster.ReadsAsync(leader); // Requires an index, in time.
+        // ReadSoonAsync requires only an answer in time. ReadWatch fails the trial if a follower's answer is anything but null.
         foreach (var follower in cluster.Except(leader))
             await cluster.ReadSoonAsync(follower);
 
@@ -89,9 +97,10 @@ public sealed class ReadScenarios
             else if (round == 1)
                 cluster.Partition([leader, .. others.Take(1)], [.. others.Skip(1)]);
             else
-                leader.PauseOrResume();
+                leader.PauseOrResume(); // The leader is running, so this pauses it.
             await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
-            // Give the old leader time to return a stale index. A paused leader gets the read only when ResumeReadsAsync resumes it.
+            // Give the old leader time to return a stale index, even if it first waits for its next heartbeat (at most 200 ms). A paused
+            // leader gets the read only when ResumeReadsAsync resumes it.
             await cluster.PassAsync(300.Milliseconds());
             await cluster.ResumeReadsAsync();
         }
@@ -104,8 +113,9 @@ public sealed class ReadScenarios
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300)]
     public async Task A_new_leader_returns_no_old_index(RaftCluster cluster)
     {
-        // Half of the trials allow leases. This must be decided before the first wait, because the servers are told when they boot.
-        if (cluster.RandomFor(0).Next(2) == 0)
+        // Half of the trials allow leases, with which a leader answers without asking its followers, as long as they have recently promised
+        // to elect no one else. This must be decided before the first wait, because the servers are told when they boot.
+        if (cluster.RandomFor(round: 0).Next(2) == 0)
             cluster.UseLeases();
         for (var round = 0; round < 4; round++)
         {
@@ -123,6 +133,7 @@ public sealed class ReadScenarios
                 cluster.CrashAll();
             cluster.RestartAll();
             var leader = await cluster.LeaderAsync(Rules.Election);
+            // Ask at once, and again after the first heartbeats, whose replies may have given the leader a lease.
             await cluster.ReadSoonAsync(leader);
             await cluster.PassAsync(300.Milliseconds());
             await cluster.ReadSoonAsync(leader);

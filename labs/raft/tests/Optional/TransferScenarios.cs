@@ -1,15 +1,22 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Tests leadership transfer, in which a leader hands over to a chosen server, the <i>target</i> (optional part F).</summary>
+/// <summary>Tests that a Raft leader can hand its leadership over to a chosen server, the <i>target</i> (optional part F).</summary>
 /// <remarks>
-/// <para>The leader stops accepting commands, brings the target's log up to date, and sends it <c>TimeoutNow</c>, the order to begin an
-/// election at once. Numbers such as 4.2.3 are sections of Ongaro's dissertation, which describes transfers in 3.10.</para>
-/// <para>Two helpers share a name. <c>server.TransferAsync(id)</c> only makes the request, and returns whether a transfer has begun. It
-/// fails the trial if that answer is wrong, or if the server accepts a command right after it has begun the transfer.
-/// <c>cluster.TransferAsync(leader, target)</c> also requires that the transfer begins, and that the target leads next, in time.</para>
-/// <para><c>AgreeAsync</c> proposes commands until all servers have applied one, and <c>ConvergeAsync</c> does the same after ending all
-/// faults. A cut, or a new latency, doesn't affect messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them
-/// arrive.</para>
+/// <para>A transfer from leader A to target B has three steps. The scenarios disturb them with a target that lags or is down, and with
+/// messages that arrive late.</para>
+/// <list type="number">
+/// <item>A stops accepting commands. <c>leader.TransferAsync(id)</c> makes the request, checks A's answer and this step, and returns
+/// whether a transfer has begun.</item>
+/// <item>A brings B's log up to date, and then sends <c>TimeoutNow</c>, the order to begin an election at once.</item>
+/// <item>B wins the next term. <c>cluster.TransferAsync(leader, target)</c> makes the request too, but also requires this result in
+/// time.</item>
+/// </list>
+/// <para>Each scenario calls <c>RequireServers</c>, because a saved trial can be replayed with fewer servers. With too few, the run is
+/// inconclusive instead of failed. The randomized tests rerun three of the scenarios on used servers (see <see cref="HealthyChecks"/>), so
+/// those must not depend on an empty log.</para>
+/// <para>If you change a scenario's steps or waits, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Instructors
+/// check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
+/// <para>Numbers such as 4.2.3 are sections of Ongaro's dissertation, which describes transfers in 3.10.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {
@@ -61,7 +68,7 @@ public sealed class TransferScenarios
             await cluster.PassAsync(5.Milliseconds());
             cluster.Network.Join(leader.Node, target.Node);
             await cluster.TransferAsync(leader, target);
-            await cluster.ConvergeAsync();
+            await cluster.ConvergeAsync(); // Ends all faults, and requires that all servers apply a new command.
         }
     }
 
@@ -71,13 +78,14 @@ public sealed class TransferScenarios
     public async Task A_target_that_needs_a_snapshot_gets_it_first(RaftCluster cluster)
     {
         cluster.RequireServers(3);
-        cluster.SnapshotEvery(1);
+        cluster.SnapshotEvery(commands: 1);
         for (var round = 0; round < 3; round++)
             await TransferToLaggardAsync(cluster);
     }
 
     /// <summary>If the target is down, the leader gives up, keeps its term, and can begin another transfer.</summary>
-    /// <remarks>Usual bugs: the leader refuses commands forever; it waits for a call to the target, which can take 7 seconds.</remarks>
+    /// <remarks>Usual bugs: the leader refuses commands forever; it waits for a call to the target. The simulated network can take 7 s to
+    /// fail a call to a server that is down, which is longer than <see cref="Rules.GiveUp"/> allows.</remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer))]
     public async Task A_transfer_to_a_dead_server_is_given_up(RaftCluster cluster)
     {
@@ -87,7 +95,7 @@ public sealed class TransferScenarios
             await cluster.ConvergeAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (dead, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
-            await cluster.PassAsync(Waits.InFlight);
+            await cluster.PassAsync(Waits.InFlight); // Lets the messages that are under way arrive before the crash.
             using var phase = cluster.World.Announce(round == 0
                 ? "the leader is asked for a transfer to a server that has just crashed"
                 : "the leader is asked for a transfer to a server that is down, and has missed a command");
@@ -141,8 +149,8 @@ public sealed class TransferScenarios
                     $"{leader} accepted a command during its transfer to {target}, after it had refused a transfer to server {invalidTarget}");
             }
 
-            // TakesOverAsync requires that the target leads next, within Rules.Transfer. This scenario is not about speed, so the wait
-            // before it doubles that time.
+            // The target must lead next. This scenario is not about speed, so it allows the time of Rules.Transfer twice: once in this
+            // wait, and again inside TakesOverAsync.
             await cluster.PassAsync(Rules.Transfer.Limit);
             await cluster.TakesOverAsync(target, term);
         }
@@ -204,10 +212,19 @@ public sealed class TransferScenarios
 
     /// <summary>A transfer works although the followers have promised not to vote, and the old leader uses no lease for the rest of its
     /// term (4.2.3, 6.4.1).</summary>
-    /// <remarks>A lease lets a leader answer reads on its own, relying on that promise, which a transfer overrides. So each round lets the
-    /// successor commit a command, and then asks the old leader for a read. Without part E, only the transfers are checked. Usual bugs: the
-    /// voters ignore the target; the leader keeps its lease; it trusts a new lease after giving up the transfer, although its
-    /// <c>TimeoutNow</c> may still arrive.</remarks>
+    /// <remarks>
+    /// <para>A lease lets a leader answer reads on its own, because its followers have promised to elect no one else for a while. A
+    /// transfer overrides that promise. So each round lets the successor commit a command, and then asks the old leader for a read, which
+    /// must not be stale. Without part E, only the transfers are checked.</para>
+    /// <para>In rounds 0 to 2, the target must take over at once. Round 3 stages a race instead:</para>
+    /// <list type="number">
+    /// <item>The leader sends <c>TimeoutNow</c>, which stays in flight for seconds.</item>
+    /// <item>The leader gives up the transfer, and its heartbeats collect new promises.</item>
+    /// <item><c>TimeoutNow</c> arrives, and the target may win an election despite these promises. It is not required to.</item>
+    /// </list>
+    /// <para>Usual bugs: the voters ignore the target; the leader keeps its lease; it trusts a new lease after giving up the
+    /// transfer.</para>
+    /// </remarks>
     [Scenario(Part = "F", Needs = typeof(IRaftTransfer), LimitSeconds = 600)]
     public async Task A_transfer_ends_the_lease(RaftCluster cluster)
     {
@@ -227,19 +244,20 @@ public sealed class TransferScenarios
             // Slow down all messages to the leader, so that it is the last to learn of the election.
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
-            // In the last round, delay what the leader sends to the target in the first millisecond of the transfer, such as TimeoutNow.
+            // Round 3 delays only what the leader sends to the target in the first millisecond of the transfer, such as TimeoutNow.
             if (round == 3)
                 cluster.Network.SetLatency(leader.Node, target.Node, timeoutNowDelay, timeoutNowDelay);
             await leader.TransferAsync(target.Id);
             await cluster.PassAsync(1.Milliseconds());
             cluster.Network.SetLatency(leader.Node, target.Node, 1.Milliseconds(), 1.Milliseconds());
-            // Wait up to this time for a successor, let it commit, and begin a read at the old leader. A stale index fails the trial.
-            await cluster.OvertakeAsync(leader, term, round == 3 ? timeoutNowDelay + Rules.Transfer.Limit : Rules.Transfer.Limit);
+            // Wait for a successor, let it commit, and begin a read at the old leader. A stale index fails the trial.
+            await cluster.OvertakeAsync(leader, term, atMost: round == 3 ? timeoutNowDelay + Rules.Transfer.Limit : Rules.Transfer.Limit);
             if (round < 3)
                 await cluster.TakesOverAsync(target, term);
         }
 
-        // End the last round's faults, and wait for the answer to its read. The number of the round only seeds a random wait.
+        // This begins no fifth round. It is called to end round 3's faults, and to wait for the answer to its read. The argument only seeds
+        // the length of a random wait.
         await LeaseScenarios.SettleAsync(cluster, round: 4);
     }
 

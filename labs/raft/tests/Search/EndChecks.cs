@@ -1,13 +1,20 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The liveness and performance checks with which a trial of a randomized Raft search can end.</summary>
+/// <summary>Checks at the end of a randomized Raft test that its faults have left no server stuck, slow or wasteful.</summary>
 /// <remarks>
-/// <para>While a search injects faults, it checks only safety. It then repairs the faults, and requires that one more command commits. That
-/// alone would hide some damage, such as a follower that catches up only when a new command arrives. So some trials also run one of these
-/// stricter checks. The checks of catching up and of bad links run before that command, and the checks of a healthy group after it.</para>
-/// <para><c>AgreeAsync</c> proposes commands until the given servers (by default, all) have applied one. <c>SnapshotEvery(1)</c> makes the
-/// servers compact their logs after each command, and <c>SnapshotEvery(0)</c> stops that. The sentences in <see cref="Rules"/> repeat
-/// <see cref="SlowLink"/> and the extra time for catching up, so change them together.</para>
+/// <para>Such a test (a <i>search</i>) normally ends by repairing all faults, and committing one more command. That can hide a bug. Suppose
+/// that a leader has given up on a follower that lags: the new command makes the leader try again, and the trial passes. So some trials run
+/// stricter checks, in this order:</para>
+/// <list type="number">
+/// <item>The search repairs all faults.</item>
+/// <item>At most one early check runs, such as <see cref="CheckCatchUpAsync"/> or <see cref="CheckBadLinksAsync"/>.</item>
+/// <item>The search commits its final command.</item>
+/// <item><see cref="CheckHealthyAsync"/> may run. For a group whose members change, this check and the catch-up have their own
+/// versions.</item>
+/// </list>
+/// <para>The catch-up checks must not propose a command. The sentences in <see cref="Rules"/> repeat <see cref="SlowLink"/> and
+/// <see cref="ExtraCatchUpTime"/>, so change them together. Adding an await gives old seeds other runs, so then set <c>ChangedIn</c> on the
+/// searches' scenarios. Instructors check with <c>./lab mutants raft --variants</c> that correct solutions still pass.</para>
 /// </remarks>
 internal static class EndChecks
 {
@@ -17,9 +24,9 @@ internal static class EndChecks
     /// <remarks>A round trip is then longer than a usual heartbeat interval, and shorter than a usual election timeout.</remarks>
     public static readonly TimeSpan SlowLink = 120.Milliseconds();
 
-    // The extra time to catch up, for every 50 proposed commands or part thereof. Without new commands, a correct leader may back up by
-    // only one entry per heartbeat, and then send only one entry per heartbeat.
-    private static readonly TimeSpan TimeFor50Entries = 20.Seconds();
+    // Added to the limit of Rules.CatchUp once, and again for each full 50 commands that were proposed. Without new commands, a correct
+    // leader may back up by only one entry per heartbeat, and then send only one entry per heartbeat.
+    private static readonly TimeSpan ExtraCatchUpTime = 20.Seconds();
 
     // The time in which the followers hear from their leader again, and the last replies arrive.
     private static readonly TimeSpan SettleTime = 1.Seconds();
@@ -54,12 +61,13 @@ internal static class EndChecks
         if (!hasSnapshots || others.Count < cluster.Majority)
             return;
 
-        // The server would seldom need a snapshot by chance. So cut it off while the others commit commands and compact their logs.
-        cluster.SnapshotEvery(1);
+        // The server would seldom need a snapshot by chance. So cut it off while the others commit commands, and compact their logs after
+        // each. The second command makes it likelier that an entry which the server lacks has been compacted away when it returns.
+        cluster.SnapshotEvery(commands: 1);
         cluster.Network.Isolate(server.Node);
         await cluster.AgreeAsync(Rules.BadLinks, others);
         await cluster.AgreeAsync(Rules.BadLinks, others);
-        cluster.SnapshotEvery(0);
+        cluster.SnapshotEvery(commands: 0); // No further snapshots.
         cluster.Network.Reconnect(server.Node);
         await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
     }
@@ -70,17 +78,18 @@ internal static class EndChecks
     /// false in part A, which has only elections.</remarks>
     public static async Task CheckHealthyAsync(RaftCluster cluster, bool hasCommands, IReadOnlyList<HealthyCheck> checks)
     {
-        cluster.SnapshotEvery(0);
+        cluster.SnapshotEvery(commands: 0);
         var leader = await SettleAsync(cluster);
         if (hasCommands)
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, cluster.Servers);
-        // A server count of 0 marks the idle check, which suits a group of any size.
-        List<HealthyCheck> candidates = [new(0, IdleAsync), .. checks.Where(check => check.Servers == cluster.Servers.Count)];
+        // The idle check is always a candidate, because it suits a group of any size. Its Servers is 0, by which the code below tells it
+        // from the hand-written scenarios.
+        List<HealthyCheck> candidates = [new(Servers: 0, IdleAsync), .. checks.Where(check => check.Servers == cluster.Servers.Count)];
         var chosen = candidates[cluster.World.RandomFor("healthy").Next(candidates.Count)];
         // A scenario that limits the size of the saved state needs the search's entries to be compacted away first.
         if (chosen.NeedsShortLog)
         {
-            cluster.SnapshotEvery(1);
+            cluster.SnapshotEvery(commands: 1);
             await cluster.AgreeAsync();
             await cluster.PassAsync(SettleTime);
         }
@@ -122,7 +131,7 @@ internal static class EndChecks
     // Waits until the followers have applied everything that the leader has applied, or has accepted in its term. The time limit grows with
     // the number of proposals, which bounds the length of the log.
     private static Task CatchUpAsync(RaftCluster cluster, RaftServer leader) =>
-        cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.ProposalCount / 50) + 1) * TimeFor50Entries.Ticks)));
+        cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.ProposalCount / 50) + 1) * ExtraCatchUpTime.Ticks)));
 
     private static async Task<RaftServer> SettleAsync(RaftCluster cluster)
     {

@@ -1,17 +1,23 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>The search (randomized test) for part G, which looks for membership changes that split the group into two majorities.</summary>
+/// <summary>A randomized test that looks for membership changes which split a Raft group into two separate majorities (part G).</summary>
 /// <remarks>
-/// <para>A leader may only add or remove one server at a time, and only after it has committed the previous change and an entry of its own
-/// term. The cluster's invariants can't see every change that is accepted too early, so this search tries to provoke the damage, such as
-/// the loss of a committed entry.</para>
-/// <para>A trial has a few rounds. In each, the base class calls <see cref="DrawStyle"/>, and then elects one leader after another and
-/// passes it to <see cref="DrawLeadership"/>. That method asks for changes, safe or not. A change either stays on a minority, or is
-/// committed by the smallest majority. After the last round, <see cref="FinishAsync"/> ends the faults and demands progress.</para>
-/// <para>All clocks are stopped. Servers act only in <i>steps</i>, which are recorded for replay, and whose last argument lists the servers
-/// that their messages reach. Other messages are held back. So <c>Command(leader, [])</c> appends an entry that only the leader has, and
-/// <c>_steps.TimeOut(leader, [a])</c> sends a heartbeat that only a gets. <c>PickQuorumPeers(leader, avoided)</c> picks just enough
-/// followers for a majority (now and then one too few), if possible without the avoided servers.</para>
+/// <para>A leader may add or remove only one server at a time, and only after it has committed the previous change and an entry of its own
+/// term. The tests can't always see that a change was accepted too early, so this one provokes the damage. The base class elects one leader
+/// after another, and <see cref="DrawLeadership"/> asks each for changes, safe or not. With the members A to D, a trial might go:</para>
+/// <code>
+/// A is asked to change the members to A, B, C, D, E    DrawChange
+/// A times out, and reaches E                           Only A and E have this change.
+/// B runs for election, and reaches C, D                The base class elects the next leader.
+/// B is asked to change the members to B, C, D          A faulty B accepts, although it has committed nothing in its term.
+/// B times out, and reaches C                           TryCommit. B and C are two of three members.
+/// A runs for election, and reaches D, E                They are three of five. A wins without B's committed change: the trial fails.
+/// </code>
+/// <para>Each line is a <i>step</i>, which is recorded for replay. All clocks are stopped, and a step's messages arrive only at the servers
+/// that it <i>reaches</i>, its last argument. When a leader "times out", it sends its heartbeats.</para>
+/// <para>A replay runs only the steps, so a step must not use <c>Dice</c>. Any change to the odds, or to the order of the calls to
+/// <c>Dice</c>, gives old seeds other trials. Then set <c>ChangedIn</c> on the scenario <c>Search_in_membership</c> to the next release.
+/// Instructors run <c>./lab mutants raft</c>, to see that faulty solutions still fail.</para>
 /// </remarks>
 internal sealed class MemberSearch : HandoverSearch
 {
@@ -23,23 +29,26 @@ internal sealed class MemberSearch : HandoverSearch
     public MemberSearch(RaftCluster cluster)
         : base(cluster, 'G')
     {
-        // Two changes can split a group only if it has an even number of members, and at least four. So begin with four members if
-        // possible, but leave a server that can be added.
+        // Begin with four members if possible, but leave a server that can be added. Four is the smallest group that two changes can split.
+        // If an odd group is changed in two ways, the two majorities always overlap. In a group of two, no second leader is elected without
+        // the first one's vote.
         cluster.BeginWith(members: Math.Clamp(_all.Count - 1, 1, 4));
         var server = StepWord.OneOf(_all);
-        // Calling _changeStep records this sentence, and runs Change. Saved trials are replayed from their sentences, so don't reword it.
+        // Steps holds all kinds of step, and _steps offers the ones that all Raft searches share. This adds one more kind: calling
+        // _changeStep records this sentence, and runs Change. Saved trials are replayed from their sentences, so don't reword it.
         _changeStep = Steps.Define(
             "{} is asked to change the members to {}, and reaches {}", server, StepWord.ListOf(server), _steps.ReachedServersWord, Change);
         // Coverage goals, which don't affect a trial's result. Leaders lists all servers that believe they lead, by ascending term.
         Sometimes("a leader is not a member", _ => _cluster.Leaders.Any(leader => !leader.Members.Contains(leader.Id)));
         Sometimes("two servers lead with different members", _ =>
             _cluster.Leaders is [var old, .., var newest] && !old.Members.SequenceEqual(newest.Members));
-        // An ending is an extra check that the given percentage of the trials runs after the faults. Quiet demands progress without a new
-        // command. HealthyAgain comes last, and demands progress while a minority is cut off. That check must wait until the members have
-        // settled, because an uncommitted change could decide which servers are a majority.
+        // In a few trials, the members must catch up after the faults without a new command. This check runs before FinishAsync.
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.CheckMembersCatchUpAsync(cluster));
+        // In a few trials, a bare majority of the members must commit, and the leader must remove itself. This check runs after
+        // FinishAsync, because until then an uncommitted change could decide which servers are a majority.
         Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.CheckMembersHealthyAsync(cluster));
-        // Turns a few trials into stress tests. This call must come last in the constructor.
+        // Turn a few trials into stress tests. This must come last, because the steps that it defines know only the nodes and settings that
+        // exist by now. Odds has the probabilities that all Raft searches share.
         Scale.Allow(Dimensions.All, Odds.Trial.LargePercent('G'));
     }
 
@@ -62,7 +71,7 @@ internal sealed class MemberSearch : HandoverSearch
             if (staysInMinority)
                 _steps.TimeOut(leader, Dice.Chance(MemberOdds.ChangeReachesNobody) ? [] : [Dice.Pick(_all)]);
             else
-                Commit(leader);
+                TryCommit(leader);
         }
 
         // A leadership transfer to a random server. This does nothing if the solution lacks part F.
@@ -88,6 +97,7 @@ internal sealed class MemberSearch : HandoverSearch
         if (Dice.Chance(MemberOdds.AnySet))
             _changeStep(leader, _cluster.Draw(Dice.Random, Dice.Between(0, _all.Count)), []);
         else if (nonMembers.Count > 0 && (members.Count < 2 || Dice.Chance(_percent.Add)))
+            // All servers but the non-members that stay out: that is, the members and one newcomer.
             _changeStep(leader, _cluster.Except(nonMembers.Except([Dice.Pick(nonMembers)])), []);
         else if (members.Count > 0)
             _changeStep(leader, [.. members.Except([Dice.Chance(_percent.RemoveSelf) ? leader : Dice.Pick(members)])], []);
@@ -95,8 +105,9 @@ internal sealed class MemberSearch : HandoverSearch
 
     // Tries to commit with the smallest majority, and then challenges the commit. AskOldLeaders asks replaced leaders for a read index,
     // which would now be stale. TryElectStaleServers lets the servers that missed the commit try to elect a leader, which must fail.
-    private void Commit(RaftServer leader)
+    private void TryCommit(RaftServer leader)
     {
+        // Just enough followers for a majority (now and then one too few), if possible without the old leaders.
         var (committedBefore, quorum) = (_cluster.LastCommitted, PickQuorumPeers(leader, _cluster.Leaders));
         if (Dice.Chance(MemberOdds.CommitByHeartbeat))
             _steps.TimeOut(leader, quorum);
@@ -124,13 +135,13 @@ internal sealed class MemberSearch : HandoverSearch
 /// <remarks>A single number is a chance in percent. From an array, one value is picked at random.</remarks>
 file static class MemberOdds
 {
-    public const int Healthy = 4;
-    public const int CommandReachesAll = 50;
-    public const int UncommittedCommandFirst = 75;
+    public const int Healthy = 4; // The trial ends with CheckMembersHealthyAsync.
+    public const int CommandReachesAll = 50; // A leader's first command reaches all non-leaders, not just a majority.
+    public const int UncommittedCommandFirst = 75; // A leader that skips that command gets one that reaches nobody.
     public const int ChangeReachesNobody = 50;
     public const int Transfer = 15;
     public const int TransferReachesNobody = 50;
-    public const int AnySet = 4;
+    public const int AnySet = 4; // The leader is asked for an arbitrary set of members.
     public const int CommitByHeartbeat = 70;
     public const int CommitByCommand = 60;
     public const int OldLeadersAreAsked = 40;
