@@ -11,8 +11,7 @@ namespace Labs.Testing;
 /// server 0  gets Vote(Term=3) from server 1            (a setter: the earlier code that changed a value in the first row)
 ///           _isLeader: true -> false
 /// </code>
-/// <para><see cref="FindForCaller"/> does the same for the client's side. Each of the two only picks the events to explain, and returns
-/// nothing if it doesn't apply. <see cref="Explain"/> makes the rows.</para>
+/// <para><see cref="FindForCaller"/> does the same for the client's side.</para>
 /// <para>A <i>turn</i> is a node's handling of one message, call or timer. A <i>path</i> is a number that identifies a field or a part of
 /// it.</para>
 /// <para>Looser conditions add rows to the reports of all labs, so check a change with the grader's <c>TimelineTruthTests</c>.</para>
@@ -36,8 +35,9 @@ internal sealed class DecisionFinder(FailureScene scene)
 
     /// <summary>Explains what a client sent and returned in the operation that failed.</summary>
     /// <remarks>For example, a client's session must remember which writes it has seen, so that no server gives it an older value. If the
-    /// session forgets them, the rows show up to three things: the reset (<c>_seen[1]: 4 -> 0</c>), what the request was built from (<c>for
-    /// its Get, reads _seen[1] = 0</c>), and what the result was built from (<c>for its result, reads ...</c>).</remarks>
+    /// session forgets them in the turn that sends the request, a row shows that reset (<c>_seen[1]: 4 -> 0</c>). If it forgot them
+    /// earlier, a row shows what the request was built from (<c>for its Get, reads _seen[1] = 0</c>). Another row shows what the result was
+    /// built from (<c>for its result, reads ...</c>).</remarks>
     public IEnumerable<Evidence> FindForCaller()
     {
         // A MapReduce task and an exception are left to SliceFinder, which starts from the task's end or from the throw.
@@ -90,8 +90,8 @@ internal sealed class DecisionFinder(FailureScene scene)
         var formatted = _rows.WithReads(new Evidence("", action), turn, reads);
         if (formatted.Reads is null)
             return [];
-        // Move the reads into the row's text, and clear Reads so that they aren't printed twice. The row quotes no source line. It names
-        // only the student's own fields, and TestedLab says so, which keeps it from being hidden along with our secret solutions.
+        // Move the reads into the row's text, and clear Reads so that they aren't printed twice. Reports can hide rows that would reveal
+        // our secret solutions. This row names only the student's own fields, so TestedLab exempts it.
         var decision =
             formatted with { Text = $"{purpose}, {formatted.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
         // A step is one recorded set of changes. Keep the steps that directly (distance 1) set a shown value or a part of it, in this

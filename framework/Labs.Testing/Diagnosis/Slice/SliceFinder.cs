@@ -19,10 +19,12 @@ namespace Labs.Testing;
 /// <para>The risky edit is a change of a row's <see cref="FactKind"/>, because <see cref="Ranking"/> decides from it which row gets the
 /// mark:</para>
 /// <list type="bullet">
-/// <item><c>FailingTurn</c> can be marked after a wrong state, an exception or an exceeded limit, but not after a wrong result.</item>
+/// <item><c>FailingTurn</c> can be marked after a wrong state, an exception or an exceeded limit, but not after a wrong result or too much
+/// traffic.</item>
 /// <item><c>LastSetter</c> outranks the failing turn after a wrong state, and so moves the mark to the earlier code.</item>
 /// <item><c>AnswerSetter</c> outranks the line that returned a wrong result, but is too unreliable to be marked itself.</item>
-/// <item><c>Undoing</c>, which <see cref="SliceRows"/> gives to the late message above, outranks all three.</item>
+/// <item><c>Undoing</c>, which <see cref="SliceRows"/> gives to the late message above, outranks all three, except after an
+/// exception.</item>
 /// </list>
 /// <para>Check a change with <c>SliceTests</c>. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
 /// <c>FieldUseTests</c>.</para>

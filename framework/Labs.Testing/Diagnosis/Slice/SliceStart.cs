@@ -63,8 +63,8 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
     }
 
     // A check may point to the last message that a node received, although it objects to something that the node did later. Suppose that a
-    // request arrives at 1 s and changes nothing that the suite watches (State), such as the node's term. If the symptom appears only at 2
-    // s, the arrival may be innocent, so it is a Guess. EventKind.Answer is the arrival of a reply, and is unrelated to the goal.
+    // request arrives and changes nothing that the suite watches (State), such as the node's term. If the symptom appears only later, the
+    // arrival may be innocent, so it is a Guess. EventKind.Answer is the arrival of a reply, and is unrelated to the goal.
     private static SliceGoal GoalFor(TraceEvent offending, FailureScene scene)
     {
         bool isPlainArrival = offending is { Event: EventKind.Receive or EventKind.Answer, State: null };

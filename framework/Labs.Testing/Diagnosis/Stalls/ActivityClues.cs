@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// is in a long wait, it keeps making remote calls, or it has gone idle. What it is stuck on may be another activity, so the helpers call
 /// back into this class. Each call adds report rows:</para>
 /// <code>
-/// Follow(client's put)   it keeps calling, so Calls adds "sends Put(Number=7) to server 0, 6 times in all"
+/// Follow(caller)         it keeps calling, so Calls adds "sends Put(Number=7) to server 0, 6 times in all"
 ///                        Targets finds that the handler doesn't reply, and follows it
 /// Follow(handler)        it is in a long wait, so Waits adds "in its handler of Put, waits from now on for a lock"
 ///                        Waits finds the lock's holder, and follows it

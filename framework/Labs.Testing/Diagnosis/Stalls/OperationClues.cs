@@ -142,8 +142,7 @@ internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
         var serverCalls = run.Calls
             .Where(call => call.Caller == server && call.End is not null && !handlerActivities.Contains(call.Send.Activity));
         // Rank the request types by the whole run: calls to the server's peers first, and then the type that started last, which is the
-        // likeliest to be what the server is waiting for. Only then narrow each type down to the stall, and keep those still being
-        // repeated.
+        // likeliest to be what the server is waiting for. Only then narrow each type down to the stall, and keep those that still repeat.
         var repeatedCalls = serverCalls.GroupBy(call => call.Send.Type)
             .OrderByDescending(ofType => (ofType.Last().IsWithinGroup, ofType.First().Send.Id))
             .Select(ofType => ofType.Where(call => call.Send.Id > pending.Id && run.OverlapsStall(call)).ToList())

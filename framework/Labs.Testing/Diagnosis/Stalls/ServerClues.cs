@@ -23,8 +23,9 @@ namespace Labs.Testing;
 /// </list>
 /// <para>The <i>stall</i> lasts from the start of the test's wait to the timeout. A node counts as still calling if it sent a request in
 /// the second half of the stall. Leaders and links are judged as of the timeout.</para>
-/// <para>The report takes the last row that it may blame to be nearest to the bug, and never blames a row passed through
-/// <c>AsCircumstance</c>. After a change, run <c>StallTests</c>, whose <c>Chains.approved.txt</c> has complete examples.</para>
+/// <para>The report takes the last row that it may blame to be nearest to the bug. It doesn't blame a row passed through
+/// <c>AsCircumstance</c>, unless that row is about an exception. After a change, run <c>StallTests</c>, whose <c>Chains.approved.txt</c>
+/// has complete examples.</para>
 /// </remarks>
 internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {
@@ -94,8 +95,7 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
             return null;
         // If the logical thread behind the last call is in a long wait, report that. Otherwise take all the server's calls together,
         // because it may start a new thread for each round. If this server has stopped calling, go on to the next question without trying
-        // the other lagging servers. That loses little: only recent calls count in the ranking, so none of the others has had a reply to
-        // one.
+        // the other lagging servers.
         return _senders.DescribeLongWait(prefix: "", [.. callsOfFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
             ?? (run.InSecondHalf(last.Send) ? _senders.DescribeAllCalls(last.Caller) : null);
 
@@ -149,7 +149,7 @@ internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[
         var row = _tree.Row(broadcast).WithDetail($"after that, no request is sent{qualifier}");
         // Targets.Explain adds what the receivers did with the broadcast.
         var contextRows = _senders.Targets.Explain([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
-        // Only the reason for the silence may be blamed. Take it from the first call of the broadcast that has one, if any does.
+        // The reason for the silence is the likely cause. Take it from the first call of the broadcast that has one, if any does.
         return [.. contextRows, .. broadcast.Select(_senders.ExplainSilenceAfter).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
 
