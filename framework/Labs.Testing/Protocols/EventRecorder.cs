@@ -162,8 +162,8 @@ internal sealed class EventRecorder(World world)
             throw new InvalidOperationException("only a server can make an upcall; call Record in its code, or in the call of a Request");
         byte[] bytes = MessageCodec.Encode(new Reported<T>(value));
         // The simulator treats an upcall like a send: as a visible effect (of kind Callback), before or after which it may crash the
-        // server. So the hashing and logging must stay between BeginEffect and EndEffect. Otherwise an upcall that a crash prevented would
-        // be logged.
+        // server. BeginEffect returns false if the server has crashed. Keep the hashing and logging between BeginEffect and EndEffect, so
+        // that only an upcall that really happened is logged.
         if (!server.BeginEffect(EffectKind.Callback))
             return;
         // The hash shows whether a replay did the same as the original run, so it must be fed whether or not the run is traced.

@@ -80,7 +80,6 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
                 _world.Kernel.Progress.Completions++;
         }
 
-        // An exception skips this, which is harmless because it ends the trial.
         _isWatching = false;
 
         bool HasWatchedLongEnough() => _world.Now >= earliestEnd && _world.Now - _lastBreachTime >= StableTime;

@@ -71,7 +71,7 @@ internal sealed class StalledRun(RunIndex index)
     /// <para>Suppose that a node has sent a request five times. Call 1 is still open, calls 2 and 3 ended before the stall, and calls 4 and
     /// 5 were sent during it. The list of calls that overlap the stall is 1, 4, 5, but "3 times since call 1" would be false. The result is
     /// 4, 5. Only gaps like this one are trimmed: an unlisted call that overlaps the stall is ignored, and so goes uncounted.</para>
-    /// <para>A leader's calls to its peers also lose those from before its election, unless that would leave none.</para>
+    /// <para>For a leader's calls to its peers, the calls from before its election are trimmed too, unless that would leave none.</para>
     /// </remarks>
     /// <param name="calls">One or more calls of one node and one request type, in the order of sending.</param>
     public TracedCall[] LastSeries(TracedCall[] calls)
@@ -93,7 +93,7 @@ internal sealed class StalledRun(RunIndex index)
     public TimeSpan EndOf(TraceEvent wait) => wait.At + LengthOf(wait);
 
     /// <summary>Lists in order everything that was done by an event's activity (its logical thread, such as a request handler).</summary>
-    /// <remarks>Events from before or after a restart of the node are left out. So is what merely happens to the code: a reply's arrival, a
+    /// <remarks>Events from the node's earlier or later lives are left out. So is what merely happens to the code: a reply's arrival, a
     /// timeout, or the loss of a message. The trace numbers a node's lives (incarnations) from 1, and uses 0 for an event such as that
     /// loss, which is not the node's doing.</remarks>
     public IEnumerable<TraceEvent> ActivityEventsOf(TraceEvent happened) =>

@@ -14,10 +14,11 @@ namespace Labs.Testing;
 /// <para>Even healthy runs are full of oddities, so each clue looks only at what the previous clue waits for. <see cref="Ranking"/> takes
 /// the last clue of kind <see cref="FactKind.Wait"/> to be nearest to the bug. A row appended to the example would thus displace the leaked
 /// lock, unless it is marked as a <see cref="FactKind.Circumstance"/>.</para>
-/// <para>This class only chooses where the chain starts, in <see cref="BuildClues"/>. The classes named <c>...Clues</c> continue it. If a
-/// chain stops too early or goes astray, change the class that wrote its last good row, and add the bug to <c>StallTests</c>. To support a
-/// new way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
-/// <para>The chain sees only recorded events, such as messages and waits. It can't point into a method that only assigns fields.</para>
+/// <para>This class chooses where the chain starts, in <see cref="BuildClues"/>. The classes named <c>...Clues</c> continue it. If a chain
+/// stops too early or goes astray, change the class that wrote its last good row, and add the bug to <c>StallTests</c>. To support a new
+/// way of waiting, make <see cref="WaitMarks"/> report it, and describe it in <see cref="WaitTargets"/>.</para>
+/// <para>The chain sees only recorded events, such as messages and waits. It can't point into a method that only assigns fields. Listing
+/// the code that a stalled server no longer reaches wouldn't help, because healthy code also skips most of its lines.</para>
 /// </remarks>
 internal sealed class WaitChain
 {

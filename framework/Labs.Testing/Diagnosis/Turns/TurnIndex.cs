@@ -23,7 +23,6 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
     // Bounds the searches below, because an endless loop can produce any number of events and steps at one instant.
     private const int LookBackMax = 500;
 
-    // Caches inputs by event ID.
     private readonly Dictionary<int, TraceEvent?> _inputsByEventId = [];
 
     // Summary steps are left out. They lump together all changes after the recording has filled up, and so belong to no single turn.

@@ -150,8 +150,8 @@ internal sealed class TurnRows(FailureScene scene)
             // One turn can execute several commands. Each needs its own row, so the row belongs to the step and not to the turn's input.
             StepIndex = stepIndex,
             Input = null,
-            // By default, a report hides a row whose event comes from our solution of an earlier lab. This row is safe to show: it names
-            // only the student's method and fields, and the remark below adds just a node and a time.
+            // Reports can hide a row whose event comes from our solution of an earlier lab. This row is safe to show: it names only the
+            // student's method and fields, and the remark below adds just a node and a time.
             Origin = EvidenceOrigin.TestedLab,
         };
         return DescribeLateRequest(step) is { } remark ? rowOfCommand.WithDetail(remark) : rowOfCommand;
