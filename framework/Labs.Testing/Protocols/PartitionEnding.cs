@@ -29,7 +29,7 @@ namespace Labs.Testing;
 /// </remarks>
 internal sealed class PartitionEnding : Moves
 {
-    // All odds and counts in this class are heuristics. They mix plain endings, whose failures are easy to read, with harder ones.
+    // All odds and counts in this class are heuristics.
     private const int SecondCutPercent = 25;
     private const int EarlyRequestPercent = 50;
     private const int LateRequestsPercent = 70;
@@ -190,6 +190,7 @@ internal sealed class PartitionEnding : Moves
 
         public void Draw(NodeHandle server) => _requests.DrawRequest(server, _steps);
 
+        // The last step has run by now, so anything that the requests do must not be recorded as further steps.
         public void Make() => _run.RunUnrecorded(() => _queued.ForEach(request => request()));
     }
 }

@@ -14,14 +14,15 @@ namespace Labs.Testing;
 /// </code>
 /// <para>This gives scenarios without faults, with lost messages, with stopped servers and with both, all of which make random offers. The
 /// README gets one rule that describes the faults, and one for the property.</para>
-/// <para>The author's constructor runs anew for each use, so an instance has one of two jobs:</para>
+/// <para>The author's constructor runs anew for each use, so instances have different jobs:</para>
 /// <list type="bullet">
 /// <item>When the lab is loaded, one instance runs <see cref="Describe"/>, which needs only the declared settings.</item>
-/// <item>Each trial gets a fresh instance. Only there do <see cref="Recorder"/>, <see cref="MakeRequestAsync"/>,
-/// <see cref="RequestCount"/>, <see cref="Goals"/> and <see cref="HasGracePeriod"/> matter.</item>
+/// <item>Each trial gets a fresh instance. It also holds that trial's servers, recorded events and unfinished requests.</item>
+/// <item><see cref="ProtocolDeployment"/> creates further instances, to run the servers as real processes.</item>
 /// </list>
-/// <para>Existing labs list the generated scenarios by name in <c>lab.json</c>, so don't add or rename one. Check a change with
-/// <c>ProtocolTests</c>, and with <c>StoredGossipTests</c>, which runs a lab from an earlier release.</para>
+/// <para>Existing labs list the generated scenarios by name in <c>lab.json</c>, so don't rename one, and read <see cref="ScenarioLadder"/>
+/// before you add one. Check a change with <c>ProtocolTests</c>, and with <c>StoredGossipTests</c>, which runs a lab from an earlier
+/// release.</para>
 /// </remarks>
 internal sealed class ProtocolDeclaration : DeclaredSystem
 {
@@ -196,8 +197,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     {
         // A request that a crash interrupted stays in the list forever, so count only the requests since the server's latest start.
         var request = _unreturnedRequests.Find(asked => asked.Server == server && asked.Incarnation == Servers.Nodes[server].Incarnation);
-        // Unlike the Require in Describe, this one blames the student: it fails the trial if the condition is still false at the time
-        // limit.
+        // Unlike the Require in Describe, this one blames the student: the trial fails if a request is still open at the time limit.
         Properties.Require(request is null, "a request has not returned", request);
     }
 }

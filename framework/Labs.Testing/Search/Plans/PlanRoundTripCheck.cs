@@ -83,7 +83,6 @@ internal sealed class PlanRoundTripCheck(Scenario scenario, Subject subject)
         }
     }
 
-    // Runs a single trial.
     private RunResult Run(Attempt attempt, long? loadCutoff = null) => TrialRunner.Run(
         scenario,
         subject,
