@@ -5,7 +5,7 @@ namespace Labs.Testing;
 
 /// <summary>Injects random faults into a randomized test, choosing when each happens, its kind, its victim and its duration.</summary>
 /// <remarks>
-/// <para>Most bugs need several related faults at just the wrong moments, which evenly spread faults rarely produce. So each trial is
+/// <para>Bugs often need several related faults at just the wrong moments, which evenly spread faults rarely produce. So each trial is
 /// biased in its own way, as in swarm testing. That bias is its <i>style</i> (<see cref="DrawStyle"/>). One style might say: only crashes
 /// and lost messages, all short, at most five, and mostly right after a save.</para>
 /// <para>The test calls <see cref="At"/> at each <i>point</i>: just before a message arrives, and just after a node has acted, as by
@@ -114,7 +114,6 @@ public sealed class RandomFaults
         if (point.Message is { IsLostOrHeld: false } message && message.To == _ambush.To)
             ContinueAmbush(message, point.IsIdle);
         // An idle point belongs to a repeated message, such as a heartbeat. A fault there changes little, so most of them are skipped.
-        // Chance takes a percentage, so each FaultTuning value that is passed to it is one.
         if (point.IsIdle && !_dice.Chance(FaultTuning.AtIdlePoint))
             return;
         EndDueFault();

@@ -17,8 +17,8 @@ namespace Labs.Testing;
 /// duplicate is registered as a fault of the node that made the call, and the end of that fault delivers the message. <see cref="Deliver"/>
 /// ends the fault early.</para>
 /// <para>Some searches stop all clocks, to control who hears from whom. That adds a filter before the point: only the messages of the
-/// current <see cref="Exchange"/> pass. Any other message gets no point, and is held, without a fault or a deadline, until a step delivers
-/// it.</para>
+/// current <see cref="Exchange"/> pass. Any other message gets no point, and is normally held, without a fault or a deadline, until a step
+/// delivers it.</para>
 /// <para>Students save and edit the recorded lines. So a released step must keep its text and its effect (<c>SavedPlanTests</c>). It must
 /// also do nothing if it doesn't apply, or if the lab forbids the fault.</para>
 /// </remarks>
@@ -46,7 +46,6 @@ public sealed class SearchMessages
         // Restrict holds the current exchange's remaining messages, except those that satisfy the condition.
         HoldAll = steps.As(StepRole.Loss).Define("hold all further messages", () => Exchanges.Restrict(_ => false));
         HoldReplies = steps.As(StepRole.Loss).Define("hold all further replies", () => Exchanges.Restrict(message => !message.IsReply));
-        // The group is empty, so while the clocks are stopped, any message that the replies cause is held.
         DeliverReplies = steps.Passive.Define("deliver the held replies to {}", StepWord.OneOf(world.Nodes), node =>
             DeliverAllHeld(group: [], message => message.IsReply && message.To == node));
         DeliverAmong = steps.Passive.Define("deliver the held messages among {}", StepWord.SetOf(StepWord.OneOf(world.Nodes)), group =>

@@ -9,8 +9,8 @@ namespace Labs.Testing;
 /// pass only inside a step, and a released step must keep its text and its effect. Every method that runs the simulation goes through
 /// <see cref="Pass"/>, which enforces the first rule. Check a change with <c>PlanSearchTests</c> and <c>SavedPlanTests</c>.</para>
 /// <para>Usually the nodes' clocks run, and <see cref="Wait"/>, <see cref="WaitUntil"/> and <see cref="Settle"/> are all that a test needs.
-/// But a test may stop the clocks, to choose whose timeout fires next. Messages still travel then. For example, to make A start an
-/// election:</para>
+/// But a test may stop the clocks, to choose whose timeout fires next. Messages then travel only within a
+/// <see cref="SearchMessages.Exchange"/>. For example, this exchange makes A start an election:</para>
 /// <list type="number">
 /// <item><see cref="TimeOut"/> moves only A's clock, from timer to timer, until A sends its requests for votes.</item>
 /// <item><see cref="Settle"/> lets the requests travel. B's handler begins, and awaits a delay of 5 ms, say for its disk.</item>
@@ -172,7 +172,6 @@ public sealed class SearchTime
     /// <summary>Lets stopped clocks run again, for the last phase of the trial.</summary>
     internal void ResumeClocks()
     {
-        // The filter acts as an 'if' around the loop: clocks that aren't stopped are left alone.
         foreach (var node in _world.Nodes.Where(_ => AreClocksStopped))
             node.Clock.Resume();
         AreClocksStopped = false;
