@@ -132,8 +132,7 @@ internal sealed class ServiceSearch : PlanSearch
         Faults.CrashLimit = limit;
 
         // CrashLimit alone enforces the limit, and the author's hook can't lift it. The hook can forbid further faults by replacing
-        // Permits, and observe faults by replacing Changed. With Recovery, a hook may call the delegates that it replaces, so they must not
-        // be null. Without Recovery, it can't rely on that.
+        // Permits, and observe faults by replacing Changed. It may call the delegates that it replaces, so they are given values here.
         Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
         Faults.Changed = (_, _, _) => { };
     }

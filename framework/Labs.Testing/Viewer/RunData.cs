@@ -111,7 +111,7 @@ internal sealed class RunData
         // A run that passed may still have broken an advisory rule. The page then shows that warning in place of a failure.
         var advice = Run is { Failure: null, Inconclusive: null } ? Advice.FindBrokenRule(result) : null;
         // The problem to report, such as a stale read. Its Cause, if known, is an earlier wrong state inside a server. The page then shows
-        // that cause as the Reason, and the stale read as what traced After.
+        // that cause as the Reason, and the stale read as what happened After.
         var problem = (advice ?? ReasonPhrasing.Reword(result)).WithTexts(_excerpts.WithPaths);
         string verdict = Run.Failure is { } failure ? FailureReport.KindName(failure.Kind) : $"{result.Verdict}".ToLowerInvariant();
         return new PageData.Head(
@@ -161,7 +161,6 @@ internal sealed class RunData
             Up: !condition.IsDown,
             condition.IsPaused,
             Cut: DiagramLanes.IsCutOff(index, condition),
-            // The node's term, view or ballot.
             Epoch: condition.Epoch?.Text ?? "",
             (int)condition.Role);
 

@@ -11,7 +11,8 @@ namespace Labs.Grader.Authoring;
 /// <list type="bullet">
 /// <item>A mutant or a correct solution runs all planned trials, unless the plan has a shortcut. With
 /// <see cref="MutantPlan.StopsAtDeath"/>, it stops once it has failed a scenario. With <see cref="MutantPlan.Best"/> = 3, each scenario
-/// runs its first <see cref="MutantPlan.FirstTrials"/> trials, and then at most the three with the most failed trials continue.</item>
+/// runs its first <see cref="MutantPlan.FirstTrials"/> trials, and then, if any trial has failed, at most the three with the most
+/// failed trials continue.</item>
 /// <item>A mutant's file may demand a <i>minimum rate</i>, such as "4% of this scenario's trials fail". Neither shortcut stops that
 /// scenario before the rate is reached. A mutant that falls short may get extra trials.</item>
 /// <item>A <i>stub</i>, a solution that omits a feature, runs only what <see cref="IsNeededForStub"/> selects. It ignores
@@ -55,6 +56,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     }
 
     // A stub's sanity checks all go to shard 0. Each depends on the outcomes of the others, which only the same thread may read.
+    // This also keeps the number of shards from affecting which of them run.
     private int ShardOf(ScenarioTrials progress, int index) => IsSanityCheck(progress) ? 0 : index % shards;
 
     // A stub that is simply broken would also lose its points. So some stubs must pass one other scenario of the same part of the lab, as a

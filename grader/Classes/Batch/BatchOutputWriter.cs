@@ -93,8 +93,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         foreach (var row in rows.Where(row => row.Result is not null && !results.FolderOf(row.Submission).HasResult))
         {
             var report = request.BuildReport(row);
-            Write(
-                row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
+            Write(row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
         }
 
         results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filledFile: null));
@@ -123,8 +122,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
         // 3. Write the reports, the grade file and the overview.
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.BuildReport(row))).ToList();
-        foreach (var (row, report) in graded)
-            Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
+        foreach (var (row, report) in graded) Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
         if (filledFile is not null) results.Write(filledFile.Name, filledFile.Content);
         if (FeedbackPath is not null)
         {
@@ -151,8 +149,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     ];
 
     // Whether an earlier run already knew the upload or commit that now counts. Suppose that a student has uploaded twice, and the
-    // instructor now picks the first upload. The gradebook then shows other sources, but the student has not resubmitted. Either of two
-    // records of earlier runs is enough to show this.
+    // instructor now picks the first upload. The gradebook then shows other sources, but the student has not resubmitted. PastRecord and
+    // Rules.Seen both come from the records of earlier runs.
     private bool WasSeenInEarlierRun(GradedSubmission row) =>
         row.CountedVersion.PastRecord is not null || request.Rules.Seen.WasSeen(row.Submission.Name, row.CountedVersion);
 
@@ -202,7 +200,6 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         if (filledFile is not null)
             return filledFile.Notes;
 
-        // Nothing has been filled in, so say where the scores will go.
         return [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."];
     }
 
