@@ -19,8 +19,8 @@ namespace Labs.Grader.Classes;
 /// of test code, before the result   stored              no
 /// of test code, after the result    today's             yes
 /// </code>
-/// <para>A result that lacks one of today's scored scenarios always keeps its stored points. It then counts as from an earlier suite after
-/// a later edit of either kind. A change to these rules can change published scores, so check it with <c>EarlierPointsTests</c>.</para>
+/// <para>If such a result lacks a scenario that has points today, it always keeps its stored points, and a later edit of either kind makes
+/// <see cref="IsFromEarlierSuite"/> true. These rules can change published scores, so check a change with <c>EarlierPointsTests</c>.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios that the running release grades.</param>
 internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenario> scenarios)

@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <para>Each row names some student work. It then gives the work's authors, or its submission time, or says 'counts' or 'ignore'. By the
 /// time this class runs, the rows have been applied to the <i>download</i>, the class's work as exported from the learning platform. This
 /// class only inspects the outcome. So if you change how rows are applied, mirror that here, or the warnings will be wrong.</para>
-/// <para><see cref="UnknownNames"/> finds names that no download has ever had, such as 'anna' for 'ana'. These stop the grading, because
-/// Ana might otherwise keep a late penalty that the instructor has forgiven.</para>
+/// <para><see cref="UnknownNames"/> finds names that no download has ever had, such as 'anna' for 'ana'. These normally stop the grading,
+/// because Ana might otherwise keep a late penalty that the instructor has forgiven.</para>
 /// <para><see cref="Warnings"/> finds rows that may just have been overtaken by events, such as a newer upload. The first match
 /// decides:</para>
 /// <code>

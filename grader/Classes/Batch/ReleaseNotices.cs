@@ -24,7 +24,7 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
 
     private readonly ResultReusePolicy _reusePolicy = request.ReusePolicy;
 
-    // An earlier release's result keeps its stored points, unless the instructor edited the suite while that release was in use.
+    // Knows whether an earlier release's result keeps its stored points, or gets those of today's lab.json.
     private readonly EarlierPoints _earlierPoints = new(results, request.Scenarios);
 
     /// <summary>Says whether this run will keep or replace the results that are not current; null if there are none.</summary>
@@ -71,8 +71,7 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
         if (results.SettingsHistory.All(settings => ReleaseOrder.OldestFirst.Compare(settings.Release, BestCommitSince) >= 0)) return [];
 
         // A score may have changed for other reasons, so blame the new default only if both filters pass:
-        // 1. The default applies to the submission. It is the only rule that makes the choice of a version deviate from the option
-        //    --attempts.
+        // 1. The default applies to the submission. Only then does the submission's policy differ from the option --attempts.
         // 2. The default may have made a difference: the score now waits for the instructor to answer a question, or the sources that count
         //    differ from the latest ones (HandedIn[0]). ResultKey compares sources by hash or, if they weren't read, by name.
         var affected = rows.Where(row => request.Rules.AttemptPolicyFor(row.Submission) != request.Rules.AttemptsOption)

@@ -11,11 +11,11 @@ namespace Labs.Grader.Classes;
 /// from this run's release and test code. Points don't matter, because a result can be rescored. Other results are normally reused too, so
 /// that an upgrade changes no score. For example, suppose that a class is graded four times:</para>
 /// <code>
-/// Run             Release   Test code       Its results   Age   CanReuse
-/// 1               1.18.0    A               not current   3     unless --regrade
-/// 2               1.19.0    A               not current   2     unless --regrade
-/// 3               1.19.0    B               current       0     if complete
-/// 4 (this run)    1.19.0    B, new points   current       0     if complete
+/// Run             Release   Test code       Its results   CanReuse
+/// 1               1.18.0    A               not current   unless --regrade
+/// 2               1.19.0    A               not current   unless --regrade
+/// 3               1.19.0    B               current       if complete
+/// 4 (this run)    1.19.0    B, new points   current       if complete
 /// </code>
 /// <para>A student's uploads or commits, called <i>versions</i>, each have their own result, and may compete for the score. So there are
 /// two further checks against comparing results of different tests. If the result that counts is from run 3,
@@ -86,7 +86,8 @@ internal sealed class ResultReusePolicy(BatchOptions options, ResultsFolder resu
     private bool WasGradedWithIgnoringPoints(LabResult result, BatchSettings settings) =>
         AllSettings.Any(gradedWith => WasGradedWith(result, gradedWith) && gradedWith.HasSameReleaseAndCode(settings));
 
-    // Counts the entries after the last one with the result's release and test code. A result that fits no entry is the oldest of all.
+    // Counts the entries after the last one with the result's release and test code. A current result has the age 0, and a result that fits
+    // no entry is the oldest of all.
     private int AgeOf(LabResult result) =>
         AllSettings.Reverse().TakeWhile(later => !WasGradedWithIgnoringPoints(result, later)).Count();
 

@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 /// upload was graded yesterday, and she has since uploaded again. <see cref="Run"/> then does this:</para>
 /// <list type="number">
 /// <item><see cref="CourseRules"/> chooses between the uploads, and asks a <see cref="ResultCache"/> for the results that it needs.</item>
-/// <item>The cache returns yesterday's result for the first upload, and has <paramref name="grader"/> run the trials of the second. The
+/// <item>The cache can reuse yesterday's result for the first upload, and has <paramref name="grader"/> run the trials of the second. The
 /// grader appends each finished trial to the <i>journal</i>, a file from which an interrupted run resumes.</item>
 /// <item>If the second upload counts, its report, log and <c>result.json</c> are written. Otherwise yesterday's files stay.</item>
 /// <item>The journal is deleted.</item>

@@ -86,7 +86,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         if (group.Count < 2 || hasTeams == false) return [claim];
 
         // The group includes the author, who deliberately gets a teammate's claim too. It never outranks the author's direct claim, but it
-        // carries HasOneScore, which marks the author as a member of the team even if nobody else has submitted.
+        // can carry HasOneScore, which marks the author as a member of the team even if nobody else has submitted.
         string? doubtAboutGroup = _judge.DoubtAbout(claim.Member.Group);
         return group.Select(mate => ClaimOfTeammate(mate, claim, doubtAboutGroup)).Prepend(claim);
     }
@@ -130,8 +130,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
     }
 
     // A submission that is named after a group, such as 'raft-team-7', normally counts for all members. A member's claim becomes uncertain
-    // if the lab is not done in teams, or if several sections have a team of that name. In both cases the group is not one team, so
-    // HasOneScore stays false.
+    // if the lab is not done in teams, or if several sections have a team of that name.
     private Claim WeakenIfGroupIsNoTeam(Claim claim)
     {
         string name = claim.Member.Group;

@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// Export   Folder          Authors   Name
 /// 1        submission_7    Ana, Bo   ana@x.edu   new, so named after the first author
 /// 2        submission_9    Bo, Ana   ana@x.edu   reused
-/// 3        submission_12   Bo        bo@x.edu    the team has split, and Ana's folder gets the old name
+/// 3        submission_12   Bo        bo@x.edu    new, because the team has split
 /// 3        submission_13   Ana       ana@x.edu   reused, because it is her address
 /// </code>
 /// <para>Releases before 1.19.0 used <i>short names</i>: the address up to the '@', numbered as in 'ana (1 of 2)' if several submissions
