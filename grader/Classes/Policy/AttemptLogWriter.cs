@@ -82,8 +82,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     {
         // The hash is empty if the sources couldn't be read. Such an attempt is not logged.
         var downloaded = attempts.FindAll(attempt => !attempt.IsGone && attempt.Version.Hash.Length > 0);
-        // Remove the old entries of the downloaded attempts, and append their new entries. Except and Union keep the order, and drop only
-        // entries that are equal in every column.
+        // Remove the old entries of the downloaded attempts, and append their new entries. Except and Union keep the order.
         var ofGoneAttempts = log.Entries.Except(downloaded.SelectMany(OldEntriesOf));
         var all = ofGoneAttempts.Union(downloaded.SelectMany(NewEntriesOf));
 

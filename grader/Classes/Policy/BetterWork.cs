@@ -56,8 +56,8 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
         return [.. found.Distinct().OrderByDescending(better => better.Points).ThenBy(better => better.Text, StringComparer.Ordinal)];
     }
 
-    // True if the instructor asked for the latest attempt, or made a choice (an answer) in decisions.csv once this version was known, that
-    // is, not before it arrived. It isn't checked what was chosen: a version that beats the score is taken to be one of the others.
+    // True if the instructor asked for the latest attempt, or made a choice (an answer) in decisions.csv after this version had arrived.
+    // This doesn't check what was chosen: a version that beats the score is taken to be one of the others.
     private static bool WasPassedOverKnowingly(WorkVersion version, VersionList? versions, AttemptPolicy policy) =>
         versions is not null && (policy == AttemptPolicy.Latest || versions.Answers.Any(answer => !answer.Predates(version)));
 

@@ -5,13 +5,14 @@ namespace Labs.Grader.Classes;
 /// <summary>Turns test results into students' final scores, by applying the course's rules: which work counts, the late penalty, and the
 /// instructor's adjustments.</summary>
 /// <remarks>
-/// <para>A student may have handed in several <i>versions</i>: uploads, folders or Git commits. Each submission passes through this class
-/// twice. For example, Ana has one commit from before the deadline, and one that is a day late:</para>
+/// <para>A student may have handed in several <i>versions</i>: uploads, folders or Git commits. A score takes two steps. For example,
+/// Ana has one commit from before the deadline, and one that is a day late:</para>
 /// <list type="number">
 /// <item><see cref="GradeAndChoose"/> gives each version a submission time, has those graded that could change the score, and picks one.
 /// Say that the late commit wins, with 30 points less a penalty of 3. The caller stores the results.</item>
 /// <item><see cref="ComputeGrades"/> repeats that choice from the stored results, so a gradebook can be rewritten without running anything.
-/// It gives each author the 27 points plus any adjustments, and points out any other graded version that would get more.</item>
+/// It gives each author the 27 points plus any adjustments, and points out any other graded version that would get more. Free late days
+/// that all labs share are spent later, by <c>labs course</c>.</item>
 /// </list>
 /// <para>These rules must never guess silently. If information is missing, they usually raise a <i>question</i>, which holds back the score
 /// until the instructor answers it, typically in <c>decisions.csv</c>. The first line that fits says what an author gets:</para>

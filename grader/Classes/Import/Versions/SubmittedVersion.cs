@@ -101,7 +101,6 @@ internal sealed record SubmittedVersion : InspectedSources
     public Moment? At { get; init; }
 
     /// <summary>Whether Canvas, which gives no times, marks any file of the attempt as late; null for other platforms.</summary>
-    /// <remarks><c>Max</c> skips nulls and ranks true above false, so it is null only if no upload has a mark.</remarks>
     public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? PastRecord?.IsLate;
 
     /// <summary>Whether the download gives the version's submission time, or at least says whether it is late.</summary>

@@ -23,8 +23,8 @@ namespace Labs.Grader.Classes;
 /// may never be graded. Run <c>LatenessTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
 /// <param name="submission">The submission's name.</param>
-/// <param name="authors">The students who uploaded this version, and whose submission times are looked up in the roster. They may be only
-/// part of the team, because each member can upload separately.</param>
+/// <param name="authors">The students whose submission times in the roster refer to this version. They may be only part of the team,
+/// because each member can upload separately.</param>
 /// <param name="team">The students who share the version's score, and therefore their extensions.</param>
 /// <param name="classDeadline">The deadline without extensions, or null if the lab has none.</param>
 /// <param name="bindings">Reveals a stale time: one that an earlier run saw together with different source files.</param>
