@@ -22,7 +22,6 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 /// <param name="archive">The work that earlier runs recorded. It is null only in tests.</param>
 /// <param name="seen">Tells whether a version arrived before or after a choice of the instructor.</param>
-/// <param name="maxScore">The lab's maximum points.</param>
 internal sealed class VersionCollector(Authorship authorship, TeamTimes times, WorkArchive? archive, VersionRounds seen, int maxScore)
 {
     /// <summary>Whether a result was produced by grading this version's sources.</summary>

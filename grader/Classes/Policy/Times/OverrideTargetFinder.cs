@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// gets the override if this class returns null. That is the latest attempt, unless it is empty or the instructor has ruled it out. The
 /// first of these rules that applies decides:</para>
 /// <list type="number">
-/// <item>A second row names the attempt, as in <c>lab.zip~3f2a91c,counts</c>. That attempt gets the override.</item>
+/// <item>A second row names the attempt, as in <c>lab.zip~3f2a91c,counts</c>, and the time fits. That attempt gets the override.</item>
 /// <item>An earlier run has read the override, and has bound it to an attempt's hash. The override stays there. In the example, this picks
 /// A if the grader ran between the override and B.</item>
 /// <item>The default is in the log, so the instructor could have seen it, and it has no override of its own. The default gets the override.
@@ -66,7 +66,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
     // Looks at the rows that name exact sources, such as lab.zip~3f2a91c (LabelWithHash). Such a row identifies the attempt if:
     // - it has the same time as the override; or, failing that,
     // - it chooses the attempt to count (ChoiceOf is not null), and the override confirms the attempt's time or makes a late attempt
-    // earlier.
+    //   earlier.
     private LoggedAttempt? FindNamedBySecondRow(List<LoggedAttempt> attempts, Moment time) =>
         attempts.Find(attempt => decisions.TimeOf(attempt.LabelWithHash) == time)
         ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LabelWithHash) is not null && ConfirmsOrReducesLateness(time, attempt));

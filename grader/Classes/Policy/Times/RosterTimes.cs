@@ -10,10 +10,10 @@ namespace Labs.Grader.Classes;
 /// student's latest upload. But the two files and the submissions may have been downloaded on different days.</para>
 /// <para>For example, the roster says that Ana uploaded on Monday, and the grade file says Wednesday:</para>
 /// <list type="bullet">
-/// <item>Both are worksheets. The roster is assumed to be as old as the downloaded work, so Wednesday's upload is missing from the download
-/// (<see cref="NewerUpload"/>). Only Monday is kept.</item>
 /// <item>At least one is a worksheet, and an earlier run saw Monday with different sources. So the downloaded work is the newer upload, and
 /// only Wednesday is kept.</item>
+/// <item>Both are worksheets, and no run saw Monday with different sources. The roster is assumed to be as old as the downloaded work, so
+/// Wednesday's upload is missing from the download (<see cref="NewerUpload"/>). Only Monday is kept.</item>
 /// <item>The instructor wrote one or both, and nothing shows that there were two uploads. Both times are kept.</item>
 /// </list>
 /// <para><see cref="VersionTimes"/> uses the latest time that is kept, and the instructor is asked if another would give a different score.
@@ -59,7 +59,7 @@ internal sealed class RosterTimes
     {
         // Start with the author's rows in both files. Drop those about a newer upload, and then those about an older one.
         var rows = author.Rows().ToList();
-        // newerUpload.Downloaded is the time of the work that we do have (Monday in the first example), not of the missing upload.
+        // newerUpload.Downloaded is the time of the work that we do have (Monday in the second case above), not of the missing upload.
         if (newerUpload is not null) rows.RemoveAll(row => IsLater(row.HandedInAt, newerUpload.Downloaded.At));
         return rows.Where(row => !rows.Exists(other => IsAboutEarlierUpload(row, than: other)));
     }

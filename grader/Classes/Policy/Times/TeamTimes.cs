@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// its points, but his Wednesday in the roster belongs to his own upload, and must not make Ana's late.</item>
 /// </list>
 /// <para>This is why a <see cref="Lateness"/> takes two lists of students. It reads submission times only from the roster rows of its
-/// <c>authors</c> (Ana), but extensions from the whole <c>team</c> (Ana and Bo). Nothing here changes any state. Check a change with
+/// <c>authors</c> (Ana), but extensions from the whole <c>team</c> (Ana and Bo). Check a change with
 /// <c>NewDownloadTests</c>, <c>NewerUploadTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
 /// <param name="authorship">Knows who gets each submission's points (<c>StudentsOf</c>), including teammates who didn't upload it.</param>

@@ -15,8 +15,7 @@ namespace Labs.Grader.Classes;
 /// <item>The learning platform (Canvas or Moodle) disagrees about whether the work is late.</item>
 /// <item>An extension can't be read, or looks like a typo.</item>
 /// </list>
-/// <para>A new check must also be covered by <see cref="ScoreUpperBound"/>. Test with <c>CourseRulesTests</c> and
-/// <c>TermTruthTests</c>.</para>
+/// <para>A new check must also be covered by <see cref="ScoreUpperBound"/>. Run <c>CourseRulesTests</c> and <c>TermTruthTests</c>.</para>
 /// </remarks>
 /// <param name="name">The submission's name.</param>
 /// <param name="classDeadline">The deadline without extensions, against which dates and extensions are checked for plausibility.</param>

@@ -8,7 +8,8 @@ namespace Labs.Grader.Classes;
 /// <para>The first job is <see cref="All"/>, whose first time decides the late penalty. The order is: the roster, the download of the
 /// submissions, the platform's receipt, and last the commit's date, which is left out if better evidence makes it irrelevant. For example,
 /// if the roster says 23:50 and the download 00:10, then 23:50 counts. If the two would give different scores, <see cref="TimeDoubts"/>
-/// asks the instructor. An <i>override</i>, a time that the instructor has entered in <c>decisions.csv</c>, replaces the whole list.</para>
+/// asks the instructor. Earlier times that previous runs saw with the same sources are listed, too. An <i>override</i>, a time that the
+/// instructor has entered in <c>decisions.csv</c>, replaces the whole list.</para>
 /// <para>The second job is to keep new work from inheriting an old time. If Ana uploads again, the download's time changes with her
 /// sources, but an old roster still says 23:50. So each run <i>binds</i> the times that can go stale (<see cref="Declared"/>) to the hash
 /// of the sources, and a later run notices a mismatch (<see cref="BoundToOtherSources"/>). Which times can go stale depends on the

@@ -13,7 +13,7 @@ namespace Labs.Grader.Classes;
 /// </list>
 /// <para><see cref="Find"/> lists the candidates cheaply, and <see cref="Grade"/> then grades them to see whether the guess affects the
 /// score. Rules that concern only uploads belong here. Rules that also hold for Git commits belong in <see cref="SubmissionOverride"/>:
-/// comparing times and points, and the limit of three candidates. Check a change with <c>KeptAttemptTests</c> and
+/// comparing times and points, and the limit on candidates. Check a change with <c>KeptAttemptTests</c> and
 /// <c>TermTruthTests</c>.</para>
 /// </remarks>
 internal static class CandidateAttempts
@@ -59,8 +59,7 @@ internal static class CandidateAttempts
             return [];
 
         // There is no need to ask if another version counts, and none of these attempts could beat it even with its whole penalty removed.
-        // So compare their scores before the penalty with the counted version's points after it. That version was selected without late
-        // days.
+        // So compare their scores before the penalty with the counted version's points after it.
         // A missing result errs towards asking: an attempt's Score is then the maximum, and null points make the comparison false.
         var all = EarliestFirst(candidates.Append(target));
         bool noneCanWin = !all.Contains(counted) && all.TrueForAll(attempt => attempt.Recall().Score <= counted.RecallPoints(lateDays: 0));

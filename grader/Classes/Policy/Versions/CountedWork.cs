@@ -59,8 +59,8 @@ internal sealed class CountedWork
     public static CountedWork GradeAndChoose(
         string submission, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
     {
-        // The order of these steps matters, because they all change 'results'. It grades at most VersionResults.CommitsMax commits, first
-        // come, first served. It also remembers that a result was missing, which suppresses some later questions.
+        // The order of these steps matters, because they all change 'results'. They share its budget of graded commits, first come, first
+        // served. It also remembers that a result was missing, which suppresses some later questions.
         var questions = new VersionQuestions(submission, versions, results, policy, othersHaveTimes);
         var selection = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
         // If the instructor has entered a submission time by hand (an override), first settle which version it was meant for.

@@ -52,7 +52,7 @@ internal static class VersionChoice
         return selection with { Rivals = [.. selection.Rivals.Union(onBranches)] };
     }
 
-    // This is the only difference between the policies Ask and Latest. For Latest, the list is cut down to the folders of the latest upload
+    // In this class, the policies Ask and Latest differ only here. For Latest, the list is cut down to the folders of the latest upload
     // and any later work on unmerged branches, so earlier uploads and commits never become rivals.
     private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
         new(policy == AttemptPolicy.Latest ? versions.OnlyLatest() : versions, lateDays);
