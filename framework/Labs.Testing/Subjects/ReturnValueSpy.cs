@@ -92,8 +92,7 @@ internal sealed class ReturnValueSpy
 
     private sealed record Answer(MethodInfo Method, object? Value)
     {
-        // A property is named as in the source: "Status", not "get_Status". This assumes that a special name belongs to a property, whose
-        // other prefix, "set_", is just as long.
+        // A property is named as in the source: "Status", not "get_Status". The prefix "set_" is just as long.
         public string Name => Method.IsSpecialName ? Method.Name["get_".Length..] : Method.Name;
 
         public string Show()

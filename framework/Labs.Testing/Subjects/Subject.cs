@@ -82,7 +82,6 @@ public sealed class Subject
     }
 
     /// <summary>Adds to each woven assembly a copy that the runtime doesn't optimize, so that its stack traces are exact.</summary>
-    /// <remarks>The grader does this right after weaving. The method is hidden from completion because lab authors don't need it.</remarks>
     /// <inheritdoc cref="Weave(IReadOnlyList{SubmissionAssembly}, IEnumerable{string}, IEnumerable{byte[]})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static IReadOnlyList<SubmissionAssembly> AddUnoptimized(

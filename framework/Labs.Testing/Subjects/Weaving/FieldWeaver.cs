@@ -20,7 +20,8 @@ namespace Labs.Testing;
 /// stfld _term                                          original
 /// </code>
 /// <para>A missing mark is harmless: the access works, but isn't reported. A mark that upsets the stack, or a local of the wrong type,
-/// breaks the student's code. That includes grading, where the marks run but record nothing.</para>
+/// breaks the student's code. That includes grading, where the marks run but record nothing. Keeping a second, unmarked assembly for
+/// grading wouldn't work: the student's own tests can reference the types of only one of the two.</para>
 /// <para><see cref="Weaver"/> runs this pass after the one that makes the code count its calls and loop iterations. This pass must not
 /// change that count, so it adds no branches. After a change, run <c>WeavingTests</c> for valid IL, and <c>FieldUseTests</c> for what is
 /// recorded.</para>
@@ -116,7 +117,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         };
     }
 
-    // An auto-property is marked at its call accesses, as an access to its backing field. Marks inside the accessors would have no useful
+    // An auto-property is marked at its call sites, as an access to its backing field. Marks inside the accessors would have no useful
     // line, and would also fire when the serializer calls them.
     private static Access? PropertyAccess(MethodReference called)
     {

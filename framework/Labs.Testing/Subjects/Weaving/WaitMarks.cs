@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>When a run gets stuck, a waiting async method has no stack to inspect, and a task doesn't reveal what it stands for. So the code
 /// announces its waits through inserted calls to <see cref="SourceMarks"/>, the <i>marks</i>. For example, <c>await Task.Delay(...)</c>
-/// compiles to three calls, which are marked like this:</para>
+/// gets three marks:</para>
 /// <code>
 /// task = Task.Delay(...);  Delays(task);                        1. label the task as a delay
 /// Awaits(task, file, line);  awaiter = task.GetAwaiter();       2. the wait begins

@@ -150,8 +150,8 @@ internal sealed class Weaver(ModuleDefinition target)
         CheckBeforeCreating(body);
         // This comes last, so that CallEnter's call lies outside any try block or loop that starts at the first instruction. A static
         // constructor's call is not counted: it runs once per process, so the first trial would count more steps than the others. Instead,
-        // Guard catches its exceptions. The runtime rethrows the same exception object in every later trial, so that object must hold none
-        // of the student's objects.
+        // Guard wraps its body, to keep the constructor from carrying data from one trial to the next, for example in an exception that the
+        // runtime rethrows.
         if (method is { IsConstructor: true, IsStatic: true })
             _statics.Guard(body);
         else
