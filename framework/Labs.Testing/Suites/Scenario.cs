@@ -112,8 +112,8 @@ public sealed class Scenario
     public Tolerance Tolerance { get; }
 
     /// <summary>Whether the scenario is a search: its name begins with <c>Search_</c>, or a declaration has generated it.</summary>
-    /// <remarks>Commands use this to choose scenarios for which they can read and write plans. A student's saved plan counts as a search,
-    /// like the scenario from which it came. A hidden plan doesn't: it is graded as a test with fixed steps.</remarks>
+    /// <remarks>A student's saved plan counts as a search, like the scenario from which it came. A hidden plan doesn't: it is graded as a
+    /// test with fixed steps.</remarks>
     public bool IsSearch => IsPlanDriven && (Plan is null || IsMine);
 
     /// <summary>Whether each trial generates its own random plan.</summary>
@@ -122,8 +122,7 @@ public sealed class Scenario
 
     /// <summary>The release of Labs in which the scenario's trials last changed, or null for a staged scenario that has never
     /// changed.</summary>
-    /// <remarks>Read the name as "trials have been drawn from seeds in today's way since". A seed from an earlier release may give a
-    /// different trial. The value is set while the lab's tests are loaded.</remarks>
+    /// <remarks>A seed from an earlier release may give a different trial. The value is set while the lab's tests are loaded.</remarks>
     public string? DrawnSince { get; internal set; }
 
     /// <summary>The ids of the lab's rules (the requirements in its README) that cost no points if they are broken.</summary>
@@ -145,7 +144,7 @@ public sealed class Scenario
     /// <see cref="ScenarioAttribute.UsualServers"/>, which is only the default for all labs.</remarks>
     public int UsualServers => _serverCounts[0];
 
-    // Whether the code executes a plan, be it a random or a saved one. It is false only for a staged method.
+    // Whether the code executes a plan, be it a random or a saved one.
     private bool IsPlanDriven => _code is ScenarioCode.Search or ScenarioCode.Declared;
 
     /// <summary>Returns the number of servers in the trial with a seed.</summary>

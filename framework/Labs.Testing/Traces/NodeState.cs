@@ -12,8 +12,8 @@ namespace Labs.Testing;
 /// <see cref="FieldHistory"/>.</para>
 /// <para>For <c>_table</c>, <see cref="TextOf"/> returns only the recorded size. <see cref="Describe"/> walks down the tree, and returns
 /// <c>{["k"]=(Value="a", Version=2)}</c>. If another node has version 3, <see cref="Differences"/> returns the path of that version.</para>
-/// <para>Lengths are in characters, and are goals rather than hard limits. The constants and fractions are heuristics that trade detail for
-/// short rows. After a change, run <c>FieldRecordingTests</c>.</para>
+/// <para>Lengths are in characters, and are goals rather than hard limits. After a change, run <c>FieldRecordingTests</c>,
+/// <c>NotationTests</c> and <c>EndStateTests</c>.</para>
 /// </remarks>
 /// <param name="StepIndex">The moment: just after this <i>step</i>, an uninterrupted stretch of any node's code; -1 for the time before all
 /// steps.</param>
