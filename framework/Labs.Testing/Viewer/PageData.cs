@@ -71,9 +71,9 @@ internal static partial class PageData
     /// <summary>What the page shows about the failure, and how the page opens.</summary>
     /// <param name="Violation">The event at which the trouble first shows: a server's wrong state, a client's wrong result, or else the
     /// failure itself.</param>
-    /// <param name="Breaking">The event in which a node broke the rule. If <paramref name="IsBrokenByEvent"/> is false, it just repeats
-    /// <paramref name="Violation"/>.</param>
-    /// <param name="IsBrokenByEvent">Whether one event on a node is to blame. It is false for a timeout, for example.</param>
+    /// <param name="Breaking">The event on a node that led to <paramref name="Violation"/>. If <paramref name="IsBrokenByEvent"/> is false,
+    /// it just repeats <paramref name="Violation"/>.</param>
+    /// <param name="IsBrokenByEvent">Whether there is such an event on a node. A timeout, for example, has none.</param>
     /// <param name="Thrown">The event at which the student's code threw; <see cref="NoEvent"/> without a stack trace of that code.</param>
     /// <param name="Accused">The operations that the page retraces, such as those that returned a wrong result or never finished.</param>
     /// <param name="Silent">After a timeout, shows who has stopped calling whom: for each such pair of nodes, the event that sent the last

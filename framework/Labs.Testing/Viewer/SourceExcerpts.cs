@@ -66,8 +66,7 @@ internal sealed partial class SourceExcerpts(RunPage page)
         var (shown, path) = Locate(page.PathFor(line.File));
         string[] text = path is null || !page.MayQuote(line) ? [] : Read(path);
         int first = Math.Max(1, line.Line - Before);
-        // Take ends the excerpt at line.Line + After, and Skip begins it at "first". A file that is too short to contain the line, for
-        // example after an edit since the build, gets Take(0) and so no excerpt.
+        // A file that is too short to contain the line, for example after an edit since the build, gets Take(0) and so no excerpt.
         var excerptLines = text.Take(line.Line <= text.Length ? line.Line + After : 0).Skip(first - 1);
         return new JsonObject
         {

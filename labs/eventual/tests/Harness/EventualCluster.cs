@@ -46,7 +46,8 @@ public sealed class EventualCluster : Cluster<Server>
         World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal) : null);
     }
 
-    /// <summary>A network that loses, duplicates and delays messages by seconds, each with a chance of one in five.</summary>
+    /// <summary>A network that loses one message in five. Just as often, it duplicates a message, or delays it by up to a few
+    /// seconds.</summary>
     public NetworkProfile Awful { get; } = NetworkProfile.LabrpcUnreliable.WithDuplicatesAndLateMessages(perMille: 200) with
     {
         RequestLossPerMille = 200,

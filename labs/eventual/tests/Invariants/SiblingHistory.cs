@@ -47,7 +47,6 @@ internal sealed class SiblingHistory
         // Certainly seen: those writes, the writes that a unique value identifies, and all that any of them certainly replaced.
         var certain = UnambiguousWrites(values).Union(acceptedHere)
             .SelectMany(write => write.Seen.CertainWrites.Append(write.Number)).ToHashSet();
-        // The first argument is the values of the certainly seen writes.
         return new SeenValues(certain.Select(number => _writes[number].Value).ToHashSet(), context)
         {
             CertainWrites = certain,

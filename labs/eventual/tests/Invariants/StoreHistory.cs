@@ -2,7 +2,8 @@ using Labs.Checking.Replicas;
 
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Records the gets and puts of a trial, to check that no client is shown older data than it has already seen.</summary>
+/// <summary>Records the gets and puts of a trial, to check their stamps, and that no client is shown older data than it has already
+/// seen.</summary>
 /// <remarks>
 /// <para>A server gives each put a version number, its <i>stamp</i>, and the highest stamp of a key wins. A <i>session</i> is the sequence
 /// of one client's operations. For example:</para>
