@@ -249,7 +249,7 @@ public sealed class StoreScenarios
         for (var put = 0; put < Puts; put++)
         {
             await cluster.PutAsync(server, "short", $"{put}");
-            // The pause is a heuristic. With shorter pauses, more puts share one exchange. With longer pauses, the budget grows.
+            // With shorter pauses, more puts share one exchange. With longer pauses, the budget grows.
             await cluster.PassAsync(cluster.RandomFor(put).Between(110.Milliseconds(), 190.Milliseconds()));
         }
 

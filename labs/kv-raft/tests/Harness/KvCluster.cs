@@ -85,9 +85,9 @@ public sealed class KvCluster : ServiceCluster
 
     /// <summary>Whether a stress run that began at <paramref name="start"/> still has time to complete its required number of
     /// operations.</summary>
-    /// <remarks>The run has 60 s (<see cref="Limits.Faults"/>), and that time starts again when an election fails. <c>IsPastLimit</c> takes
-    /// care of the elections, but accepts only a rule. So this borrows <see cref="Rules.AfterFaults"/>, which allows for elections, and
-    /// adds the difference between the two limits: 10 s + (60 s - 10 s).</remarks>
+    /// <remarks>The run has 60 s (<see cref="Limits.Faults"/>), and a failed election restarts that time, up to a maximum number of
+    /// restarts. <c>IsPastLimit</c> takes care of the elections, but accepts only a rule. So this borrows <see cref="Rules.AfterFaults"/>,
+    /// which allows for elections, and adds the difference between the two limits: 10 s + (60 s - 10 s).</remarks>
     internal bool HasStressTimeLeft(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
 
     /// <summary>Lets a client put values until some server has created a snapshot. Fails the trial if a log grows too long first.</summary>
@@ -100,8 +100,7 @@ public sealed class KvCluster : ServiceCluster
     /// <summary>Ends a scenario: ends all faults, checks that no acknowledged write is lost, and checks the history for
     /// linearizability.</summary>
     /// <remarks>A write might exist only on the server that acknowledged it. So this crashes the leader and reads every key from its
-    /// successor. A second round does the same to the next leader. Two rounds are a heuristic: each round checks the data after one more
-    /// election, but lengthens the trial.</remarks>
+    /// successor. A second round does the same to the next leader.</remarks>
     /// <param name="load">The running workload, which is stopped and awaited first; null if there is none.</param>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {

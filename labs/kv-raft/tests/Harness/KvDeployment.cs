@@ -5,8 +5,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Tells <c>lab run</c> how to run the key/value service as real processes, with real connections and disks.</summary>
 /// <remarks>
 /// <para>The user can work with the service at a prompt, put it under load with faults, or run the listed <see cref="Scenarios"/> against
-/// it. The properties say what the lab offers. Each process has its own instance of this class, and calls the <c>Start...</c> methods for
-/// the nodes that it runs. For example, with <c>./lab run kv-raft</c>:</para>
+/// it. Each process has its own instance of this class, and calls the <c>Start...</c> methods for the nodes that it runs. For example, with
+/// <c>./lab run kv-raft</c>:</para>
 /// <list type="number">
 /// <item>Each server process calls <c>StartServer</c>, which runs the student's service on the student's Raft. Both classes come from
 /// <c>subject</c>, the loaded submission.</item>
@@ -19,9 +19,9 @@ namespace Labs.KvRaftLab.Tests;
 /// </remarks>
 public sealed class KvDeployment : Deployment
 {
-    // The option --reads chooses how the leader answers a get. With "log", the default, the get goes through Raft's log like a put. That
-    // needs no special code, and so has no constant. With "index", the leader only asks a majority to confirm that it still leads (Raft's
-    // read index). With "lease", it relies on its clock instead of asking.
+    // The option --reads chooses how the leader answers a get. With "log", the default, the get goes through Raft's log like a put. With
+    // "index", the leader only asks a majority to confirm that it still leads (Raft's read index). With "lease", it relies on its clock
+    // instead of asking.
     internal const string Index = "index";
     internal const string LeaseReadMode = "lease";
 
@@ -76,7 +76,6 @@ public sealed class KvDeployment : Deployment
     public override IReadOnlyDictionary<string, string> FindMissing(Subject subject)
     {
         var missing = new Dictionary<string, string>(StringComparer.Ordinal);
-        // The message reads "a transfer needs the optional part F of raft, and your class Raft doesn't implement IRaftTransfer".
         if (!subject.Implements(typeof(IRaftTransfer)))
             missing[CommandCall.Transfer] = Needs("a transfer", "F of raft", "Raft", nameof(IRaftTransfer));
         if (!subject.Implements(typeof(IRaftMembership)))

@@ -9,8 +9,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <item>For 5 s (<see cref="DurationMin"/>), the run injects faults in <i>rounds</i>: here, a new partition about every second.</item>
 /// <item>A run proves little if hardly any operation completes, but even a correct solution may be unlucky and have no leader for all that
 /// time. So the run goes into <i>overtime</i>, with ever longer rounds, until the clients have completed five operations.</item>
-/// <item>If they haven't done so 60 s after the start (<see cref="Limits.Faults"/>), the trial fails. Any election can fail by chance, so
-/// those 60 s start again when one does.</item>
+/// <item>If they haven't done so 60 s after the start (<see cref="Limits.Faults"/>), the trial fails. Any election can fail by chance, so a
+/// failed election restarts those 60 s, up to a maximum number of restarts.</item>
 /// <item>The faults end, every operation must return, and the history is checked.</item>
 /// </list>
 /// <para>Adding or reordering awaits, faults or random draws changes the trials of stored seeds, in all scenarios that use this class.
