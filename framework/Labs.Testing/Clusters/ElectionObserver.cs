@@ -17,8 +17,8 @@ namespace Labs.Testing;
 /// 0.60 s  Server 1 sends requests in term 2.   The first election had no winner, so a second opens, as a repeat.
 /// 0.62 s  Server 1 leads term 2.               The second election has a winner, and closes.
 /// </code>
-/// <para>A wait's limit starts again at each election, except a first attempt that finds a winner. So this wait could have lasted until 5.6
-/// s. Missing an election can thus fail correct code, and logging too many gives slow code extra time. After a change, run
+/// <para>A wait's limit starts again at each election, except a first attempt that finds a winner. So this wait could have lasted until
+/// 5.6 s. Missing an election can thus fail correct code, and logging too many gives slow code extra time. After a change, run
 /// <c>RepeatedElectionTests</c>.</para>
 /// </remarks>
 /// <param name="nodes">The group's servers, indexed by id.</param>
@@ -84,7 +84,8 @@ internal sealed class ElectionObserver(
         if (_openElection is not null && now - _openElection.At < gap)
             return;
         // IsRepeat makes the election restart a wait's limit even if it finds a winner. FollowsFailure only chooses the wording of a
-        // timeout's message: it may say that an election failed only if a new term proves it.
+        // timeout's message. Only a new term proves that an election has failed, because in the same term a candidate may just be resending
+        // its requests.
         _openElection =
             new Election { At = now, IsRepeat = _openElection is not null, FollowsFailure = _openElection is not null && isNewTerm };
         log.Add(_openElection);

@@ -34,8 +34,8 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
     private bool HasGrace => cluster.Grace != TimeSpan.Zero;
 
     /// <summary>Whether the deadline has come, even if the servers are real processes.</summary>
-    /// <remarks>A lab that writes its own waiting loop gets this answer, through <c>Cluster.IsPastLimit</c>. The framework's loops use
-    /// <see cref="HasTimedOut"/>.</remarks>
+    /// <remarks>A lab that writes its own waiting loop gets this answer, through <c>Cluster.IsPastLimit</c>. The framework's polling loops
+    /// use <see cref="HasTimedOut"/>.</remarks>
     public bool IsPast()
     {
         var excess = Elapsed - usualLimit - cluster.Grace;

@@ -17,8 +17,10 @@ namespace Labs.Testing;
 /// <item><see cref="ConfigureSearch"/> tells the generator of random steps which faults it may inject in this scenario.</item>
 /// </list>
 /// <para>Existing labs must keep working unchanged, so a new setting needs a default that preserves their behaviour. If a change gives a
-/// seed other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. To add a kind of fault,
-/// follow the steps at the top of <c>ScenarioLadder.cs</c>. <c>ServiceTests</c> tests the messages for authors.</para>
+/// seed other steps, raise <see cref="Release.SameDeclaredPlansSince"/>, and run <c>.ci/long --only declared</c>. Add a new pattern of
+/// faults to the existing scenarios (see <see cref="PlanGenerator"/>), because each lab's <c>lab.json</c> lists its scenarios with their
+/// points. To add a kind of fault, follow the steps at <c>ScenarioLadder.NameEndings</c>. <c>ServiceTests</c> tests the messages for
+/// authors.</para>
 /// </remarks>
 /// <param name="cluster">The author's declaration. It derives from <c>Cluster</c>, so it also gives access to the simulated world.</param>
 /// <param name="size">The number of servers in this trial, which is one of the <see cref="GroupSizes"/>.</param>
