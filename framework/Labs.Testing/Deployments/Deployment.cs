@@ -62,8 +62,8 @@ public abstract class Deployment
         new Dictionary<FaultKind, IReadOnlyList<string>>();
 
     /// <summary>Why the service can't survive the faults that are missing from <see cref="Faults"/>.</summary>
-    /// <remarks>It ends the message that refuses such a fault. Write a clause without a full stop, such as "its only server keeps all data
-    /// in memory".</remarks>
+    /// <remarks>The message that refuses such a fault quotes it as the reason. Write a clause without a full stop, such as "its only server
+    /// keeps all data in memory".</remarks>
     public virtual string Weakness => "";
 
     /// <summary>The time that the service needs to recover from one fault before it can survive the next; null if it survives overlapping

@@ -54,7 +54,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         .GroupBy(fault => fault.Kind, fault => ScenarioLadder.NameOf(_protocol, fault.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
-    // Ends the message that refuses any other fault.
+    // The reason in the message that refuses any other fault.
     public override string Weakness => "its README doesn't allow this fault";
 
     // Each request becomes a command. Its first argument, N, is the server that gets the request. If the last parameter's values are or

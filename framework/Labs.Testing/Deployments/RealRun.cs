@@ -52,7 +52,6 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     public TrialResult Run(Scenario scenario, ulong seed, CancellationToken cancel)
     {
         _cancel = cancel;
-        // "operator" is only the name under which a debugger shows the control thread.
         var controlThread = new Thread(RunControlThread) { IsBackground = true, Name = "operator" };
         controlThread.Start();
         // This Subject replaces the submission: the runner calls IStandIns.Begin before the scenario starts, and IStandIns.Create for each

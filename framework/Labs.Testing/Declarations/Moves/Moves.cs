@@ -131,7 +131,7 @@ internal abstract class Moves(MoveContext context)
     /// </summary>
     protected FaultCountdown NewFaultCountdown(Action<SearchPoint> fault)
     {
-        // Pick the range first (up to 3, 8 or 20 points). That favours early points, which even a short operation reaches.
+        // Pick the range first. That favours early points, which even a short operation reaches.
         int pointsMax = Dice.Pick(GeneratorTuning.StrikePointsMax);
         return new FaultCountdown(Dice.Between(1, pointsMax), _ => true, fault);
     }

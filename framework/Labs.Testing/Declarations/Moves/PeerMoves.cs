@@ -8,7 +8,8 @@ namespace Labs.Testing;
 /// method chooses one pattern of faults at random, and runs it. For example, <see cref="StopServer"/> may do this:</para>
 /// <list type="number">
 /// <item>Server 0 is asked to broadcast a value, and sends it to all others.</item>
-/// <item>Just as the first copy arrives, at server 1, server 0 stops for good. Its other copies are lost.</item>
+/// <item>The first copy reaches server 1. Just before the second arrives, server 0 stops for good, and the remaining copies are
+/// lost.</item>
 /// <item>Server 1 delivers the value. If it doesn't also pass it on, the checks at the end of the trial find a disagreement.</item>
 /// </list>
 /// <para>The chances and counts are heuristics. Users store seeds, and expect the same steps from them. So if you change a number, or add,

@@ -22,7 +22,8 @@ internal sealed class PairCoverageMeter(MoveContext context)
 
     private readonly World _world = context.Search.World;
 
-    // A fault or an idle time is "long" from 20 timeouts on. A timeout is the time after which a typical solution gives up on a node.
+    // A fault or an idle time is "long" if it lasts this time or more. A timeout is the time after which a typical solution gives up on a
+    // node.
     private TimeSpan LongTime => Stress.LongTimeouts * context.Declared.Timeout;
 
     /// <summary>Stores the covered pairs in the trial's result, as <c>SearchNotes.Pairs</c>.</summary>

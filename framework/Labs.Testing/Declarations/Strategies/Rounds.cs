@@ -100,7 +100,7 @@ internal sealed class Rounds(MoveContext context) : Moves(context), IStrategy
         bool canAllPause = Declared.NodeKinds.All(kind => kind.Faults.HasFlag(Harm.Pause));
         (bool IsAllowed, Action[] Moves)[] table =
         [
-            // Depose cuts a server off from its peers, but not from its clients. This row continues in the next, only for lack of space.
+            // Depose cuts a server off from its peers, but not from its clients.
             (ServersMaySuffer(Outages), [_roles.Depose, _roles.Depose, _roles.DeposeDuringWork, _roles.DeposeDuringWork]),
             (ServersMaySuffer(Outages), [_roles.RotateOutages, _roles.RotateOutages, _roles.FailOver, HarmAnyNode, RecoverAll]),
             // The leader fails, and all others try to take over at the same instant.
