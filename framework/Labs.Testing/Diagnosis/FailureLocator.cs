@@ -10,9 +10,9 @@ namespace Labs.Testing;
 /// 1.0 s   a probe (the student's hook for showing state) shows it   FirstSymptom
 /// 5.0 s   a check of the scenario fails                             FailureEvent
 /// </code>
-/// <para>The search runs from the bottom up. It prefers what the check has recorded: the events that the check objects to
-/// (<i>citations</i>), or a marker on a wrong result. Otherwise it guesses, by following each event back to the event that led to it, its
-/// <i>cause</i>. Many events can share a virtual time (<c>At</c>), so compare <c>Id</c> for their order.</para>
+/// <para>The search starts at the failure, and works backwards. It prefers what the check has recorded: the events that the check objects
+/// to (<i>citations</i>), or a marker on a wrong result. Otherwise it guesses, by following each event back to the event that led to it,
+/// its <i>cause</i>. Many events can share a virtual time (<c>At</c>), so compare <c>Id</c> for their order.</para>
 /// <para>The whole report is built around these results, so a wrong guess is worse than null. After a change, run the tests in the folders
 /// <c>Reports</c>, <c>Stalls</c> and <c>States</c> of <c>Labs.Testing.Tests</c>.</para>
 /// </remarks>

@@ -18,7 +18,7 @@ namespace Labs.Testing;
 /// </remarks>
 internal static class ClockFinder
 {
-    // These limits are heuristics, which trade completeness for a short report.
+    // These limits keep the report short.
     private const int NodesMax = 3;
     private const int JumpsMax = 3;
     private const int OffsetsMax = 5;

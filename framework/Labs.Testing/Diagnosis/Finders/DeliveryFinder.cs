@@ -48,7 +48,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
         : null;
 
     // Cases 2 and 3. Returns null if the value may have been overlooked: no request shows it (it may be encoded differently), events were
-    // dropped, or a message to the late server may contain it. The last test is essential for case 2, and merely cautious for case 3.
+    // dropped, or a message to the late server may contain it.
     private Evidence? WhyNotArrived()
     {
         var sent = scene.Index.Calls.Where(call => value.IsIn(call.Send)).ToList();

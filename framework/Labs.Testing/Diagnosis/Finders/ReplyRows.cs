@@ -56,9 +56,8 @@ internal sealed class ReplyRows(FailureScene scene)
         return _actions.OfHandlers(call).LastOrDefault() is null or { Fate: CallFate.Answered };
     }
 
-    // Returns an empty string if there is nothing to point out. This is not simply the opposite of IsConfirmed, which guesses: a clause
-    // must state a recorded fact. So an exit is examined first, even for an immediate reply. Failed calls to peers get rows of their own
-    // instead.
+    // Returns an empty string if there is nothing to point out. Unlike IsConfirmed, this must not guess, because the clause has to state a
+    // recorded fact. The handler's own failed calls to peers aren't mentioned, because they get rows of their own.
     private string MissingConfirmationClause(TracedCall call)
     {
         if (call.LastExitInHandler(_index) is { } exit)
