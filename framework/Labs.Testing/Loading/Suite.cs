@@ -60,8 +60,8 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
 
     /// <summary>Lists the dropped parts of this suite that a student would have to solve before a given part, of this lab or a later
     /// one.</summary>
-    /// <remarks>For example, if this is the suite of <c>raft</c> with its part C dropped, and <paramref name="lab"/> is <c>kv-raft</c>,
-    /// which builds on <c>raft</c>, then the result is C by default.</remarks>
+    /// <remarks>For example, part A of <c>kv-raft</c> needs part C of <c>raft</c>. If this is the suite of <c>raft</c> with its part C
+    /// dropped, the result for that part A is C.</remarks>
     /// <param name="lab">The lab that contains <paramref name="part"/>. In contrast, <see cref="Lab"/> is the lab with the dropped
     /// parts.</param>
     public IEnumerable<string> DroppedPartsNeededBy(Lab lab, LabPart part)

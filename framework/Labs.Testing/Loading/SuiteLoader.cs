@@ -82,7 +82,6 @@ internal sealed class SuiteLoader
             Warnings = [.. _catalog.Unlisted.Warnings(), .. _catalog.Generated.Warnings],
             GroupSizes = _catalog.Generated.GroupSizes,
             DroppedParts = _catalog.DroppedParts(),
-            // The same, without the parts that were optional for students anyway.
             DroppedRequiredParts = _catalog.DroppedRequiredParts(),
         };
     }

@@ -14,8 +14,8 @@ namespace Labs.Testing;
 /// <item>If a failure with the same cause already has a full report, give the test a short message, such as "Fails like X."</item>
 /// <item>Otherwise give it a full report, or just its headline if the limit of full reports has been reached.</item>
 /// </list>
-/// <para>The run's summary points to one failure as the <i>first to fix</i>, usually from the lab's earliest failing part. A later failure
-/// can replace it. That failure must have a full report, so it is exempt from the limit. Check an edit with <c>RunOutputTests</c> and
+/// <para>The run's summary points to one failure as the <i>first to fix</i>, usually from the lab's earliest failing part. It needs a full
+/// report, so it is exempt from the limit. A later failure can take its place. Check an edit with <c>RunOutputTests</c> and
 /// <c>ScenarioTests</c>.</para>
 /// </remarks>
 /// <param name="place">Says how reports write paths and commands, and where they save their files.</param>
