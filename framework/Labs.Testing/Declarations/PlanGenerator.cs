@@ -23,7 +23,8 @@ internal sealed class PlanGenerator(MoveContext context) : Moves(context)
     /// <remarks>Call it once, after all nodes have been created, because these steps know only the nodes that exist by then.</remarks>
     public void AllowLargeSteps()
     {
-        // The Pairs strategy borrows one of these steps, a very long wait, for ordinary trials. Scenarios without Pairs need none of them.
+        // The Pairs strategy also uses some of these steps, such as a very long wait, in ordinary trials. Scenarios without Pairs need none
+        // of them.
         if (!Profile.HasPairs)
             return;
         var dimensions = Faults.Allowed.HasFlag(Harm.Lose) ? Dimensions.All : Dimensions.All & ~Dimensions.Losses;
@@ -138,8 +139,9 @@ internal sealed class PlanGenerator(MoveContext context) : Moves(context)
         return Profile.HasPairs && pairDice.Chance(pairPercent);
     }
 
-    // Lists the strategies that inject faults all the time, as far as this scenario allows their faults. Each is listed as many times as
-    // its weight. The list holds factories because a constructor may consume random numbers, so only the chosen strategy may be created.
+    // Lists the strategies that inject faults all the time, as far as this scenario allows their faults. GeneratorTuning calls them
+    // "dense". Each is listed as many times as its weight. The list holds factories because a constructor may consume random numbers, so
+    // only the chosen strategy may be created.
     private List<Func<IStrategy>> ListAggressiveStrategies()
     {
         // The weights are heuristics. If no server has made a call so far, assume that there are no roles, such as a leader, that could

@@ -38,8 +38,8 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     private List<int> CutOffPaths => field ??= [.. _fields.TreeOf(root).Where(path => _fields.Paths[path].IsCut)];
 
     /// <summary>Lists the paths of this place that have ever contained a text.</summary>
-    /// <remarks>This can include a log entry for another key. A slot of a log can be reused, so only the counting, which looks at one
-    /// moment, leaves such entries out.</remarks>
+    /// <remarks>This can include a log entry for another key, because a slot of a log can hold different keys over time. The counts look at
+    /// one moment, and leave such entries out.</remarks>
     public List<int> HoldersOf(string text)
     {
         if (_cachedHolders.TryGetValue(text, out var cached))

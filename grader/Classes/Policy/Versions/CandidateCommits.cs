@@ -8,8 +8,9 @@ namespace Labs.Grader.Classes;
 /// <list type="number">
 /// <item>The time was meant for an earlier commit. Ana commits an hour late, and the instructor enters the deadline to forgive her. She
 /// goes on committing for two days, and that later work would count as on time.</item>
-/// <item>The override hides a better commit. Ben has a working commit on time, and a broken one a day later. Normally his best commit
-/// counts, but an override turns that comparison off, so the broken commit would count.</item>
+/// <item>The override hides a better commit. Ben has a working commit on time, and a broken one a day later. Under <c>--attempts best</c>,
+/// the last commit of each period competes for the score. But an override turns that comparison off, so the broken commit would
+/// count.</item>
 /// </list>
 /// <para>This class finds and grades such earlier commits, the <i>candidates</i>. If there are any, the instructor is asked to choose. A
 /// missed candidate can mean a wrong score, whereas a needless one costs a question, and perhaps minutes of grading.</para>

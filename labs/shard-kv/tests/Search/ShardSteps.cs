@@ -15,7 +15,8 @@ namespace Labs.ShardKvLab.Tests;
 /// </list>
 /// <para>Each call of a step is recorded as a line of text in the trial's <i>plan</i>. Plans are saved, and replayed with lines left out.
 /// So keep each step's text and effect stable, and let a step do nothing if it doesn't apply. Adding or moving an <c>await</c>, or
-/// reordering the nodes, also changes the trials of stored seeds.</para>
+/// reordering the nodes, also changes the trials of stored seeds. The search must work with any student's protocol, so it sees only the
+/// results of operations, and who sends a message to whom.</para>
 /// </remarks>
 internal abstract class ShardSteps : PlanSearch
 {
@@ -230,7 +231,6 @@ internal abstract class ShardSteps : PlanSearch
     // could otherwise start a change after the recovery, beside the change of the next controller.
     private bool MustArriveOnTime(SearchMessage message) => Has.Recovery && message.To == Cluster.Store && ClientOf(message.From) is null;
 
-    // Notes which unusual results the fault excuses.
     private void OnFaultBeginsOrEnds(Harm harm, SimulatedNode node)
     {
         _disturbances++;
