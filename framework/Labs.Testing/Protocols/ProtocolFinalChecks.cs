@@ -26,8 +26,8 @@ internal sealed class ProtocolFinalChecks(ProtocolDeclaration protocol, Reachabi
     // How long the budgets are measured, in multiples of the protocol's timeout.
     private const int MeasuredTimeouts = 20;
 
-    // How much longer a trial without faults measures a budget of zero, in the same unit. The measurement then lasts for 260 timeouts, so a
-    // heartbeat that is even slower can go unnoticed.
+    // How much longer a trial without faults measures a budget of zero, in the same unit. A heartbeat whose period is longer than the whole
+    // measurement can go unnoticed.
     private const int SilentTimeouts = 240;
 
     private readonly World _world = protocol.Cluster.World;

@@ -21,9 +21,9 @@ public abstract partial class Protocol<TServer>
         [.. _declared.Servers.Nodes.Where(node => node.IsRunning && !node.IsPausedAtStart).Select(node => node.Id)];
 
     /// <summary>The numbers of the <i>correct</i> servers, which are those that never stop for good.</summary>
-    /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it, although the exception names only the
-    /// former. They run after the last fault, so the servers that are still up count as the correct ones. The getter recognizes these
-    /// checks by their rule, because no other check has a <see cref="TimeRule"/>.</remarks>
+    /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it. They run after the last fault, so the
+    /// servers that are still up count as the correct ones. The getter recognizes these checks by their rule, because no other check has a
+    /// <see cref="TimeRule"/>.</remarks>
     protected IReadOnlyList<int> Correct => _declared.Properties.CurrentRule is TimeRule
         ? Up
         : throw new InvalidOperationException("it is not yet known which servers are correct; use Correct only in Eventually, and Up elsewhere");

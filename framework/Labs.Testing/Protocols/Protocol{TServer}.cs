@@ -7,8 +7,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>Instead of writing scenarios, the lab's author derives one class from this one. Its public constructor takes a
 /// <see cref="Trial"/>, and declares the servers, what to ask them, what to observe, and what must hold. From that, Labs generates
-/// scenarios with random steps, the rules in the lab's README, and the processes of <c>labs run</c>. The scenarios form a <i>ladder</i>:
-/// the first has no faults, and the last, the <i>search</i>, has all.</para>
+/// scenarios with random steps, the rules in the lab's README, and the processes of <c>labs run</c>. The scenarios are a <i>ladder</i>,
+/// which goes from no faults to all, and a <i>search</i>, which has all faults.</para>
 /// <para>Each trial has its own instance, which is also that trial's cluster. So a <i>staged</i> scenario, whose steps the author writes
 /// out, takes the instance as its parameter.</para>
 /// <para>This file has the servers and the settings. <c>Protocol{TServer}.Events.cs</c> has <c>Request</c>, <c>Upcall</c> and <c>View</c>,
