@@ -218,8 +218,8 @@ public sealed class SearchEndings
             kernel.Judge.KeepIfAdvice(failure.Violation);
         }
 
-        // Cleans up after a check that didn't finish: this also resets HasBadLinks and the interceptor. A failure that counts needs no
-        // cleanup, because it ends the trial.
+        // Cleans up after a check that didn't finish. RepairLinks also resets HasBadLinks and the interceptor. A failure that counts needs
+        // no cleanup, because it ends the trial.
         void AbandonEnding()
         {
             // The failed check may have left its wait open. Tell the simulator that the scenario no longer waits for anything.

@@ -12,8 +12,8 @@ namespace Labs.Testing;
 /// 2. repeat the last step 500 times, with new values
 /// </code>
 /// <para>A trial starts with the ordinary rules, and these steps switch it to those of a <i>large</i> trial. Those rules lift budgets, such
-/// as a maximum number of messages, and cap the total work instead. Losing and lengthening switch at once. The other steps switch only if
-/// they turn out to cause much work.</para>
+/// as a maximum number of messages, and cap the total work instead. Repeating, losing and lengthening switch at once. A step that only lets
+/// time pass switches if it turns out to cause much work.</para>
 /// <para>Rules for a change, which <c>LargeTrialTests</c> and <c>SavedPlanTests</c> help to check:</para>
 /// <list type="bullet">
 /// <item>The sentences are stored in plan files, so they must keep their meaning.</item>
