@@ -67,8 +67,7 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 
     /// <summary>Runs the faults at the point before a message arrives, and returns whether the network should deliver the message
     /// now.</summary>
-    /// <remarks>False doesn't mean that the message is lost: it may also have been held, or queued again. Each call counts a
-    /// point.</remarks>
+    /// <remarks>False doesn't mean that the message is lost: it may also have been held, or queued again.</remarks>
     public bool Admits(InFlightMessage message)
     {
         // A message that nobody can use gets no point: its receiver is down, or the caller no longer waits for this reply.
@@ -97,7 +96,6 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     /// <summary>Runs the faults at the point after an effect, or after a read of the common file system if the effect is null.</summary>
     public void AfterEffect(SimulatedNode node, EffectKind? effect)
     {
-        // The pattern binds first: the effect is a send or a reply, and that message was idle.
         bool hasSentIdleMessage = effect is EffectKind.Send or EffectKind.Reply && _isLastSentIdle;
         ReachPoint(node, effect is { } kind ? EffectNames[(int)kind] : EffectNames[^1], hasSentIdleMessage);
     }

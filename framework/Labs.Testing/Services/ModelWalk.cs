@@ -40,7 +40,6 @@ internal static class ModelWalk
                 // Blocked is the first call whose result the checker can't explain. The message names the assumption that is suspect:
                 // - If the call has keys, that calls with different keys are independent.
                 // - Otherwise, that states with equal content behave alike.
-                // Each text continues "depends on more than", and ends with advice for the author.
                 string cause = contradiction.Blocked.ModelCall!.Keys.Length > 0
                     ? "the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all"
                     : "the content of the state; if the order of a set or a dictionary matters, declare a list or an OrderedDictionary; leave nothing that matters out of CompareBy";
@@ -60,8 +59,8 @@ internal static class ModelWalk
 
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
-        // inputs generates the arguments. known remembers results, such as versions, that later calls must take as arguments. hasher
-        // compares states by their content.
+        // KnownResults remembers results, such as versions, that later calls must take as arguments. The hasher compares states by their
+        // content.
         var (inputs, known, hasher) = (
             new InputGenerator(dice, service.Timeout),
             new KnownResults(service.Operations),

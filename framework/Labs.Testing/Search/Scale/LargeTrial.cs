@@ -142,7 +142,7 @@ internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice di
     private static int DrawOftenNearMax(Dice dice, int min, int max) =>
         dice.Chance(NearMaxPercent) ? dice.Between(3 * (max / 4), max) : dice.Magnitude(min, max);
 
-    // The product can exceed 100 %, as for a write at 50 %. The step is then always chosen.
+    // The chance can exceed 100 %, as for a write if _percentAtUsualWeight is 50. The step is then always chosen.
     private bool DrawIsPlaceToGrow(int weight) => _largeStepsLeft > 0 && dice.Chance(weight * _percentAtUsualWeight / UsualWeight);
 
     private void DrawLongTime()

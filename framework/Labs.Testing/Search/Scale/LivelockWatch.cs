@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Fails a stress test in which the faults are over, but the solution stays busy without ever answering (a livelock).</summary>
 /// <remarks>
 /// <para>Suppose that a client resends a request forever. In an ordinary trial, a timeout catches that. But a stress test (a <i>large</i>
-/// trial) extends its timeouts by minutes, so the loop would first reach <see cref="WorkCap"/>'s limit on the total cost, and the trial
+/// trial) can extend its timeouts by minutes, so the loop would first reach <see cref="WorkCap"/>'s limit on the total cost, and the trial
 /// would only be inconclusive. So this class limits the work between two answers.</para>
 /// <para>An <i>answer</i> is an operation that returns, or a wait of the scenario that ends. <i>Work</i> counts simulated events, and bytes
 /// converted to events (<see cref="WorkMeter"/>). As the work rises, <see cref="EnforceLimits"/> does this:</para>

@@ -7,7 +7,7 @@ namespace Labs.Testing;
 // 1. Allow creates LargeSteps, which defines the oversized steps. It also picks the trial's dimension, if any (Drawn).
 // 2. Draw runs the lab's code that generates the plan. Meanwhile, LargeTrial inserts oversized steps among the lab's own. A replay skips
 //    this stage, and takes all steps from the saved plan.
-// 3. An oversized step runs, and makes the trial large. From then on, WorkCap limits the trial's cost.
+// 3. An oversized step runs, and usually makes the trial large. From then on, WorkCap limits the trial's cost.
 // Adding, removing or reordering a use of _dice changes the plan that a seed produces. Then raise both Release.SamePlansSince and
 // Release.SameDeclaredPlansSince. Check a change with LargeTrialTests and ScaleMisuseTests.
 
@@ -19,8 +19,8 @@ namespace Labs.Testing;
 /// in a row, long strings, or a long time. The growth is one more step of the plan, at a random place and of a random size, such as "repeat
 /// the last step 500 times, with new values".</para>
 /// <para>A lab can also choose the place itself, with the methods whose names begin with <c>Draw</c>, which means "choose at random".
-/// <see cref="DrawNow"/> adds the growth that the trial was chosen for, and the others add a specific kind. Call them from the code that
-/// generates the plan, and not from inside a step.</para>
+/// <see cref="DrawNow"/> adds a repetition or a long time if the trial was chosen for that, and the others add a specific kind of growth.
+/// Call them from the code that generates the plan, and not from inside a step.</para>
 /// <para>Being chosen changes no rule yet. The trial becomes <i>large</i> only when a step makes it so, as through <see cref="Grow"/>, and
 /// therefore in a replay too. A correct solution must never fail just because a trial is large. So timeouts are then extended for
 /// repetitions and long strings, and budgets, such as a maximum number of messages, don't apply. If the solution needs much work, the trial
