@@ -68,8 +68,8 @@ internal sealed class ServiceFinalChecks(ServiceDeclaration service, bool mayBlo
     {
         while (_history.WaitingCalls.FirstOrDefault() is { } call)
         {
-            // Even a call that isn't expected to block might be allowed to, so ask once, just before the time limit would fail the trial.
-            // Otherwise ask once per service.Timeout, the time after which a typical solution gives up on another node.
+            // If calls are expected to block, ask once per service.Timeout, the time after which a typical solution gives up on another
+            // node. Otherwise a call might still be allowed to block, so ask once, just before the time limit would fail the trial.
             var period = mayBlock ? service.Timeout : rule.Limit - 1.Milliseconds();
             var allMayBlock = UntilAllMayBlockAsync(call, period);
             try

@@ -87,8 +87,7 @@ internal sealed class ServiceHistory
 
     /// <summary>Fails the trial if the calls are not linearizable.</summary>
     private void Check() =>
-        // If the check fails, "found" gets the evidence. That is the overload Note(Contradiction), which calls the other Note for each
-        // event.
+        // If the check fails, "found" gets the evidence. It is the overload Note(Contradiction).
         Expect.Linearizable(_world, _service.Model, _calls.Select(call => call.Entry), _service.Rules.Linearizable.Describe, found: Note);
 
     /// <summary>Decides whether all waiting calls may be legitimately blocked, like <c>take()</c> on an empty queue.</summary>

@@ -55,7 +55,7 @@ internal sealed class ServiceRules
     {
         // ProgressLimit is the author's time limit for one operation.
         var limit = service.ProgressLimit;
-        // Each rule records the source file that defines it. Pass service.Path, so that it names the lab's declaration and not this file.
+        // A rule takes its lab's name from the path of a source file. Pass service.Path, the lab's declaration, or this file would be used.
         Linearizable = WithWrongAnswerHints(Rule.Safety(
             id: "linearizable",
             Table,

@@ -143,7 +143,7 @@ internal sealed partial class ShownTrialStore(string root)
         // The highest event number, and where a debugger would stop for each event.
         int LastEvent,
         IReadOnlyList<StoredStop> Stops,
-        // The earlier labs that a fake replaced. It is always written, if only as an empty list, so it needs no JsonIgnore.
+        // The earlier labs that a fake replaced.
         IReadOnlyList<string>? Models = null,
         // The number of events after which a stress test stopped adding load for a slow submission (ShownTrial.LoadCutoff).
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? SlowSince = null,
