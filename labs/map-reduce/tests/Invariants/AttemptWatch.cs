@@ -123,8 +123,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     }
 
     // How long the job may stall: the README's limit for reassigning one task, plus a timeout for each time that it may be lost again.
-    // ApplyIn also reports the limit to the framework's own tests, which compare all applied limits with a stored list. So moving or
-    // skipping a call can change that list, but not a student's verdict.
+    // ApplyIn also reports the limit to the framework's own tests, which compare all applied limits with a stored list.
     private TimeSpan StallLimit(int extraTimeouts) =>
         Rules.NextWorker.Plus(StartDelayMax + (extraTimeouts * Pace.TaskTimeout)).ApplyIn(cluster.World);
 

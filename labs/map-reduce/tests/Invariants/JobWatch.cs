@@ -119,7 +119,6 @@ internal sealed class JobWatch
         else
             (HasReduced, ReducesAtOnce) = (true, Math.Max(ReducesAtOnce, workers));
         // The callback may crash the worker. _doneTasks comes before it, because it reads the request counts only of a running worker.
-        // _firstAttempts looks at the worker of the task's first attempt, so a crash of this worker doesn't affect it.
         _doneTasks.Begin(task);
         OnCallBegin?.Invoke(task);
         _firstAttempts.Begin(task);

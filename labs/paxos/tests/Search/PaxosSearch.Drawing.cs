@@ -7,7 +7,7 @@ namespace Labs.PaxosLab.Tests;
 /// <list type="number">
 /// <item>Server A completes its first phase, but its Accept reaches no other server (<see cref="AdvanceProposer"/>).</item>
 /// <item>B takes over, and gets its own value decided with C. A doesn't hear of that.</item>
-/// <item>A gets old messages or restarts. It then continues its ballot, and also proposes anew as the <i>rival</i>
+/// <item>A may get old messages, or restart. Unless it has restarted, it continues its ballot. It also proposes anew as the <i>rival</i>
 /// (<see cref="TryToUndoDecision"/>). The cluster fails the trial if another value is decided.</item>
 /// </list>
 /// <para>Part A of the lab has one round. Part B has several, and is recognized by <c>_sequenceWatch is not null</c>.</para>
@@ -183,8 +183,8 @@ internal sealed partial class PaxosSearch
         var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeldPercent / 2 : _odds.RepliesHeldPercent);
         _callsAtLastPhase[server] = server.Node.Calls;
         // Two variations for rounds with late replies. In the first phase, the remaining peers get the request too, but their promises stay
-        // held (step 1 at DeliverOutdatedReplies). A later phase that reaches a majority is widened to all peers, so that it causes more
-        // replies than the proposer needs.
+        // held (step 1 at DeliverOutdatedReplies). A later phase that reaches a majority may be widened to all peers, so that it causes
+        // more replies than the proposer needs.
         var hasLatePromises = isFirstPhase && peersToReach < unreached.Count && Dice.Chance(_odds.LateRepliesPercent);
         if (hasLatePromises)
             _deliverRequestsStep(server, [.. unreached.Skip(peersToReach)]);
@@ -193,8 +193,7 @@ internal sealed partial class PaxosSearch
         // Both alternatives deliver the requests. Only DrawRoundTrip delivers the replies too.
         if (peersToReach > 0)
             (getsReplies ? DrawRoundTrip : _deliverRequestsStep)(server, [.. unreached.Take(peersToReach)]);
-        // The proposer goes on if it has completed the phase. After late promises, it sometimes stops anyway, so that another can overtake
-        // it.
+        // The proposer goes on if it has completed the phase. After late promises, it sometimes stops anyway, to be overtaken.
         return getsReplies && !reachesNoMajority && !(hasLatePromises && Dice.Chance(PaxosOdds.StopAfterLatePromisesPercent));
     }
 

@@ -3,6 +3,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Checks that a primary which answers before its backup has the operation (part C) loses only its latest writes in a
 /// failover.</summary>
 /// <remarks>
+/// <para>As long as the primary stays the same, the history must be linearizable.</para>
 /// <para>A replaced primary may rightly return stale values until it hears of its successor. So most checks use only answers given during a
 /// <see cref="Tenure"/>: a period in which no other server can have believed that it is the primary. The tests can't see what servers
 /// believe, so they estimate tenures by polling the view service, which names the primary and the backup. For example:</para>

@@ -5,7 +5,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <remarks>
 /// <para>The difficulty is that a correct service may never work again. Servers have no disk, so if the primary crashes before its backup
 /// has the data, nobody may answer. The README ("The search") therefore requires answers only if the last view's primary has never crashed.
-/// So never simply await an operation here. Use <see cref="AwaitUnlessStoppedAsync"/>, and skip the check if it returns false.</para>
+/// So unless the service is known to work, wait for an operation with <see cref="AwaitUnlessStoppedAsync"/>, and skip the check if that
+/// returns false.</para>
 /// <para>After a trial's random operations and faults, these run in order. An <i>ending</i> is a stricter check that only some trials
 /// get.</para>
 /// <list type="number">
@@ -56,7 +57,6 @@ internal sealed class ServiceEndings(
     }
 
     /// <summary>Makes the usual end also check the README's limits under single faults.</summary>
-    /// <remarks>The last random step of some trials calls this, and only in part B.</remarks>
     public void EnableFaultLimitChecks() => _checksFaultLimits = true;
 
     /// <summary>Runs the usual end: checks the history, repairs all faults, reads each key, and then adds a check for part B or
