@@ -1,17 +1,16 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <content>
-/// <para>A backup that lacks data goes unnoticed as long as its primary lives. So each attack in this file disturbs the primary's messages
+/// <para>A backup that lacks data goes unnoticed as long as its primary lives. So most attacks in this file disturb the primary's messages
 /// to its backup. A crash of the primary then lets later reads show what is missing. The target is a single write, a backlog of writes, or
 /// a <i>transfer</i>, which is the copy of all data to a new backup.</para>
-/// <para>The view service replaces a server after five missed pings (<c>Pace.Death</c>, 500 ms), and announces the new primary and backup
-/// as a new <i>view</i>. Servers learn of it from their next ping (<c>Pace.Ping</c>, 100 ms). The attacks allow 300 ms for acting on a view
-/// (<c>ViewReactionTime</c>), and 400 ms for a transfer (<c>TransferTime</c>). These two are estimates: if a solution is slower, the attack
-/// merely misses.</para>
+/// <para>The view service replaces a server after five missed pings (<c>Pace.Death</c>), and announces the new primary and backup as a new
+/// <i>view</i>. Servers learn of it from their next ping. The times that the attacks allow for acting on a view (<c>ViewReactionTime</c>)
+/// and for a transfer (<c>TransferTime</c>) are estimates: if a solution is slower, the attack merely misses.</para>
 /// <para><see cref="DrawRound"/> picks at most one attack per round, so add a new attack there. An attack need not clean up, even after a
 /// fault that lasts <c>Forever</c>: the round usually ends the faults afterwards, and the final checks always do.</para>
-/// <para>A replay runs only the recorded steps, so change the world only through <c>Faults</c>, <c>Messages</c>, <c>Time</c> and the
-/// <c>Draw...</c> helpers. Any change to the random choices gives old seeds other trials, so set <c>ChangedIn</c> in
+/// <para>A replay runs only the recorded steps, so change the world only through steps, such as those of <c>Faults</c>, <c>Messages</c>
+/// and <c>Time</c>. Any change to the random choices gives old seeds other trials, so set <c>ChangedIn</c> in
 /// <see cref="SearchScenarios"/> to the next release. Instructors then run <c>./lab mutants primary-backup</c>, to see that the faulty
 /// solutions still fail.</para>
 /// </content>
@@ -190,7 +189,7 @@ internal sealed partial class ServiceSearch
         {
             Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
             AwaitView();
-            // A cut belongs to the first group given to Separate. So this ends the backup's cut, and leaves the primary's cut in place.
+            // A cut belongs to the first node given to Separate. So this ends the backup's cut, and leaves the primary's cut in place.
             Faults.Recover(backup);
             Time.Wait(ServiceOdds.TransferTime);
         }

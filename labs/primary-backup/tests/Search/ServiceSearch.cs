@@ -4,7 +4,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// asynchronous mode (part C).</summary>
 /// <remarks>
 /// <para>Each operation, fault or wait is a <i>step</i>, and is recorded as a line of text. A trial's lines form its <i>plan</i>, which can
-/// be replayed, minimized and edited by hand. This file holds what a replay needs too. A trial runs in this order:</para>
+/// be replayed, minimized and edited by hand. A trial runs in this order:</para>
 /// <list type="number">
 /// <item>The constructor declares which faults are allowed, and defines the lab's own steps and checks.</item>
 /// <item>The base class replays a saved plan, or calls <see cref="Draw"/> to generate one. The generator is in ServiceSearch.Drawing.cs,
@@ -89,8 +89,8 @@ internal sealed partial class ServiceSearch : KvSearch
             Faults.CutOff(Primary ?? service.Servers[0], SearchFaults.Forever);
             AwaitView();
         });
-        // Coverage goals: "labs soak" reports how often trials reach these situations. They never fail a trial, so the view numbers, which
-        // only rule out the first few views, are safe to change. Incarnation counts a node's starts.
+        // Coverage goals: "labs soak" reports how often trials reach these situations. They never fail a trial. Incarnation counts a
+        // node's starts.
         Sometimes("the service has had five views", _ => _views.Newest.Number >= 5);
         Sometimes("a request of a client reaches a replaced primary", point => point?.Message is { IsReply: false } message
             && IsClient(message.From) && service.Servers.Contains(message.To) && message.To != Primary && _views.Newest.Number > 2);

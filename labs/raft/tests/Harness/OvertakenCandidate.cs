@@ -29,8 +29,7 @@ internal static class OvertakenCandidate
     // The time that a message takes in one direction.
     private static readonly TimeSpan Latency = 5.Milliseconds();
 
-    // 10 * 150 ms - 50 ms. This is just under the shortest election timeout on the slow clock, so the candidate is still in the same
-    // election when its request arrives.
+    // Just under the shortest election timeout on a slow clock, so the candidate is still in the same election when its request arrives.
     private static readonly TimeSpan RequestDelay = (10 * Waits.ElectionTimeoutMin) - Waits.InFlight;
 
     /// <summary>Stages the whole sequence, and ends all faults afterwards.</summary>

@@ -43,7 +43,7 @@ internal static class SlowFollower
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
         // Keep this order: the absent follower's delay + a snapshot's time (at most 90 + 150 ms) < the slow follower's delay. The leader
-        // then commits an entry and makes a snapshot of it before the slow follower's confirmation arrives. The counts are heuristics.
+        // then commits an entry and makes a snapshot of it before the slow follower's confirmation arrives.
         cluster.SnapshotWithin(150.Milliseconds());
         cluster.Network.SetLatency(slow.Node, leader.Node, 300.Milliseconds(), 600.Milliseconds());
         await cluster.ProposeToLeadersAsync([leader], random.Next(6, 12));

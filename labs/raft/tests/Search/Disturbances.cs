@@ -13,7 +13,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>All clocks are stopped, and messages are held back until a <i>step</i>, a recorded action, lets them arrive. For example,
 /// <c>Steps.TimeOut(a, [b])</c> fires a's timer, and only b gets the resulting heartbeat or vote request. A replay runs only the steps, and
 /// none of this class. So act only through <c>Steps</c>, <c>Messages</c>, <c>Time</c>, <c>Drawing.Scale</c> and the helpers of
-/// <see cref="Moves"/>. Every action here on those is recorded, including stalls and holds.</para>
+/// <see cref="Moves"/>.</para>
 /// <para>Each argument of <c>Dice.Chance</c> is a percentage, tuned by heuristics: <c>Odds</c> has the fixed ones, and <c>Style</c> those
 /// of the current round. Even reordering calls to <c>Dice</c> gives old seeds other trials. So after a change, set <c>ChangedIn</c> in
 /// <see cref="SearchScenarios"/> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions
@@ -109,8 +109,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
             Disturb(server, Draw(DisturbanceMix.ForStalledServer));
         if (Steps.HasCrashes && (Time.IsWorking(server.Node) || Dice.Chance(Odds.Disturbing.RestartAfterStall)))
             Restart(server);
-        // The step is over, so any replies that the server has sent since are held. Deliver them, so that their callers act on them. This
-        // takes the newest held replies for the server's, without checking their sender.
+        // The step is over, so any replies that the server has sent since are held. Deliver them, so that their callers act on them.
         var replies = Messages.Held.TakeLast(RecentHeldAfterStall).Where(held => held.IsReply);
         foreach (var caller in replies.Select(held => held.To).Distinct().ToList())
             Messages.DeliverReplies(caller);
@@ -174,7 +173,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
     /// <summary>Delivers a held message, or a copy of a request that has arrived before.</summary>
     /// <remarks>If the sender of a request still awaits its reply, the request sometimes arrives a second time, and the sender then gets
-    /// the reply to that copy. This happens at half the round's rate of duplicates.</remarks>
+    /// the reply to that copy.</remarks>
     public void Deliver(SearchMessage message)
     {
         Messages.Deliver(message);

@@ -15,8 +15,9 @@ namespace Labs.RaftLab.Tests;
 /// arrive only at the servers that it <i>reaches</i>. All other messages stay held, and a later step may deliver them. The cluster checks
 /// safety after every event.</para>
 /// <para>A <i>move</i> is a method that chooses steps at random and runs them. A replay runs no moves, so a move must act only through
-/// steps, and a step must not use <c>Dice</c>. The steps are the two that the constructor defines, and the actions of <c>_steps</c> (Raft's
-/// own), <c>Faults</c> and <c>Messages</c>. The exception is <c>_steps.Replicate</c>, which may be called only inside a step.</para>
+/// steps, and a step must not use <c>Dice</c>. Steps include the delegates that <c>Steps.Define</c> returns, and the actions of
+/// <c>_steps</c> (Raft's own), <c>Faults</c> and <c>Messages</c>. But <c>_steps.Replicate</c> is no step, and may be called only inside
+/// one.</para>
 /// <para>Even reordering calls to <c>Dice</c> gives old seeds other trials, and some of these calls sit in lazy queries. After a change,
 /// set <c>ChangedIn</c> to the next release on the subclasses' scenarios. Instructors then run <c>./lab mutants raft</c>, to see that the
 /// faulty solutions still fail.</para>
@@ -163,8 +164,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
         // An outdated leader can't run for election. Let its heartbeat reach servers in a later term, so that it steps down.
         if (candidate.Leads && _all.Where(server => server.Term > candidate.Term).ToList() is { Count: > 0 } newer)
             _steps.TimeOut(candidate, newer.Intersect(asked).Any() ? [.. newer.Intersect(asked)] : newer);
+        // Once the candidate has won, its messages are held, so no other server hears of the win yet.
         if (!candidate.Leads)
-            // Once the candidate has won, its messages are held, so no other server hears of the win yet.
             _steps.Elect(candidate, asked);
         return candidate.Leads;
     }
@@ -175,10 +176,9 @@ internal abstract class HandoverSearch : StoppedClockSearch
     protected void TryElectStaleServers(IReadOnlyList<RaftServer> missed)
     {
         // A candidate qualifies if the stale servers are a majority of the members that it knows. Sometimes a candidate that is one vote
-        // short qualifies too, to catch a solution that miscounts. The query is lazy: its dice are rolled when Shuffled reads it.
+        // short qualifies too, to catch a solution that miscounts.
         var candidates = missed.Where(server =>
             server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(HandoverOdds.MinorityRuns) ? 1 : 0) >= Majority(server));
-        // The limit is a heuristic: more attempts would make the plan longer.
         foreach (var candidate in Dice.Shuffled(candidates).Take(3))
         {
             List<RaftServer> asked = [.. missed.Except([candidate])];
@@ -208,7 +208,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
     // Elects a new leader, mostly without the votes of the old leaders. These then still believe that they lead, and keep the entries that
-    // only they have. If four candidates (a heuristic limit) fail, it falls back on the current leader, or else lets each server ask all
+    // only they have. If none of the first few candidates wins, it falls back on the current leader, or else lets each server ask all
     // others for votes. Returns null if there is still no leader.
     private RaftServer? ElectNextLeader()
     {
@@ -246,7 +246,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
                 Faults.Crash(server.Node, TimeSpan.Zero);
         }
 
-        // This replaces or cancels any crash that hasn't fired yet. Half the round's rate of crashes is a heuristic.
+        // This replaces or cancels any crash that hasn't fired yet.
         _pendingCrash = Dice.Chance(_percent.Crash / 2)
             ? (Dice.Pick(_all).Node, Dice.Between(1, HandoverOdds.EffectsBeforeCrashMax))
             : default;
