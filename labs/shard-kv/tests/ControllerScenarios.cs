@@ -9,8 +9,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <para><c>controller.JoinAsync</c> and the like only call the student's code, so they suit a change that will be interrupted.
 /// <c>cluster.ChangedAsync</c> adds a time limit to such a call. <c>cluster.JoinAsync</c> and the like also check the new configuration.
 /// Each round of a loop, and each helper such as <c>ControllerStops</c>, must begin and end with no change under way.</para>
-/// <para>Even an added wait changes the trials of old seeds, so after any edit set the scenario's <c>ChangedIn</c> to the next release.
-/// Maintainers check it with <c>./lab mutants shard-kv</c>, with and without <c>--variants</c>. "6.5840" names MIT's matching tests.</para>
+/// <para>After you change a scenario's steps, even by adding a wait, set its <c>ChangedIn</c> to the next release. Maintainers check
+/// the change with <c>./lab mutants shard-kv</c>, with and without <c>--variants</c>. "6.5840" names MIT's matching tests.</para>
 /// </remarks>
 public sealed class ControllerScenarios
 {
@@ -94,7 +94,7 @@ public sealed class ControllerScenarios
             var (crashing, successor, group) = (cluster.AddController(), cluster.AddController(), cluster.Groups[1]);
             var before = await successor.QueryAsync();
             var next = before.Groups.Count == 2 ? before.Without(group.Id) : before.With(group.Contract); // Group 2 leaves or joins.
-            await cluster.PassAsync(1.Milliseconds()); // No check needs this wait, but the trials of stored seeds include it.
+            await cluster.PassAsync(1.Milliseconds());
             using var phase = cluster.World.Announce(crash == Crash.AtTheEnd
                 ? "a controller loses contact with the store during a change, and crashes; another one recovers"
                 : "a controller crashes at a random step of a change, or after it; another one recovers");
@@ -253,9 +253,8 @@ public sealed class ControllerScenarios
         cluster.World.Announce("two controllers each let a group join at the same time, before there is any configuration");
         Group[] founders = [cluster.AddGroup(), cluster.AddGroup()];
         List<Task> joins = [.. founders.Select(group => cluster.RunAsync(() => JoinAsync(cluster.AddController(), group)))];
-        // A timeout's message joins the two texts as "what (of)".
         await cluster.WithinAsync(Rules.SlowChange, what: "the first two joins", of: "at the same time", Task.WhenAll(joins));
-        cluster.World.Announce(""); // Ends the phase, so that a report doesn't blame it for a later failure.
+        cluster.World.Announce("");
         await cluster.StartAsync(groups: 0, clients: 3); // The two founders are the only groups so far.
         cluster.Patience = null; // No time limit, because operations may have to wait for many changes.
         if (cluster.RandomFor(round: 0).Next(2) == 0)
@@ -284,7 +283,7 @@ public sealed class ControllerScenarios
         // resumes and loses its next request. It must then complete the rival's move, and not mistake the rival's plan for its own.
         cluster.World.Announce("a controller pauses while another begins a move and crashes; then it loses a request to the store");
         await ControllerStops.OvertakeAtEachCallAsync(cluster);
-        cluster.World.Announce(""); // Ends the phase, so that a report doesn't blame it for a later failure.
+        cluster.World.Announce("");
         var load = new KvWorkload(cluster) { PauseMax = 50.Milliseconds() };
         load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 5; round++)

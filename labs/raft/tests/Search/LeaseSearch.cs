@@ -12,8 +12,9 @@ namespace Labs.RaftLab.Tests;
 /// <item>Hold the leader's requests in the network. This also prepares the race that is described at <see cref="DrawAt"/>.</item>
 /// </list>
 /// <para>A replay runs only the recorded <i>steps</i>, and not <see cref="Draw"/>. So change the world only through the <c>_...Step</c>
-/// delegates, <c>Time.Wait</c>, <c>Faults</c> and <c>Messages</c>, and never use <c>Dice</c> inside a step. Keep the clocks' drift within
-/// the README's 10 %, or correct solutions will fail.</para>
+/// delegates, <c>Time.Wait</c>, <c>Faults</c> and <c>Messages</c>, and never use <c>Dice</c> inside a step.</para>
+/// <para>Unlike in the other Raft searches, the clocks run, because leases may rely on them. Keep their drift within the README's 10 %, or
+/// correct solutions will fail.</para>
 /// <para>An edit can disable an attack without failing any test. So maintainers should compare the wrong solutions that
 /// <c>./lab mutants raft --scenario "Search_*leases"</c> detects before and after it. With <c>--variants</c>, no trial may fail.</para>
 /// </remarks>
@@ -189,7 +190,7 @@ internal sealed class LeaseSearch : PlanSearch
         if (isTransfer)
         {
             // Slow down the link from the leader to the target only while the transfer begins, so that the order may arrive after the
-            // leader has given up. Two orders in three get no delay.
+            // leader has given up.
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
             _setInboundLatencyStep(others[0], [leader], delay);
             _transferStep(leader, others[0]);

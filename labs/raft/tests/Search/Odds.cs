@@ -170,7 +170,7 @@ internal static class Odds
         public const int
             CommandInsideApply = 5, // The service will propose a command from inside Apply.
             LongCommandReaches = 50, // A long command reaches the same followers as the actual one, instead of being held.
-            LongCommandsMax = 4; // The number of long commands in a row.
+            LongCommandsMax = 4; // The most long commands in a row.
 
         public static readonly int[] MovesPerTurn = [1, 1, 1, 2, 3]; // The commands or heartbeats in a turn.
         public static readonly int[] RetryCounts = [1, 2]; // How often a server resends its requests to a minority.
@@ -208,7 +208,7 @@ internal static class Odds
             HeartbeatReaches = 80, // The leader's heartbeat reaches the victim, instead of being held.
             BacklogInOrder = 60, // A backlog (held requests of one type) arrives whole and in order, and not as a shuffled sample.
             BacklogIsAnswered = 75, // The backlog's sender then gets the replies.
-            EarlierElectionsMax = 2; // The elections with which the rival raises its term before the victim times out.
+            EarlierElectionsMax = 2; // The most elections with which the rival raises its term before the victim times out.
 
         // The chance that a disturbance is a snapshot, by situation.
         public const int

@@ -10,9 +10,8 @@ namespace Labs.RaftLab.Tests;
 /// <item>W is disturbed, for example by an old message and a restart.</item>
 /// <item>The sides swap, and B asks W for its vote. If W has lost the entry, B wins, and the cluster's invariants fail the trial.</item>
 /// </list>
-/// <para>That is <see cref="DrawDuel"/>. The comment of each other kind of round names the bug that it finds. A round gets new sides and
-/// new fault rates, but inherits the logs, terms and undelivered messages of earlier rounds. So it must cope with any state, and with
-/// losing any election.</para>
+/// <para>That is <see cref="DrawDuel"/>. Every kind of round gets new sides and new fault rates, but inherits the logs, terms and
+/// undelivered messages of earlier rounds. So it must cope with any state, and with losing any election.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. So <c>Steps.TimeOut(leader, [W])</c> sends
 /// heartbeats that only W gets. The other messages are <i>held</i>, and can be delivered late.</para>
 /// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates. If you change it, set <c>ChangedIn</c> to the next
@@ -21,7 +20,8 @@ namespace Labs.RaftLab.Tests;
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
-    // Generates elections and commands, with the round's faults mixed in. TryElect and Turn return whether the candidate leads afterwards.
+    // Generates elections and commands, with the round's faults mixed in. TryElect runs no election if the candidate already leads, and
+    // returns whether it leads afterwards. Turn returns whether the active side has won its election.
     private readonly Turns _turns = new(drawing, disturbances);
 
     // Whether this trial was chosen to get one long log, and has not got it yet.
@@ -32,7 +32,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     public void Draw()
     {
         // Pick the trial's rare ingredients, in this order: long stretches of time, long commands, and unusual command texts. Each
-        // element is the chance of using that ingredient at an opportunity, and is 0 in most trials.
+        // element is the chance of using that ingredient at an opportunity, and is 0 in most trials. AllowsBulk is false in a stress test
+        // with repetitions, in which no step may propose long commands, or many at once.
         int longTimesPercent = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
         Drawing.RarePercents = (
             Dice.Chance(longTimesPercent) ? Odds.Trial.LongTimeInSuchATrial : 0,
@@ -135,7 +136,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         var leader = _turns.ElectAnyLeader(Drawing.Leader ?? Sides.Active[0]);
         if (leader is null)
             return;
-        // A random follower becomes the witness, and the leader heads the active side.
+        // A random follower becomes the witness, and the leader heads the active side. Only a server's first place in the list counts.
         Sides.Assign([All.Count > 1 ? Dice.Pick(Cluster.Except(leader)) : leader, leader, .. Dice.Shuffled(All)]);
         Drawing.Style = Style with { MinorityPercent = Odds.Lagging.MinorityPercent };
         if (isLastRound && _wantsLongLog)
