@@ -15,8 +15,7 @@ namespace Labs.ShardKvLab.Tests;
 /// </list>
 /// <para>While the victim is paused, let the successor move only shard 1. <see cref="ChangeHistory"/>, which makes and checks all changes,
 /// would silently skip a move of shard 0 to another group than the victim's target, and the round would test less.</para>
-/// <para>Waits whose names begin with <c>Pass</c> just return when their time is up. All other waits of the cluster then fail the
-/// trial.</para>
+/// <para>When their time is up, the cluster's waits whose names begin with <c>Pass</c> just return. Its other waits fail the trial.</para>
 /// </remarks>
 internal sealed class ControllerStops
 {
@@ -50,7 +49,7 @@ internal sealed class ControllerStops
     }
 
     /// <summary>Pauses the victim at each point. The cluster needs three groups, and no change may be under way.</summary>
-    /// <remarks>In some trials, the victim's work is to add or remove the third group. The successor's moves use the first two.</remarks>
+    /// <remarks>In some trials, the victim's work is to add or remove the last group. The successor's moves use the first two.</remarks>
     public static async Task PauseAtEachCallAsync(ShardCluster cluster)
     {
         var stops = await CreateAsync(cluster);
@@ -142,7 +141,7 @@ internal sealed class ControllerStops
     }
 
     // Makes the victim's knowledge outdated. Before it resumes, the successor recovers the victim's change, completes up to two moves, and
-    // sometimes leaves another move half done. The odds are heuristics, which vary what the victim finds when it resumes.
+    // sometimes leaves another move half done.
     private async Task PauseAndResumeAsync(Task work)
     {
         // The breakpoint blocks only one call to the store. The pause takes over from it, and also stops the victim's background tasks.

@@ -33,7 +33,7 @@ internal static class RepeatedOrders
             using var phase = cluster.World.Announce("a shard moves away and back, and a copy of each order arrives about a second late");
             int shard = cluster.World.RandomFor("shards", round).Next(Shards.Count);
             int owner = (await controller.QueryAsync()).Owners[shard];
-            var client = cluster.Clients[^1]; // Scenarios keep their last client out of the background workload.
+            var client = cluster.Clients[^1]; // The caller must keep this client out of its background workload.
 
             // Move the shard to a temporary owner, and duplicate every request meanwhile. Group numbers start at 1, so Groups[owner - 1] is
             // the original owner, and Groups[owner % Count] is the next group.
@@ -73,8 +73,7 @@ internal static class RepeatedOrders
             // Wait until all duplicates have arrived.
             await cluster.PassAsync(awayDuplicateDelay.Most);
             await cluster.FinishAsync($"{client}", delayedGet);
-            // A client that caches the configuration may still ask the temporary owner, which must refuse. keys[1] is the shard's other
-            // key.
+            // A client that caches the configuration may still ask the temporary owner, which must refuse.
             await cluster.FinishAsync($"{client}", client.GetAsync(keys[1]));
 
             // Crash the leaders, so that restarted servers answer the final gets. Rules.Rerouted allows time for the election.

@@ -96,7 +96,6 @@ internal sealed class KeyHistory
         // - It is a transaction too, however old, because a late copy of its request can lock a key again.
         bool hadNoExcuse = !wasHindered() && !_operations.Exists(other => other != transaction
             && (other.IsTransaction || other.ReturnedAt > transaction.CalledAt) && puts.Exists(put => other.UsesKey(put.Key)));
-        // A false with an excuse gets no claim, because it says nothing about the versions.
         End(transaction, hasCommitted ? Claim.Executed : hadNoExcuse ? Claim.Refused : null, hasCommitted ? "true" : "false");
         return hasCommitted;
     }

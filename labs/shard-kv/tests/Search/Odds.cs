@@ -33,8 +33,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     public const int ReplaceControllersPercent = 30;
 
     // An ending is an extra check of progress after the plan. QuietEndingPercent, MinorityStaysAway and LinkStaysBad select endings that
-    // exclude each other, so their sum must not exceed 100. In the quiet ending, pending operations must finish while all controllers are
-    // down.
+    // exclude each other, so their sum must not exceed 100. In the quiet ending, the clients' pending operations must finish while all
+    // controllers are down.
     public const int QuietEndingPercent = 20;
 
     // The ending in which a minority of each group of three stays unavailable. This finds code that waits for one particular server.

@@ -217,7 +217,6 @@ internal sealed class ShardEndings(
             await GetAsync(Rules.AfterFaults, "a get that finds its group", client, key);
     }
 
-    // Like the public overload, but for a given key. "what" labels a timeout.
     private Task GetAsync(TimeRule rule, string what, Client client, string key) =>
         cluster.WithinAsync(rule, what, $"{client} gets {StepWord.Text.Write(key)}", history.GetAsync(client, key));
 
