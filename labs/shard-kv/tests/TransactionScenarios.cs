@@ -202,7 +202,7 @@ public sealed class TransactionScenarios
         var (slow, other) = (cluster.Clients[0], cluster.Clients[1]);
         // With clocks an hour apart, a client can't tell a lock's age from another client's timestamp.
         slow.Node.JumpClock(3600.Seconds());
-        for (var round = 0; round < 12; round++) // The count is a heuristic: more rounds try more moments to pause, but take longer.
+        for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
             var readStart = cluster.World.Now;
@@ -216,7 +216,7 @@ public sealed class TransactionScenarios
             await MoveAllToIdleGroupAsync();
             var reusedList = reads[random.Next(reads.Count)];
             await UseLockedAsync(cluster, other, log.AppendAsync(other, reusedList));
-            bool usesAllKeys = round % 4 == 0; // A heuristic mix. In the other rounds, the remaining lists may stay locked.
+            bool usesAllKeys = round % 4 == 0; // In the other rounds, the remaining lists may stay locked.
             if (usesAllKeys)
                 await UseLockedAsync(cluster, other, log.TransactAsync(other, Lists, _ => true));
             await MoveAllToIdleGroupAsync();
@@ -244,7 +244,7 @@ public sealed class TransactionScenarios
         {
             var put = other.PutAllAsync([new Put(busy, "", version)]);
             await UseLockedAsync(cluster, other, put);
-            // A later attempt may meet its predecessor's lock and fail. The rest then have wrong versions, which only weakens the test.
+            // Only the first transaction must succeed. A later one may fail on its predecessor's lock, making all further versions wrong.
             Rules.AllOrNothing.Check(version > 0 || await put, $"no client has used \"{busy}\", but a transaction that creates it failed");
         }
 
@@ -381,7 +381,7 @@ public sealed class TransactionScenarios
     private static async Task OverlapChecksAsync(ShardCluster cluster, TransactionLog log)
     {
         var (distant, near, writer) = (cluster.Clients[0], cluster.Clients[1], cluster.Clients[2]);
-        // Most clerks lock keys in sorted order, so the distant client locks the list that it only checks first.
+        // Most clerks lock keys in sorted order, so the distant client begins by locking the list that it only checks.
         string[] keys = [.. Lists.Order(StringComparer.Ordinal).Take(2)];
         int secondOwner = (await cluster.AddController().QueryAsync()).Owners[Shards.Of(keys[1])];
         await log.ReadAsync(distant, keys); // These reads let each clerk find the leaders first.

@@ -197,7 +197,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return Begin(Controllers, Odds.RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
         var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
         var group = Dice.Pick(targets.Count == 0 && outside.Count > 0 ? outside : _used);
-        // If an outside group is picked, it joins, and a member leaves. NeedlessChange inverts that, to request a change with no effect.
+        // The group joins if it is outside, and otherwise leaves. NeedlessChange inverts that, to request a change with no effect.
         var step = outside.Contains(group) == Dice.Chance(Odds.NeedlessChange) ? LeaveStep : JoinStep;
         return Begin(Controllers, Dice.Pick(Odds.RequestsOfJoin), controller => step(controller, group));
     }
@@ -220,7 +220,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         return operation;
     }
 
-    // Runs an operation until it ends or is blocked, and handles its interruption. Null means that no caller was ready, so a fault ends.
+    // Runs an operation until it ends or is blocked, and handles its interruption. For null (no caller was ready), it ends a fault instead.
     private void DriveOperation(DrawnOperation? operation)
     {
         if (operation is not { Caller: var caller })
@@ -325,6 +325,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private static SimulatedNode Callee(SearchMessage message) => message.IsReply ? message.From : message.To;
 
+    // A fault of length zero ends at once. One that is Forever lasts until a later step ends it, or the plan is over.
     private IReadOnlyList<Action<SearchMessage>> DrawInterruptions()
     {
         Action<SearchMessage> stop = CrashOrPause, lose = _ => Messages.Lose(), hold = _ => Messages.Hold(SearchFaults.Forever);
@@ -379,7 +380,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private void Interleave()
     {
         _isInterleaving = true;
-        Func<DrawnOperation?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)] // Rival controllers.
+        Func<DrawnOperation?>[] rivals = Has.Rivals ? [BeginChange, BeginChange, Dice.OneOf(BeginChange, BeginWrite)]
             : [BeginWrite, Dice.OneOf(BeginChange, BeginWrite), Dice.OneOf(BeginGet, BeginWrite)];
         List<DrawnOperation> all = [.. rivals.Take(Dice.Pick(Odds.RivalCounts)).Select(begin => begin()).OfType<DrawnOperation>()];
         for (int left = Odds.TurnsMax; left > 0 && all.FindAll(one => one.Caller.Node.IsPaused) is [_, ..] waiting; left--)
