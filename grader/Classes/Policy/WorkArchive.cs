@@ -17,7 +17,7 @@ namespace Labs.Grader.Classes;
 /// worth no points, like the starter code         nothing
 /// from a submission that doesn't count           a rebuilt version that doesn't compete
 /// an earlier state of a Git clone                the same; the clone's history supplies that commit anyway
-/// gone from a folder, or with its submission     a rebuilt version that counts only if the instructor chooses it
+/// gone from a folder, or its submission is gone  a rebuilt version that counts only if the instructor chooses it
 /// replaced by a later upload on the platform     a rebuilt version that competes with the downloaded ones
 /// </code>
 /// <para>In the last case, <see cref="MissingVersionBuilder"/> still requires the instructor's choice if the time or the points are

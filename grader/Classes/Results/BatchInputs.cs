@@ -25,8 +25,8 @@ namespace Labs.Grader.Classes;
 /// all of which are still checked:</para>
 /// <list type="bullet">
 /// <item>The current format ends with '**'.</item>
-/// <item>Release 1.18.0 ends with '*'. That hash covers fewer unrecognized columns, and the first entry doesn't tell N/A from EX.</item>
-/// <item>Earlier releases have neither entry, and hashed other text (<see cref="FormerGradeFileCells"/>).</item>
+/// <item>Release 1.18.0 wrote '*'. That hash covers fewer unrecognized columns, and the first entry doesn't tell N/A from EX.</item>
+/// <item>Earlier releases wrote neither '**' nor '*', and hashed other text (<see cref="FormerGradeFileCells"/>).</item>
 /// </list>
 /// <para>Check changes with <c>ChangedGradeFileTests</c> and, for the old formats, <c>StoredColumnsTests</c> and
 /// <c>StoredWorksheetTests</c>.</para>
@@ -63,8 +63,8 @@ internal static class BatchInputs
         var inputs = Read(path);
         if (inputs.Count == 0) return "its last batch has not finished";
 
-        // A file that is now missing or empty can't be compared, and counts as unchanged. A file that was empty has the stored hash "", and
-        // counts as changed once it has content.
+        // A file that is now missing or empty can't be compared, and counts as unchanged. The exceptions are decisions.csv and the
+        // adjustments: deleting either is a change if the instructor had filled in anything.
         var changedFiles = inputs.Where(input => input.IsWholeFile)
             .Where(input => HashOfFile(folder, input.Name) is { } currentHash && currentHash != input.Hash);
         var changedColumns = inputs.Where(input => !input.IsWholeFile).GroupBy(input => input.Name)

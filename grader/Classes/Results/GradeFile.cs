@@ -32,7 +32,6 @@ internal sealed partial class GradeFile
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
         (Sheet, _studentColumns, _scoreColumn) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
-        // A maximum that is absent or not above 0 gives null, but an unreadable maximum is an error. Heading needs _scoreColumn to be set.
         _maxPoints = column.PointsPossible.Length == 0 ? null : PointsText.TryParse(column.PointsPossible) switch
         {
             null => throw new InputException(
@@ -115,7 +114,7 @@ internal sealed partial class GradeFile
         //    a student's first row is checked: all of the student's rows are assumed to have the same grade, and all get the new score.
         var studentsByLockReason =
             scoresByStudent.ToLookup(matched => Sheet.ReasonNotToOverwrite(matched.Key.Rows[0], _scoreColumn), matched => matched.Key);
-        // 3. This is the rule that overwrites real grades: the cell is not locked, and exactly one score matches the student.
+        // 3. Overwrite a real grade only if its cell is not locked, and exactly one score matches the student.
         var entered = studentsByLockReason[null].Where(student => scoresByStudent[student].Count() == 1)
             .ToDictionary(student => student, student => Scaled(scoresByStudent[student].Single()));
         var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _maxPoints).ToList();
@@ -227,7 +226,7 @@ internal sealed partial class GradeFile
         // Use LF if the export is a text file without any CRLF. Otherwise use CRLF, also for an Excel workbook, whose Source is null.
         string lineEnd = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
 
-        // A platform may export a heading in one spelling, but require another on import. ExactNames has the required spellings.
+        // A platform recognizes some headings only in the spelling of ExactNames, however the export spelled them.
         var lines = new List<string[]>();
         AddLine(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
             ?? Sheet.Columns.HeaderRow[column].Trim());
@@ -251,8 +250,7 @@ internal sealed partial class GradeFile
         void AddLine(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
     }
 
-    // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator. The
-    // timeout is only a backstop.
+    // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator.
     [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalNumber();
 

@@ -98,7 +98,8 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         return (best, tried);
 
         // Whether a version with these points would displace the best so far. The favorite may be tried after a less late version, so it
-        // needs its own rule to win a tie. A search with late days skips that rule, which could cost a grading without raising the points.
+        // needs its own rule to win a tie. With late days, only the points are used and not which version gets them, so a possible tie is
+        // not worth grading.
         bool Wins(WorkVersion version, decimal points) =>
             points > toBeat || (points == toBeat && points > 0 && version == favorite && LateDays == 0);
     }

@@ -3,7 +3,7 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Words the questions and notes that an instructor reads when a student has several uploads or commits, of which only one can
+/// <summary>Writes the questions and notes that an instructor reads when a student has several uploads or commits, of which only one can
 /// count.</summary>
 /// <remarks>
 /// <para>For example, Ana's latest upload doesn't compile. <see cref="WhichCounts"/> then returns an <see cref="OpenQuestion"/>:</para>
