@@ -74,7 +74,6 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         return [.. all.OfType<MissingOption>()];
     }
 
-    // Builds "--NAME VALUE" for an answer. Path is only for values that name a file.
     private static StoredOption Option(string name, string value) => new(name, value, Path: null);
 
     // Builds "--roster-column ignore=HEADING". With a heading from RosterOptions.HeadingOfSheet, the option ignores a whole sheet.

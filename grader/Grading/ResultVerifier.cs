@@ -17,7 +17,8 @@ namespace Labs.Grader.Grading;
 /// <item>The caller runs the trials, and gives the result to <see cref="PrintComparison"/>.</item>
 /// </list>
 /// <para>An honest file from an earlier release of Labs (its <c>Framework</c>) may differ from the rerun. So before the comparison,
-/// <see cref="ReleaseDifferences.Excuse"/> copies some values from the file into the rerun's result, and those go unchecked:</para>
+/// <see cref="ReleaseDifferences.Excuse"/> copies some values from the file into the rerun's result, and those go unchecked. The table
+/// lists the main values that are taken on trust:</para>
 /// <code>
 /// The file is from                                     Taken from the file
 /// a later or a very old release (NeedsOtherRelease)    (the file is refused)

@@ -90,7 +90,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         {
             PrintText("");
             PrintWarnings();
-            // The short form needs no reminder, because only one line follows it. RemindIfScrolledOff then has nothing to repeat.
+            // The short form needs no reminder, because only one line follows it.
             if (_earlyFailure is not null && IsTerminal) PrintLines(Shortened(_earlyFailure.Lines(FailureOverview.StartHere)));
             else PrintFailures(result, replay: null);
             RemindIfScrolledOff();

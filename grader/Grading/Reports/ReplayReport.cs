@@ -198,11 +198,10 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
             return;
         }
 
-        // Compare the verdicts, the kinds of failure and the trace hashes. The scenario is needed only to build reports to compare.
+        // Compare the verdicts, the kinds of failure and the trace hashes.
         if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
         if (AbortedTrials.IsAborted(traced))
         {
-            // The grader itself words the reason of an aborted trial, so it needs no escaping.
             PrintLine($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
             return;
         }
