@@ -20,7 +20,7 @@ namespace Labs.Grader.Grading;
 /// <item>They are equal: all trials are kept.</item>
 /// <item>An earlier release graded the same lab, seeds and submission: most trials are kept if nothing else differs, and each seed still
 /// gives the same trial. Otherwise the file is emptied.</item>
-/// <item>Anything else: the constructor throws, and the user decides whether to discard the file.</item>
+/// <item>Anything else: the constructor throws. A batch then starts the journal afresh, whereas a user must remove <c>--resume</c>.</item>
 /// </list>
 /// <para>Old journals must stay readable. Never rename a property that is in the JSON, including those of <see cref="TrialResult"/>. A new
 /// property has its default value in old lines; if that could change a grade, extend <c>mayBeOutdated</c> in <see cref="Load"/>.
@@ -59,7 +59,6 @@ internal sealed class TrialJournal : IDisposable
             if (!_file.CanSeek || !(isOwnFile || StartsLikeJournal(identity) || HasOnlyZeros()))
                 throw new InputException($"{path} is not a journal and was not changed; name another file");
             if (!resume) _file.SetLength(0);
-            // A file that is left empty starts again with the identity.
             if (!Load(path, identity)) Append(identity);
         }
         catch (IOException error)
@@ -145,7 +144,7 @@ internal sealed class TrialJournal : IDisposable
             // - A trial that broke a rule which only gives a warning (Advice): likewise.
             // - A trial that neither passed nor failed (Inconclusive): the cause, which the score now depends on, was not stored.
             // - Any other stress test (IsLarge): its kind, such as many repetitions or long texts, was not stored.
-            // This applies to every earlier release, and is needed while the oldest can be resumed. Notice doesn't mention these reruns.
+            // This applies to every earlier release. Notice doesn't mention these reruns.
             bool mayBeOutdated = entry.Result.HasEndedEarly()
                 || entry.Result is { Verdict: Verdict.Inconclusive } or { Run.Search.IsLarge: true } or { Run.Advice: not null };
             // CanKeepOrThrow has accepted the first line, so it can differ from the identity only in the release.

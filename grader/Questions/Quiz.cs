@@ -11,7 +11,7 @@ namespace Labs.Grader.Questions;
 /// page 2  the change question         "One line of your code was changed, and this run failed. Which of four changes was it?"
 ///         the fault question          "With &lt;= instead of &lt; here, this run fails. Without which crash or pause does it pass?"
 /// </code>
-/// <para>So a <i>change</i> is an edit of one line, which plants a bug in a copy of the code. A <i>fault</i> is something that the test
+/// <para>A <i>change</i> is an edit of one line, which plants a bug in a copy of the code. A <i>fault</i> is something that the test
 /// does to the running system. The copies are as untrusted as the submission, so they are compiled and run in the sandbox, too.</para>
 /// <para>There are three stages. <see cref="Survey"/> runs the unchanged code, and keeps the runs as raw material.
 /// <see cref="AskAboutBugs"/> makes page 2. <see cref="AskAboutRuns"/> comes last, because it also fills any place left empty on page 2.

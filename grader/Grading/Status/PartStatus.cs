@@ -12,8 +12,8 @@ namespace Labs.Grader.Grading;
 /// <code>
 /// watch then finds                           shown            why
 /// a pass of one trial, same sources          the grade        the grade has tested at least as much
-/// a failure, same sources, as in the grade   the grade        the student already knows that the part fails
-/// a failure, same sources, unlike the grade  both             the grade has missed a bug
+/// a failure, same sources; the grade failed  the grade        the student already knows that the part fails
+/// a failure, same sources; the grade passed  both             the grade has missed a bug
 /// a failure or one trial, edited sources     both             the grade keeps its points, but is about old code
 /// a pass of all trials                       only that pass   it is as good as a grade, and gives the points
 /// </code>

@@ -68,7 +68,8 @@ internal sealed class WatchSession : IDisposable
         _labTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
             // A student may skip the extra work that gives no points. So a failure that only says "this code is unwritten" doesn't stop the
-            // run there, and its part is noted instead. The Any turns this off if the student watches nothing but such extra work.
+            // run there, and its part is noted instead. But a student who watches only such extra work is about to write it, and wants to
+            // see the failure.
             IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
             LeftOut = scenario => _leftOutParts.Add(scenario.Part),
         };

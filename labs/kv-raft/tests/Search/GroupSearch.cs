@@ -1,6 +1,6 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Tests a replicated service with random crashes, partitions and delays, most of them aimed at replacing a leader while its
+/// <summary>Tests a replicated service with random crashes, partitions and delays, many of them aimed at replacing a leader while its
 /// callers wait.</summary>
 /// <remarks>
 /// <para>This class injects the faults. <see cref="MachineSearch"/> and <see cref="ServiceSearch"/> add the callers' work and the final
@@ -161,7 +161,7 @@ internal abstract class GroupSearch : PlanSearch
     // 1. The base class may inject a general fault. Nothing more happens at a heartbeat (IsIdle).
     // 2. New work or a held message may race with the work in progress. Otherwise, the leader may be cut off.
     // 3. A reply to a leader that was cut off may be held back.
-    // After a send or a save (point.Message is null), the node's code is still running, so a step that waits lets no time pass there.
+    // No time passes at a point, even in a step that waits. point.Message is null after a send or a save.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -193,12 +193,12 @@ internal abstract class GroupSearch : PlanSearch
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
-        // Faults last about as long as a solution's timeouts, and strike at this many of a thousand points.
+        // Faults last about as long as a solution's timeouts, and PerMille is the chance of a fault at an average point.
         RandomFaults.Timeout = Dice.Pick(Odds.FaultMilliseconds).Milliseconds();
         RandomFaults.PerMille = Dice.Pick(Odds.FaultsPerMille);
         // Faults are more likely at this node than at the others.
         RandomFaults.Pivot = Dice.Pick(World.Nodes);
-        // With snapshots, some rounds inject nothing but crashes at points, up to CrashesMax of them.
+        // With snapshots, some rounds limit the general faults at points to crashes, up to CrashesMax of them.
         if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesPercent))
             (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], Odds.CrashesMax);
         _percents = (Dice.Pick(Odds.RacePercents), Dice.Pick(Odds.DeposeAtPointPercents), Dice.Pick(Odds.AskOldLeaderPercents));
@@ -331,7 +331,7 @@ internal abstract class GroupSearch : PlanSearch
         // Poll until the group has a leader, or the time is over. A minority can't elect one, so it doesn't wait.
         for (var end = World.Now + ElectionWaitMax; group.Count >= _cluster.Majority && World.Now < end && !HasLeader();)
         {
-            // At a point after a send or a save, waiting lets no time pass, and the loop would never end.
+            // If this step runs at a point, waiting lets no time pass, and the loop would never end.
             var before = World.Now;
             Time.Wait(10.Milliseconds());
             if (World.Now == before)
