@@ -32,7 +32,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get(KvCluster cluster)
     {
-        var clients = await cluster.StartAsync(clients: 4); // Also puts "greeting", and limits each later operation to 1 s.
+        var clients = await cluster.StartAsync(clients: 4); // Also puts "greeting", and sets a time limit for each later operation.
         var (asker, writer) = (clients[0], clients[1]);
         var found = await asker.GetAsync("k");
         Asking[] timings =
@@ -55,14 +55,14 @@ public sealed class ServiceFaultScenarios
             asker.ReachOnly(leader);
             writer.ReachOnly(others);
             await cluster.PassAsync(Limits.InFlight); // Lets the ordinary messages from before the cut arrive.
-            cluster.PatienceRule = Rules.AfterFaults; // Each operation that starts from now on must return within 10 s.
+            cluster.PatienceRule = Rules.AfterFaults; // Sets the time limit of each operation that starts from now on.
             // 2. Change the key through the successor. Ten gets come first, to fill the log indexes that the old leader will assign to the
             //    asker's attempts. If the old leader later mistakes one of these gets for the asker's get, it returns the old value.
             for (var i = 0; i < 10; i++)
                 await writer.GetAsync("k");
             await writer.PutAsync("k", $"newer {round}", found.Version);
             cluster.Patience = null; // Lifts that time limit, because the next get must hang.
-            // 3. Send a get to the old leader, just before or just after the delayed replies arrive. It must stay unanswered for 2 s.
+            // 3. Send a get to the old leader, just before or just after the delayed replies arrive. It must stay unanswered.
             var askAfter = LateReplyDelay + (timing == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
             if (withLateReplies)
                 await cluster.PassUntilAsync(askAfter, () => cluster.World.Now - cutAt > askAfter);
@@ -71,7 +71,7 @@ public sealed class ServiceFaultScenarios
             Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a deposed leader: {cluster.History.LastAnswer(asker)}");
             cluster.World.Announce("the replaced leader and the client that waits for it are connected to the others again");
             cluster.EndFaults(); // 4. Restore the whole network, and resume or restart all nodes. The get must now return a fresh value.
-            await cluster.RejoinAsync("one client", get, leader); // Like ReturnAsync, this awaits a task, but with a tighter time limit.
+            await cluster.RejoinAsync("one client", get, leader); // This and ReturnAsync fail the trial if the operations take too long.
             await cluster.ReturnAsync("two clients", earlier);
             found = await get;
         }
@@ -209,7 +209,7 @@ public sealed class ServiceFaultScenarios
             foreach (var client in clients)
                 await client.GetAsync("k");
             cluster.ConnectOnly(cluster.Except(await cluster.LeaderAsync()));
-            cluster.PatienceRule = Rules.Rerouted; // 8 s, for an election and one more timeout of the clerk.
+            cluster.PatienceRule = Rules.Rerouted; // Allows for an election and one more timeout of the clerk.
             await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
             await Task.WhenAll(clients.Select(client => client.PutAsync($"{client}", "x", round)));
             cluster.EndFaults();
@@ -346,7 +346,7 @@ public sealed class ServiceFaultScenarios
     {
         Opening = ReplacedLeader.CutOffAsync, // Runs once, before the rounds: sends a get to a leader that has just been replaced.
         Round = (200.Milliseconds(), 1200.Milliseconds()), // Each round calls Strike to inject a fault, and then lasts this long.
-        Least = 2, // The fewest operations to complete during the faults. It is a heuristic, capped by the text of Rules.UnderFaults.
+        Least = 2, // The fewest operations to complete during the faults. Don't exceed what Rules.UnderFaults states.
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {

@@ -132,12 +132,12 @@ public sealed class SubmitScenarios
         var others = cluster.Except(leader);
         cluster.World.Announce("a leader with 100 commands is cut off for minutes, and the other servers go on without it");
         cluster.ConnectOnly(others);
-        await cluster.PassAsync(Limits.InFlight); // 50 ms, so that the messages from before the cut arrive.
+        await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
 
         var commands = cluster.Submit(leader, commands: 100);
         for (var i = 0; i < 5; i++)
             await cluster.AgreeAsync(others);
-        // Wait 15 s: longer than the timeouts that solutions usually put into SubmitAsync, which must have none.
+        // Wait longer than the timeouts that solutions usually put into SubmitAsync, which must have none.
         await cluster.PassAsync(Limits.LongWait);
         // A server might give up on its callers after an even longer timeout. Let minutes pass with all servers paused: such a timeout
         // still expires, but no heartbeats have to be simulated.
@@ -325,7 +325,7 @@ public sealed class SubmitScenarios
         //    first leader win an election. The entry is not yet committed, so the service sees no Apply that could warn it.
         var election = cluster.LeadAfterNextOfferAsync(first);
         cluster.Submit(second);
-        // The election is the test's own doing, so its absence is no failure of the solution. The wait is only bounded.
+        // The test itself stages the election, so the trial goes on even if it doesn't happen in time.
         await Task.WhenAny(election, cluster.PassAsync(Rules.Election.Limit));
         // 4. New callers reuse the indexes, and all callers must return. The cluster itself rejects an answer to someone else's command.
         var newCommands = cluster.Submit(first, Callers);

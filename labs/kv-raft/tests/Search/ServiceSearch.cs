@@ -82,7 +82,8 @@ internal sealed class ServiceSearch : GroupSearch
     // delayed, or overtaken by the reply to a duplicate.
     protected override void DrawAt(SearchPoint point)
     {
-        // Leave the point to the base class unless it is a new message of a clerk's call. "Idle" marks a repeat, such as a heartbeat.
+        // Handle a random share of the new messages of clerks' calls, and leave all other points to the base class. "Idle" marks a repeat,
+        // such as a heartbeat.
         if (point is not { IsIdle: false, Message: { } message } || !IsClient(message.Caller) || !Dice.Chance(_messageFaultPercent))
         {
             base.DrawAt(point);
@@ -177,7 +178,7 @@ internal sealed class ServiceSearch : GroupSearch
         _clientSteps.Put(sleeper, "resent", "once");
         Faults.Pause(sleeper.Node, SearchFaults.Forever);
         // 3. Give the server a reason to forget that put: many other puts, or a long wait. Scale makes many puts by repeating the preceding
-        //    step, so this put must stay directly before it. DrawNow picks the repetitions or the wait that a large trial is due.
+        //    step, so this put must stay directly before it. In a large trial, DrawNow repeats or waits, depending on Scale.Drawn.
         _clientSteps.Put(other, "other", "x");
         if (isLarge)
             Scale.DrawNow();

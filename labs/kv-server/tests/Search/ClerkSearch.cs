@@ -21,8 +21,9 @@ namespace Labs.KvServerLab.Tests;
 /// </remarks>
 internal sealed class ClerkSearch : ClientSearch
 {
-    // Finds a timer that each put leaves running. These puts may at most triple the idle activity. If 30 earlier puts have left 30 timers,
-    // there are then 130, over four times as many. So keep this above twice Odds.OperationsMax. Large trials are exempt from the check.
+    // To find a timer that each put leaves running, CheckBudgetsAsync makes this many puts. They may at most triple the idle activity. If
+    // 30 earlier puts have left 30 timers, there are then 130, over four times as many. So keep this above twice the number of earlier
+    // puts, including those of the final checks. Large trials are exempt from the check.
     private const int PutsBeforeIdleCheck = 100;
 
     // The number of puts that CheckResendsAsync makes on a lossy network.

@@ -105,7 +105,7 @@ internal abstract class ClientSearch : PlanSearch
                 [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(optionalMoves)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
                 Dice.Pick(moves)();
-            // Usually end most faults, so that the next round's clients get answers. Like all chances here, Recovery is in percent.
+            // Usually end most faults, so that the next round's clients get answers. Recovery is in percent.
             while (Faults.InForce.Any() && Dice.Chance(Odds.Recovery))
                 Recover();
         }
@@ -237,7 +237,7 @@ internal abstract class ClientSearch : PlanSearch
     {
         foreach (var client in Cluster.Clients)
             Faults.Pause(client.Node, time);
-        Time.Wait(time + 100.Milliseconds()); // Outlasts the pauses. The margin is arbitrary, but saved plans replay with it.
+        Time.Wait(time + 100.Milliseconds()); // Outlasts the pauses. Keep the margin, because saved plans replay with it.
     }
 
     private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitUpperBounds(RandomFaults.Timeout))));
