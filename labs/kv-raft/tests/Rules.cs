@@ -8,7 +8,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>When you change a rule:</para>
 /// <list type="bullet">
 /// <item>Keep its id, because course settings and the files of known bugs refer to rules by id.</item>
-/// <item>Only <c>{}</c> follows the limit. Keep every other number in the text in step with the scenarios by hand.</item>
+/// <item>A new limit changes only the <c>{}</c>. Keep the plain numbers in the text in step with the scenarios by hand.</item>
 /// <item>If you relax it, set <see cref="Rule.LoosenedIn"/> to the next release, so that older grades can still be verified.</item>
 /// <item>If you tighten it, solutions that used to pass may fail. Try correct ones with <c>./lab mutants kv-raft --variants</c>.</item>
 /// <item>Run <c>./lab rules kv-raft --write</c> to update the README's tables.</item>
@@ -124,7 +124,6 @@ internal static class Rules
         limit: 200,
         hints: "budget");
 
-    // The text reads "must take 0 snapshots": a single snapshot breaks the rule.
     public static readonly AmountRule EarlySnapshots = Rule.AtMost(
         id: "early-snapshots",
         table: "A",

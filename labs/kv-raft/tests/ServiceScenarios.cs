@@ -205,7 +205,7 @@ public sealed class ServiceScenarios
             get = clients[0].GetAsync("k");
         // This put has the key's true version. An old leader that consults its stale copy would refuse it.
         var upToDatePut = clients[3].PutAsync("k", "newest", found.Version + 10);
-        await cluster.PassAsync(Limits.NoAnswer); // Two seconds in which a wrong answer could arrive.
+        await cluster.PassAsync(Limits.NoAnswer); // Time in which a wrong answer could arrive.
         Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0])}");
         Rules.NeedsMajority.Check(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}");
         Rules.NeedsMajority.Check(!upToDatePut.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[3])}");

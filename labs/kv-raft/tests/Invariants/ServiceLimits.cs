@@ -61,7 +61,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
     }
 
     // The rule allows 6,660 ms for 200 puts, but a fast service needn't do them all. If the first 10 take at most 333 ms, it is on pace, so
-    // the loop stops and the check passes. Only a service that stays behind that pace does all 200, and fails.
+    // the loop stops and the check passes. Only a service that stays behind that pace does all 200.
     private async Task CheckPutsAsync()
     {
         var start = cluster.World.Now;

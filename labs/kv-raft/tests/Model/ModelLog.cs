@@ -13,7 +13,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <item>A saves a command, sends its whole log to B and C as an <see cref="Offer"/>, and reports its own save to
 /// <see cref="Saved"/>.</item>
 /// <item>B saves the offer, and reports that too. Two of three servers have it, so this class marks the offer as committed.</item>
-/// <item>A acts on that mark only when B's reply arrives. If A crashes first, the command is still safe: B can lead, but C can't.</item>
+/// <item>A acts on that mark only when B's reply arrives. If A crashes first, the command is still safe: B can lead, but C can't
+/// unless it has saved the command too.</item>
 /// </list>
 /// <para>A change must keep two rules: only a server that has every committed entry may lead, and only the latest leader can commit. The
 /// suite of <c>shard-kv</c> compiles this folder, too. So after a change, test a correct solution of each lab with <c>--with-model

@@ -257,8 +257,9 @@ internal sealed class MachineSearch : GroupSearch
 
         /// <summary>Whether the server may keep the caller waiting, because it leads in a term in which it may have proposed the
         /// command.</summary>
-        /// <remarks>Usually that is <see cref="Term"/>. But a server that collects commands may get one in term 3, be elected again, and
-        /// propose it only in term 5. So the term of the server's latest proposal counts, too.</remarks>
+        /// <remarks>Usually that is <see cref="Term"/>. But the call reaches the server only in a later event, and a server may collect
+        /// commands. So it may get a command in term 3, be elected again, and propose the command only in term 5. The term of the server's
+        /// latest proposal therefore counts, too.</remarks>
         public bool MayWait => command.Server is { Leads: true } server
             && (server.Term == Term || server.Term == server.RaftAdapter?.LastProposalTerm);
 

@@ -3,14 +3,14 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>The probabilities and sizes behind every random choice in this lab's randomized tests (the "searches"), and the bugs that each
 /// choice is meant to find.</summary>
 /// <remarks>
-/// <para>A trial has two <i>rounds</i> of 5 to 18 <i>moves</i>. A move is one random action, such as some work, a fault or a wait. Faults
+/// <para>A trial has a few <i>rounds</i> of <i>moves</i>. A move is one random action, such as some work, a fault or a wait. Faults
 /// also strike within a move, at <i>points</i>: just before a message arrives, or just after a node has sent or saved something.</para>
-/// <para>The constants come first, and hold for all trials. A constant that is a chance or a share is in percent, even if its name doesn't
-/// say so. The lists come last, and make rounds and moves differ from each other. For example:</para>
+/// <para>A constant that is a chance or a share is in percent, even if its name doesn't say so. The lists at the end make rounds and moves
+/// differ from each other. For example:</para>
 /// <list type="number">
 /// <item>A round picks 2 from <see cref="DeposeAtPointPercents"/>. A value that is listed twice is twice as likely.</item>
-/// <item>While a caller waits, each point now has a 2 % chance of cutting off the leader, or 10 % if a reply is about to reach a server
-/// (<see cref="DepositionAtReplyFactor"/>).</item>
+/// <item>While a caller waits, a point now has a 2 % chance of cutting off the leader, or 10 % if a reply is about to reach a server
+/// (<see cref="DepositionAtReplyFactor"/>). Heartbeats don't count, and a move does this at most once.</item>
 /// <item>If that reply is for the leader, it is then held back in 85 % of the cases (<see cref="HoldLastRepliesPercent"/>).</item>
 /// </list>
 /// <para>The values are heuristics: more of one fault leaves less room for others, and for progress. A change alters the trial that each
