@@ -5,7 +5,7 @@ namespace Labs.KvServerLab.Tests;
 /// <para>The lock is stored in one key of the key/value server, and is taken and freed by puts. The hard case is a put that returns
 /// <c>Maybe</c>: after a lost message, it may or may not have been executed.</para>
 /// <para>A <i>holder</i> is one lock object. A client can have several for the same lock, numbered from 0. The cluster fails the trial as
-/// soon as two holders have the same lock, so the scenarios need no assertion for that. This is a complete test:</para>
+/// soon as two holders have the same lock, so the scenarios need no assertion for that. For example, with clients a and b:</para>
 /// <code>
 /// await cluster.GetsLockAsync(a, "l");                       // fails unless a gets the free lock in time
 /// var waiting = cluster.RunAsync(() => b.AcquireAsync("l")); // runs in the background
@@ -13,7 +13,7 @@ namespace Labs.KvServerLab.Tests;
 /// await cluster.ReleasesLockAsync(a, "l");                   // fails unless the release returns in time
 /// await cluster.WithinAsync(Rules.FreeLock, "a lock", "l", waiting); // fails unless b now gets it in time
 /// </code>
-/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
 /// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
 /// version of Labs.</para>
 /// </remarks>

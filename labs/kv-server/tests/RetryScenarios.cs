@@ -13,7 +13,7 @@ namespace Labs.KvServerLab.Tests;
 /// <para>The cluster fails the trial if an operation exceeds the time limit that was set when the operation began. Before it starts an
 /// operation that can't get a reply, a scenario must therefore lift the limit (<c>Patience = null</c>). It then sets a limit for later
 /// operations (<c>PatienceRule</c>), repairs the link, and gives the stuck operation a deadline (<c>FinishAsync</c>).</para>
-/// <para>Even an added or moved <c>await</c> gives old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
+/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
 /// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
 /// version of Labs.</para>
 /// </remarks>
@@ -279,7 +279,6 @@ public sealed class RetryScenarios
             Rules.Maybe.Check(
                 result == PutResult.Ok,
                 $"a put with the current version {version} returned {result}, but only {clients[0]} writes");
-            // The writer and the other client take turns reading the value back.
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
             await outdatedPut;
         }

@@ -2,8 +2,7 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Lets a scenario call the student's code on one simulated client, and disturb that client's link to the server.</summary>
 /// <remarks>
-/// <para>Scenarios never get the student's objects, so that no call of theirs escapes the checks. For example,
-/// <c>AcquireAsync("l")</c>:</para>
+/// <para>This class never hands out the student's objects, so that every call is checked. For example, <c>AcquireAsync("l")</c>:</para>
 /// <list type="number">
 /// <item>records the call in <see cref="LockWatch"/>;</item>
 /// <item>runs the student's method on the client's node, where a <see cref="ClientProgram"/> owns the student's objects;</item>
@@ -12,8 +11,8 @@ namespace Labs.KvServerLab.Tests;
 /// <para>The base class does the same for gets and puts, which go to the student's client library, the <i>clerk</i>.</para>
 /// <para>A crash destroys the student's objects, but not this one. Pending calls, and calls while the node is down, throw
 /// <see cref="NodeDownException"/>.</para>
-/// <para>An added or moved <c>await</c> changes the runs of stored seeds. To check an edit, run <c>./lab record kv-server before.txt</c>
-/// before it and <c>./lab compare kv-server before.txt</c> after it.</para>
+/// <para>An added or moved <c>await</c> can change the runs of stored seeds. To check an edit, run <c>./lab record kv-server
+/// before.txt</c> before it and <c>./lab compare kv-server before.txt</c> after it.</para>
 /// </remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
@@ -35,7 +34,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
 
     // A put that returns VersionMismatch must not have been executed. By default, that is not checked on a network that duplicates
     // requests: the original could succeed, and the refusal of its duplicate could arrive first. This lab promises that the reply to a
-    // duplicate never arrives first, so the check always applies.
+    // duplicate never arrives first, so the check applies on such a network too.
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
