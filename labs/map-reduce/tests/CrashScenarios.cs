@@ -33,7 +33,7 @@ public sealed class CrashScenarios
         foreach (var worker in crashed)
             worker.Crash();
         // Both lost maps time out after ten seconds, and the surviving worker must then run them back to back. The sum below replaces the
-        // limit of the rule NextWorker, which is for one lost task, with Limits.TwoCrashes (18 s). That is too short for a coordinator that
+        // limit of the rule NextWorker, which is for one lost task, with Limits.TwoCrashes. That is too short for a coordinator that
         // waits out two timeouts in a row.
         await cluster.WhenAsync(
             Rules.NextWorker.Plus(Limits.TwoCrashes - Limits.NextWorker), "the first reduce", () => cluster.Watch.HasReduced);

@@ -6,9 +6,9 @@ namespace Labs.MapReduceLab.Tests;
 /// parts. The other tables are "A" (jobs without faults) and "B" (workers that crash). If a worker exceeds the limit, the failure report
 /// quotes the same sentence, and links to the section of FAILURES.md that <c>hints</c> names. Reports identify a rule by its id, while only
 /// the tests use the field's name.</para>
-/// <para>Only the limit reaches the checks. Any other number in a sentence is plain text, to be kept in step by hand with the code that the
-/// rule's comment names. A limit must leave room for any correct solution. For comparison, the comments give the worst value that the
-/// reference solution has shown in many trials.</para>
+/// <para>Only the limit reaches the checks. Any other number in a sentence is plain text, which you must keep in step with the scenarios by
+/// hand. A limit must leave room for any correct solution. For comparison, the comments give the worst value that the reference solution
+/// has shown in many trials.</para>
 /// <para>After a change, run <c>./lab rules map-reduce --write</c> to update the README, and <c>./lab mutants map-reduce --variants</c> to
 /// check that correct solutions still pass.</para>
 /// </remarks>

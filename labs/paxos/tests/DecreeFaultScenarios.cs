@@ -99,7 +99,7 @@ public sealed class DecreeFaultScenarios
             // learn the decision. Another design may never send that reply, so the crash is canceled afterwards.
             servers[2].CrashAt(EffectKind.Reply, 2, Boundary.After);
             await servers[0].StartAsync(sequence: 0, cluster.NextValue());
-            await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(sequence: 0)); // Ample: a ballot takes 2 ms.
+            await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(sequence: 0)); // Ample time for a ballot.
             servers[2].Node.CancelPlannedCrash();
             servers[2].Restart();
             cluster.World.Announce("another value is proposed in a second majority, which shares only one server with the first");

@@ -3,9 +3,9 @@ namespace Labs.MapReduceLab.Tests;
 /// <summary>A recipe for a large or awkward MapReduce input, with which the randomized test finds bugs that its usual small jobs
 /// miss.</summary>
 /// <remarks>
-/// <para>For example, the test generates a usual job of two small files, and then picks "the input has many keys". That recipe replaces the
-/// text of the first file with up to 2,500 keys. A failed trial is saved with only that sentence and its seed. A replay finds the recipe by
-/// the sentence, and runs it again with the same random numbers.</para>
+/// <para>For example, the test generates a usual job of two small files, and then picks "the input has many keys". That recipe rewrites the
+/// files, and puts up to 2,500 keys into the first. A saved trial doesn't contain that input, but only the recipe's sentence. A replay
+/// finds the recipe by the sentence, and runs it again with the same random numbers, which come from the seed.</para>
 /// <para>So changing a recipe's sizes, or the order of its random choices, changes the input of saved failures too. Adding to
 /// <see cref="Large"/> or reordering it changes only which recipe a seed picks. In both cases, set <c>ChangedIn</c> in
 /// <see cref="SearchScenarios"/> to the next release. <c>./lab mutants map-reduce</c> checks that known bugs are still found, and with
