@@ -32,7 +32,6 @@ public sealed class DecreeScenarios
     {
         for (var round = 0; round < 5; round++)
         {
-            // Each round has its own random numbers, so a change in one round doesn't shift the choices of the others.
             var proposer = cluster.Shuffled(cluster.RandomFor(round))[0];
             var (value, callsBefore) = (cluster.NextValue(), cluster.Network.Calls);
             await cluster.PassAsync(10.Milliseconds());

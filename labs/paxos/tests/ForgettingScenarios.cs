@@ -7,7 +7,7 @@ namespace Labs.PaxosLab.Tests;
 /// default), a typical round goes like this:</para>
 /// <list type="number">
 /// <item>The servers decide instances 0 to 9, one with each call of <c>AgreeAsync</c>.</item>
-/// <item>The services call Done with 5, 7 and 9. Min may still be 0, because Done values travel only on ordinary Paxos messages.</item>
+/// <item>The services call Done with 5, 7 and 9. Min may still be 0, because these values may wait for ordinary Paxos messages.</item>
 /// <item>Each server proposes in a new instance, only to cause such messages (<c>GossipAsync</c>).</item>
 /// <item>Min must now become 6 everywhere, one more than the lowest Done (<c>MinIsAsync</c>).</item>
 /// </list>
@@ -129,7 +129,7 @@ public sealed class ForgettingScenarios
             // Many short values expose a leak of a few bytes per instance, such as the instance's number.
             for (var i = 0; i < 40; i++)
                 await cluster.AgreeAsync(random, cluster.Servers);
-            // A long value is larger than the 1,500 bytes that Rules.SavedState allows, so keeping even one of them fails the check.
+            // A long value is larger than Rules.SavedState allows, so keeping even one of them fails the check.
             for (var i = 0; i < 6; i++)
             {
                 last = cluster.Next();

@@ -64,7 +64,7 @@ public sealed class KvCluster : PaxosGroup
         var nodes = World.AddClients(name, clients, (node, _) =>
         {
             var clerk = Subject.Create<IClerk>(node, addresses);
-            // KvClerk adapts this lab's IClerk to the KvClient that all key/value labs share.
+            // KvClerk adapts this lab's IClerk to the framework's KvClient.
             return new KvClerk(clerk.GetAsync, clerk.PutAsync, clerk.AppendAsync);
         });
         _clients.AddRange(nodes.Select(node => new KvClient(node, this, History, Servers.Select(server => server.Node))));

@@ -134,8 +134,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
             Network.SetLatency(pair[0].Node, pair[1].Node, minDelay, minDelay + random.Between(TimeSpan.Zero, 1.Seconds()));
         }
 
-        // Plans a crash of one random server, just before or after one of its next 19 actions of any kind, such as a send or a save. The
-        // bound is a heuristic: a higher one reaches later steps of the protocol, but more often leaves the crash waiting for a long time.
+        // Plans a crash of one random server, just before or after one of its next actions of any kind, such as a send or a save.
         void CrashAtEffect(Random random)
         {
             var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;

@@ -88,7 +88,7 @@ internal static class SequenceLimits
         cluster.SlowDown(Durations.SlowLink, Durations.SlowLink);
         await cluster.AgreeAsync(random, cluster.Servers);
         cluster.EndFaults();
-        // A warm-up: the next proposer first gets an instance decided over normal links, under the usual limit of 5 s. So the limit of 1 s
+        // A warm-up: the next proposer first gets an instance decided over normal links, under the usual time limit. So the short limit
         // below doesn't include its recovery from the slow links.
         await cluster.AgreeAsync(random, [fastMajority[0]]);
 

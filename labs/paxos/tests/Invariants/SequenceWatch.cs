@@ -56,7 +56,7 @@ internal sealed class SequenceWatch
         // These are started again at the end, once they are forgotten. Eight is an arbitrary sample; the README allows up to twenty.
         var recentInstances = _cluster.DecisionLog.BegunInstances.TakeLast(8).ToList();
         // 1. A service may call Done only for instances that its server has heard of. So each server proposes in a new instance, above all
-        //    that the trial has used. The lowest Max then covers all the old instances. It would be null only if all servers were down.
+        //    that the trial has used. The lowest Max then covers all the old instances.
         _cluster.SkipBegunInstances();
         await _cluster.GossipAsync();
         await _cluster.PassAsync(Durations.InFlight);
