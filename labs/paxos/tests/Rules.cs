@@ -5,8 +5,8 @@ namespace Labs.PaxosLab.Tests;
 /// <remarks>
 /// <para>The stated limit and the checked limit must not drift apart, so both come from one field. For example, <see cref="SlowMinority"/>
 /// has the id <c>slow-minority</c>, and is listed in the README's table for part A. Its limit, 1 s, replaces the <c>{}</c> in its sentence.
-/// A rule checks nothing by itself: a scenario passes it to a wait. If the wait times out, the report quotes the sentence, and links to the
-/// section of FAILURES.md that <c>hints</c> names (by default, the id).</para>
+/// A rule checks nothing by itself: scenarios and invariants pass it to a wait, or call its <c>Check</c>. If that fails, the report quotes
+/// the sentence, and links to the section of FAILURES.md that <c>hints</c> names (by default, the id).</para>
 /// <para>To change or add a rule:</para>
 /// <list type="number">
 /// <item>Edit the limit, and update by hand any other number in the sentence, such as a total.</item>
@@ -133,7 +133,6 @@ internal static class Rules
         "`Min` is 0 until the services of all servers have called `Done`. After that, its target is the lowest `Done` value plus one. "
         + "`Min` may lag behind this target, but must never exceed it. `Min` never decreases, not even when the server restarts.");
 
-    // The limit is a generous round number. It leaves room for messages that are still under way after the last proposal.
     public static readonly TimeRule MinRises = Rule.Within(
         "min-rises",
         "B",
@@ -178,8 +177,8 @@ internal static class Rules
         "While a client can reach only servers that are cut off from a majority, its operations must not return, not even gets. A put "
         + "or an append returns only after Paxos has decided it.");
 
-    // Reference: 0.005 s, or 0.35 s while servers catch up on missed decisions. The last sentence is about no-ops, which a server proposes
-    // to learn a decision. If the fast servers propose them in every new instance, the slow server's operation never wins one.
+    // Reference: 0.005 s, or 0.35 s while servers catch up on missed decisions. The rule's empty operations are no-ops, which a server
+    // proposes to learn a decision. If the fast servers propose them in every new instance, the slow server's operation never wins one.
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "C",
@@ -188,8 +187,8 @@ internal static class Rules
         limit: 5.Seconds(),
         hints: "no-answer");
 
-    // Reference: 147 ms. A correct variant that polls for decisions every 5 ms needs 344 ms. This is an amount and no deadline, because the
-    // test measures the total after the last operation. The sentence's "2 s" must be updated by hand.
+    // Reference: 147 ms. A correct variant that polls for decisions every 5 ms needs 344 ms. The limit is an amount rather than a deadline,
+    // because the test measures the total after the last operation. The sentence's "2 s" must be updated by hand.
     public static readonly AmountRule FiftyOperations = Rule.AtMost(
         "fifty-operations",
         "C",
@@ -225,7 +224,7 @@ internal static class Rules
         limit: 5.Seconds(),
         hints: "slow-operations");
 
-    // As for DecisionAfterFaults, the limit must cover a pending call that takes ten seconds to return.
+    // As with DecisionAfterFaults, the limit must cover a pending call that takes ten seconds to return.
     public static readonly TimeRule AnswerAfterFaults = Rule.Within(
         "answer-after-faults",
         "C",
@@ -282,8 +281,8 @@ internal static class Rules
         limit: 25,
         hints: "budget");
 
-    // A server may need a ballot for each missed decision, so each gets the time of DecisionAfterFaults. The hints are those on saved
-    // state: a server that stays behind can't call Done, so no server can forget instances, and all saved states grow.
+    // The hints are those on saved state: a server that stays behind can't call Done, so no server can forget instances, and all saved
+    // states grow.
     public static readonly TimeRule IdleServersLearn = Rule.Within(
         "idle-servers-learn",
         "C",

@@ -155,8 +155,8 @@ public sealed class SequenceFaultScenarios
         cluster.DemandSaves();
         cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
         // Random crashes hardly ever hit a promise that matters, so script such a crash first: an acceptor that forgets its promise lets
-        // two values be chosen. The helper includes the 10 ms for booting. Next(2) allocates instances 0 and 1, and the helper gets
-        // instance 1, because part A has already covered instance 0.
+        // two values be chosen. Next(2) allocates instances 0 and 1, and the helper gets instance 1, because part A has already covered
+        // instance 0.
         await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), sequence: cluster.Next(2)[1]);
         await cluster.ConvergeAllAsync();
         cluster.World.Announce("servers propose in many instances, while some crash at a random step and restart");

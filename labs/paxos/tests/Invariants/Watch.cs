@@ -77,7 +77,7 @@ internal sealed class Watch
         Rules.Min.Check(
             min <= highestAllowed || server.Node.World.IsFaultSuppressed,
             $"Min of {server} is {min}, but the servers' Done calls allow at most {highestAllowed}");
-        // Min is stored on the server's handle because other failure messages quote it. Only the message above needs the incarnation.
+        // Min is stored on the server's handle because other failure messages quote it.
         (server.LastReportedMin, earlier.IncarnationOfLastMin) = (min, incarnation);
     }
 

@@ -8,8 +8,8 @@ namespace Labs.PaxosLab.Tests;
 /// this:</para>
 /// <list type="number">
 /// <item>All faults are repaired.</item>
-/// <item>At most one of three endings runs: nobody proposes again, or a minority stays unavailable, or one server's links stay bad. <see
-/// cref="SearchEndings"/> picks the ending, injects its faults, and calls the check in this class.</item>
+/// <item>At most one of three endings runs: nobody proposes again, or a minority stays unavailable, or one server's links stay bad.
+/// <see cref="SearchEndings"/> picks the ending, injects its faults, and calls the check in this class.</item>
 /// <item>The usual end runs. In some trials of part B, <c>PaxosSearch.FinishAsync</c> then calls <see cref="CheckTimeLimitsAsync"/>.</item>
 /// <item>In some trials of part B, <see cref="HealthyAsync"/> checks that the group is as efficient as before the faults.</item>
 /// </list>

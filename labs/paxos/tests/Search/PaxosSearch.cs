@@ -11,9 +11,9 @@ namespace Labs.PaxosLab.Tests;
 /// <item><c>C proposes "y", and reaches B</c>: B may refuse, because C's ballot is too low.</item>
 /// <item><c>C times out, and reaches B</c>: C retries. If it decides y, the safety checks after each event fail the trial.</item>
 /// </list>
-/// <para>The constructor defines the steps, and <c>Draw</c> (in PaxosSearch.Drawing.cs) calls them at random. Then <see
-/// cref="FinishAsync"/> restarts the clocks, and demands progress. Part A of the lab decides one value, in <i>instance</i> 0. Part B has
-/// many instances.</para>
+/// <para>The constructor defines the steps, and <c>Draw</c> (in PaxosSearch.Drawing.cs) calls them at random. Then
+/// <see cref="FinishAsync"/> restarts the clocks, and demands progress. Part A of the lab decides one value, in <i>instance</i> 0. Part B
+/// has many instances.</para>
 /// <para>A failed plan is minimized by removing steps, and replayed in place of <c>Draw</c>. So a step must be safe to run in any state,
 /// and must make no random choices. It must work with any student's protocol, so it sees only <see cref="IPaxos"/> and the types of
 /// messages. Keep each step's sentence and effect, or saved plans will break; <c>SavedPlanTests</c> checks that.</para>
@@ -169,8 +169,8 @@ internal sealed partial class PaxosSearch : PlanSearch
                 (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLength, '.') : value);
             // One ending demands that this proposal is decided without another call of Start.
             _endings.RecordStart(server, instance);
-            // A step can't await. So it starts the call as a task of the test's own node. Settle then runs the simulation until the nodes
-            // send nothing new, for at most 60 ms.
+            // A step can't await. So it starts the call as a task of the test's own node. Settle then runs the simulation briefly, until
+            // the nodes send nothing new.
             World.Tester.Start(() =>
                 _sequenceWatch is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
             Time.Settle();

@@ -60,8 +60,8 @@ internal sealed class ServiceSearch : KvSearch
             Servers,
             canSpare: absent => Servers.Count - absent.Count >= cluster.Majority,
             // All absent servers have the same fault, so the first stands for all. A call to a paused server can take ten seconds. So
-            // pauses get the longer limit of LastingFaults, and missing it only gives a warning. WithHints picks the section of
-            // FAILURES.md.
+            // pauses get the longer limit of LastingFaults, and missing it only gives a warning. WithHints picks the section of FAILURES.md
+            // that the report cites.
             check: absent => ServeDuringFaultAsync(
                 absent[0].IsPaused ? Rules.LastingFaults.WithHints("no-answer") : Rules.AnswerAfterFaults.Plus(cluster.CatchUpTime)));
         if (Servers.Count >= 3)
