@@ -83,8 +83,8 @@ public sealed class ServiceCrashScenarios
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
-        // Each round makes two clients wait, and uses all the others, to catch a server that remembers only its most recent clients. The
-        // number 25 is a heuristic: more clients would catch a longer memory, but take more time. Starting also puts "greeting".
+        // Each round makes two clients wait, and uses all the others, to catch a server that remembers only its most recent clients.
+        // StartAsync also puts the key "greeting".
         var clients = await cluster.StartAsync(clients: 25);
         var appended = "";
         Retry[] retries = [Retry.AfterLongCut, Retry.AfterManyClients, Retry.Soon];
@@ -109,14 +109,14 @@ public sealed class ServiceCrashScenarios
             // 2. Let the servers forget both instances. Meanwhile, the two clients reach no server at all, so no retry gets through.
             writer.ReachOnly();
             reader.ReachOnly();
-            // The other clients' operations must return within this rule's 20 s.
+            // The other clients' operations get a time limit again.
             cluster.PatienceRule = Rules.AnswerAfterFaults;
             if (retry == Retry.AfterManyClients)
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 25; i++)
             {
                 // Pause once, so that the servers can call Done. They may hear of each other's Done only through Paxos messages, which the
-                // last ten puts provide. The exact split is a heuristic.
+                // last ten puts provide.
                 if (i == 15)
                     await cluster.PassAsync(retry == Retry.AfterLongCut ? Durations.LongFault : 300.Milliseconds());
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}");

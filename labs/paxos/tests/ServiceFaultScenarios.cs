@@ -46,7 +46,7 @@ public sealed class ServiceFaultScenarios
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("k", "by a minority");
-        // This limit (8 s) allows for a clerk that first asks the two servers that can't answer.
+        // This limit allows for a clerk that first asks the two servers that can't answer.
         cluster.PatienceRule = Rules.OtherServer;
         await clients[2].PutAsync("k", "by a majority");
         await clients[2].AppendAsync("k", ", and more");
@@ -221,7 +221,7 @@ public sealed class ServiceFaultScenarios
         for (var i = 0; i < 6; i++)
         {
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{i};")));
-            // The pause is a heuristic. Six of them last about as long as the delay of 3 to 4 s, so the first slow messages arrive.
+            // The six pauses last about as long as the delay of 3 to 4 s, so the first slow messages arrive.
             await cluster.PassAsync(600.Milliseconds());
         }
 

@@ -37,7 +37,7 @@ public sealed class ServiceScenarios
             var isPut = random.Next(3) == 0;
             await (isPut ? writer.PutAsync($"key {key}", text) : writer.AppendAsync($"key {key}", text));
             expected[key] = isPut ? text : expected[key] + text;
-            // Read this as the assertion "the client gets this value": any other value fails the trial.
+            // Unlike GetAsync, GetsAsync fails the trial unless it gets the given value.
             await clients[random.Next(3)].GetsAsync($"key {key}", expected[key]);
         }
 
@@ -89,7 +89,7 @@ public sealed class ServiceScenarios
         cluster.World.Announce("all servers crash and restart, and a client gets the empty and unusual keys");
         cluster.CrashAll();
         cluster.RestartAll();
-        // Raise the time limit of each later operation from 5 s to this rule's 20 s.
+        // Raise the time limit of each later operation, because the servers have just restarted.
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         foreach (var (key, value) in expected)
             await clients[0].GetsAsync(key, value);

@@ -10,7 +10,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Servers ping a view service every 100 ms. It replies with the <i>view</i>, its choice of a primary and a backup, and replaces a
 /// server after 500 ms of silence. It promotes a backup only if the primary has <i>acknowledged</i> the view, which means that the backup
 /// has the data. So a crash before that stops even a correct service forever: wait for the acknowledgement first, usually with
-/// <c>SettleAsync</c>. Waits of three or five pings are generous heuristics for news to travel by ping.</para>
+/// <c>SettleAsync</c>. Waits of a few ping intervals give the servers time to learn or acknowledge a view.</para>
 /// <para>Each client operation fails the trial if it exceeds the time limit that was in force when it began. <c>PatienceRule</c> sets that
 /// limit to one from the README, and <c>Patience = null</c> removes it. The later assignment wins.</para>
 /// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run
@@ -292,7 +292,7 @@ public sealed class AsynchronousScenarios
     /// <item>The retrier asks again. A must execute the append like a new operation.</item>
     /// <item>A crashes and restarts at once, so B takes over, and the roles are swapped for the next round.</item>
     /// </list>
-    /// <para>A last case checks that A doesn't pass a lost append on to a third server.</para>
+    /// <para>A last case checks that a returning primary doesn't pass a lost append on to a third server.</para>
     /// <para>Usual bugs: a server that becomes the primary again sends messages that were left over from its earlier time as primary; a
     /// former primary keeps its own data, or its clients' request numbers, when it becomes the backup.</para>
     /// </remarks>

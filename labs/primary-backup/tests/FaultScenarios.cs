@@ -14,8 +14,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item><c>ConcludeAsync</c> crashes two primaries in turn, and reads every key after each crash, to see what the backups really had. It
 /// then checks that all recorded operations are linearizable.</item>
 /// </list>
-/// <para>Two servers suffice where a scenario doesn't aim at failovers. A third is a spare that can become the next backup. Otherwise, the
-/// numbers of nodes and rounds are heuristics: more give more interleavings, but slower trials.</para>
 /// <para>Never crash a server amid other faults: it has no disk, and may hold the only copy of the data. After changing a scenario, set its
 /// <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run <c>./lab soak primary-backup</c> (the
 /// reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must still be caught).</para>
@@ -96,7 +94,7 @@ public sealed class FaultScenarios
         cluster.EndFaults();
         isOver = true;
         await service.FinishAsync(loops);
-        // Give operations a time limit again, that of this rule. The value must have every append once, and each client's in order.
+        // Give the remaining gets a time limit. CheckAppends demands every append exactly once, and each client's appends in order.
         cluster.PatienceRule = Rules.AfterFaults;
         service.CheckAppends("k", await clients[0].GetAsync("k"));
         // Check again once the last delayed message has arrived, because it could still repeat an append.
@@ -119,8 +117,8 @@ public sealed class FaultScenarios
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
-        // The clients must complete 20 operations (Rules.SilentLosses.Limit) in 30 s (Durations.SilentLosses). The "30 s" in the message
-        // below must be kept in step by hand. Nearly all trials have enough operations after minimumDuration; the others get the rest.
+        // The clients must complete enough operations within Durations.SilentLosses, which the message below quotes as "30 s". Nearly all
+        // trials have enough after minimumDuration. The others go on until they do, or until the time is over.
         var minimumDuration = 20.Seconds();
         await cluster.PassAsync(minimumDuration);
         await cluster.PassUntilAsync(Durations.SilentLosses - minimumDuration, () => load.Done >= Rules.SilentLosses.Limit);

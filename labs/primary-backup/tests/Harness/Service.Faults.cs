@@ -104,15 +104,14 @@ public sealed partial class Service
         victim.CancelPlannedCrash();
         if (victim.IsUp)
             return;
-        // A view names servers by id, not by node, so look up the victim's id.
         var victimId = view.Primary is { } primary && Node(primary) == victim ? view.Primary : view.Backup;
         await RemovedAsync(victimId);
     }
 
     /// <summary>Waits until a crashed server has left the view. Only then may the network lose or delay pings.</summary>
     /// <remarks>Otherwise the surviving server's pings could go missing, and the view service could remove the survivor first. The survivor
-    /// has the only copy of the data, so even a correct service would stop for good. The wait has a long limit (20 s), because delayed
-    /// pings can make the crashed server look alive.</remarks>
+    /// has the only copy of the data, so even a correct service would stop for good. The wait has a long limit, because delayed pings can
+    /// make the crashed server look alive.</remarks>
     internal Task<View> RemovedAsync(ServerId? dead) =>
         ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, within: Durations.LateView);
 }
