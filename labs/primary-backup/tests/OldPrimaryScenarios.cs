@@ -189,7 +189,7 @@ public sealed class OldPrimaryScenarios
             });
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // A restart makes the writer's clerk forget the old primary, so its put goes to the new one without first waiting for a
-            // timeout. Restart on a client's handle just calls Start on its crashed node.
+            // timeout.
             writer.Crash();
             writer.Restart();
             cluster.PatienceRule = Rules.Failover;
@@ -223,7 +223,8 @@ public sealed class OldPrimaryScenarios
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 3);
         var (staleClient, writer, latecomer) = (clients[0], clients[1], clients[2]);
-        // The rounds alternate between two variants of the restart. This picks the variant of round 0, so either can meet any operation.
+        // The rounds alternate between two variants of the restart. This picks the variant of round 0, so that each variant is tried with
+        // each kind of operation.
         var variantOffset = cluster.RandomFor(0).Next(2);
         OperationKind[] firstOperations = [OperationKind.Get, OperationKind.Append, OperationKind.Get];
         foreach (var (round, firstOperation) in firstOperations.Index())

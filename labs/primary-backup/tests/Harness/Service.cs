@@ -17,8 +17,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item><see cref="ConcludeAsync"/> tests the backups by two more crashes, and checks the whole history.</item>
 /// </list>
 /// <para>Don't skip step 2 before a crash that the service must survive. A backup is promoted only if its primary has <i>acknowledged</i>
-/// the view, by pinging with the view's number once the backup has the data. After an earlier crash, even a correct service stops for
-/// good.</para>
+/// the view, by pinging with the view's number once the backup has the data. Servers have no disk, so if the primary crashes before that,
+/// even a correct service stops for good.</para>
 /// <para>Adding or moving an await or a call to a node changes the runs that stored seeds give. After a change, instructors run <c>./lab
 /// mutants primary-backup</c>: faulty solutions must still fail and, with <c>--variants</c>, correct ones must still pass.</para>
 /// </remarks>
@@ -122,7 +122,7 @@ public sealed partial class Service
         Cluster.PatienceRule = Rules.Operation;
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await Operator.PutAsync("greeting", value);
-        // Read "GetsAsync" as an assertion: the client gets this value, or the trial fails.
+        // Unlike GetAsync, GetsAsync fails the trial unless it gets this value.
         foreach (var client in _clients)
             await client.GetsAsync("greeting", value);
         return [.. _clients.Skip(1)];
@@ -256,8 +256,8 @@ public sealed partial class Service
 
     /// <summary>The final check of a scenario: ends all faults, and then twice crashes the primary and reads every key from its
     /// successor.</summary>
-    /// <remarks>The first crash tests the backup that the scenario has left behind. The second tests a new backup, which has got all its
-    /// data in one copy from that successor. The reads join the history, so its check fails if either backup lacked an answered
+    /// <remarks>The first crash tests the backup that the scenario has left behind. The second tests a new backup, which has got its data
+    /// by a state transfer from that successor. The reads join the history, so its check fails if either backup lacked an answered
     /// write.</remarks>
     public async Task ConcludeAsync()
     {

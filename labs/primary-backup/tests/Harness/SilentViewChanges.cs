@@ -12,8 +12,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// pings.</item>
 /// <item>A crashes, and the client must get "1" from C. So C is the only live server when the next round begins.</item>
 /// </list>
-/// <para>The other rounds differ only in step 2. Send no operation between the new backup's arrival and the primary's crash, or the round
-/// tests nothing. In particular, don't wait with <see cref="Service.SettleAsync"/>, which sends a put.</para>
+/// <para>The other rounds cause the view change of step 2 in other ways, some of which replace the primary too. Send no operation between
+/// the new backup's arrival and the primary's crash, or the round tests nothing. In particular, don't wait with
+/// <see cref="Service.SettleAsync"/>, which sends a put.</para>
 /// </remarks>
 /// <param name="service">A service in synchronous mode (part B), whose primary answers a put only once the backup has it. It must have
 /// exactly one live server, the primary.</param>
@@ -59,8 +60,7 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
         await client.GetsAsync(Key, $"{_putCount}", "lost");
     }
 
-    // Crashes a server while a spare is ready to fill the gap. The spare pings as soon as it starts, so waiting three ping intervals is
-    // just a generous margin for the view service to hear of it.
+    // Crashes a server while a spare is ready to fill the gap. The wait gives the view service time to hear of the spare.
     private async Task<View> CrashWithSpareAsync(ServerId? server)
     {
         service.AddServers(1);

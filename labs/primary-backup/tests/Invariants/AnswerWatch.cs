@@ -8,7 +8,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <list type="number">
 /// <item>At 3.0 s, primary A answers a client's put. So the client knows where to send its next request.</item>
 /// <item>At 3.1 s, the link from A to its backup is cut. That is no excuse, because A needs only the client.</item>
-/// <item>At 3.2 s, the client begins a get. If A is still the primary and hasn't answered after 4.2 s (the limit is 1 s), the trial
+/// <item>At 3.2 s, the client begins a get. If A is still the primary and hasn't answered by 4.2 s (the limit is 1 s), the trial
 /// fails.</item>
 /// </list>
 /// <para>There are two excuses. First, the client may be searching for the primary. So the get isn't judged if a fault has come between the
