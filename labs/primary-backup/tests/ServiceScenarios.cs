@@ -18,7 +18,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para><see cref="Service.ConcludeAsync"/> does steps 3 and 4 for every key, with two crashes in a row.</para>
 /// <para>Each operation has the time limit of the <c>PatienceRule</c> under which it began, at first 1 s (<c>Rules.Operation</c>). Choose a
 /// more generous rule before any operation that a fault can delay. If a change alters a scenario's trials, set its <c>ChangedIn</c> to the
-/// next release. <c>./lab record</c> before the change and <c>./lab compare</c> after it show whether it does.</para>
+/// next release. <c>./lab record</c> before the change and <c>./lab compare</c> after it show whether it does. <c>LimitSeconds</c> raises
+/// the limit on a trial's virtual time.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -97,7 +98,7 @@ public sealed class ServiceScenarios
             service.AddServers(1);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 300.Milliseconds()));
             cluster.PatienceRule = Rules.Failover;
-            // The key means "written while the new backup is joining": this put may come before, during or after the transfer.
+            // This put may come before, during or after the transfer.
             await client.PutAsync("while it comes", $"{round}");
             var view = await service.SettleAsync();
             service.Node(view.Primary).Crash();
@@ -113,7 +114,7 @@ public sealed class ServiceScenarios
         service.AddServers(1);
         // SettleAsync is avoided here, because it sends a put, which could prompt the primary to transfer the data.
         var lastView = await service.ViewAsync("a new backup", now => now.Backup is not null);
-        // The 2 s are a margin in which a typical primary finishes the transfer. AcknowledgedAsync keeps waiting for a slower one.
+        // A typical primary finishes the transfer in this time. AcknowledgedAsync keeps waiting for a slower one.
         await cluster.PassAsync(2.Seconds());
         await service.AcknowledgedAsync(lastView);
         service.Node(lastView.Primary).Crash();

@@ -14,9 +14,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>An operation gets the time limit that is set when it begins. So set <c>PatienceRule</c> to <c>Rules.Failover</c> (8 s) before an
 /// operation that spans a view change, and back to <c>Rules.Operation</c> (1 s) afterwards. If a fault can block the operation
 /// indefinitely, set <c>Patience = null</c>, and await it with <c>FinishAsync</c> after the faults.</para>
-/// <para>Counts and durations without a comment are heuristics, which trade the chance of hitting a race against running time. After
-/// changing a scenario, set its <c>ChangedIn</c> to the next release, and check with <c>labs soak</c> that correct solutions still
-/// pass.</para>
+/// <para><c>LimitSeconds</c> raises the limit on a trial's virtual time. After changing a scenario, set its <c>ChangedIn</c> to the next
+/// release, and check with <c>./lab soak primary-backup</c> that the reference solution still passes.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {
@@ -90,7 +89,7 @@ public sealed class TransferScenarios
             // After failing for this long, a clerk that doubles its pause without limit can sleep past the time limit of FinishAsync.
             if (retry == Retry.AfterLongCut)
                 await cluster.PassAsync(45.Seconds());
-            // Catch servers that remember only so many clients, or that forget a client which has been silent for 25 s.
+            // Catch servers that remember only so many clients, or that forget a client which has been silent for a while.
             if (retry == Retry.AfterManyClients)
             {
                 await RestartOftenAsync(clients[1], new Appends(service, "k"));
@@ -424,7 +423,7 @@ public sealed class TransferScenarios
         {
             var backup = service.Node(view.Backup);
             await RemoveBackupAsync(service, backup, random);
-            // Let the primary learn that it has no backup. The second wait lets the new delay take effect before the backup returns.
+            // Let the primary learn that it has no backup.
             await cluster.PassAsync(3 * Pace.Ping);
             slowDown(service.ViewService, service.Node(view.Primary), backup);
             await cluster.PassAsync(500.Milliseconds());

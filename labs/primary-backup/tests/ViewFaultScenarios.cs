@@ -15,7 +15,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </list>
 /// <para>Meanwhile, <see cref="ViewWatch"/> checks every view against the rules in the lab's README.</para>
 /// <para>A late ping makes a dead server look alive, so let such pings arrive before you demand a change. After changing a scenario, set
-/// its <c>ChangedIn</c> to the next release, and check with <c>labs soak</c> that correct solutions still pass.</para>
+/// its <c>ChangedIn</c> to the next release, and check with <c>./lab soak primary-backup</c> that the reference solution still
+/// passes.</para>
 /// </remarks>
 public sealed class ViewFaultScenarios
 {
@@ -103,7 +104,7 @@ public sealed class ViewFaultScenarios
             await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 1.Seconds()));
             cluster.Network.Cut(first.Node, cluster.ViewService);
             await cluster.BecomesAsync(second, null);
-            // RandomFor(round) repeats its numbers at each call, so a long wait above means a long wait here. No check relies on that.
+            // RandomFor(round) repeats its numbers at each call, so a long wait above means a long wait here.
             await cluster.PassAsync(cluster.RandomFor(round).Between(TimeSpan.Zero, 1.Seconds()));
             cluster.Network.Join(first.Node, cluster.ViewService);
             await cluster.BecomesAsync(second, first);

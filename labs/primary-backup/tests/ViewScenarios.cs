@@ -16,8 +16,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </list>
 /// <para>Meanwhile, <see cref="ViewWatch"/> checks every view against the rules in the lab's README.</para>
 /// <para>Before you crash a primary that must be replaced, give it time to acknowledge its view, as <c>AcknowledgedAsync</c> does. After
-/// changing a scenario, set its <c>ChangedIn</c> to the next release, and check with <c>labs soak</c> that correct solutions still
-/// pass.</para>
+/// changing a scenario, set its <c>ChangedIn</c> to the next release, and check with <c>./lab soak primary-backup</c> that the reference
+/// solution still passes.</para>
 /// </remarks>
 public sealed class ViewScenarios
 {
@@ -130,7 +130,6 @@ public sealed class ViewScenarios
             victim.Node.Crash();
             byRole = hitsPrimary ? [byRole[1], byRole[2], victim] : [byRole[0], byRole[2], victim];
             var view = await cluster.BecomesAsync(byRole[0], byRole[1]);
-            // NextServers is the rule that says which servers the next view must have.
             Rules.NextServers.Check(
                 view.Number <= before.Number + (hitsPrimary ? 1 : 2),
                 $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(view)}, but one new view was enough, because a server was idle");
@@ -158,7 +157,7 @@ public sealed class ViewScenarios
             var hitsPrimary = cluster.RandomFor(round).Next(2) == 0;
             var victim = byRole[hitsPrimary ? 0 : 1];
             // To simplify a failed trial, the framework reruns it with some faults left out. If it leaves out this crash, Restart returns
-            // false, and no view change is due. A plain Crash needs no such test: while the node should be down but isn't, a failed check
+            // false, and no view change is due. A plain Crash needs no such guard: while the node should be down but isn't, a failed check
             // only makes the rerun inconclusive. After Restart, the node should be up, so a failed check would count.
             if (!victim.Restart())
                 continue;

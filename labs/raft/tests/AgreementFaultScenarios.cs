@@ -4,20 +4,22 @@ namespace Labs.RaftLab.Tests;
 /// B, in which no server crashes).</summary>
 /// <remarks>
 /// <para>The scenarios have few assertions, because the cluster checks every command that a server applies: indexes rise one by one, all
-/// servers apply the same command at an index, and no command is applied twice. So a scenario only has to provoke a disagreement:</para>
+/// servers apply the same command at an index, and no command is applied twice. If the submission implements <c>IRaftProbe</c>, a failure
+/// report also shows which invariant of the paper's figure 3 broke first. A scenario only has to provoke a disagreement:</para>
 /// <list type="number">
 /// <item>Connect only the leader and one follower (<c>ConnectOnly</c>, which also resets earlier cuts and link delays). Propose a command
 /// X. Two of five servers can't commit it.</item>
-/// <item>Connect only the other three, and propose commands until they apply one, Y (<c>AgreeAsync</c>). Y takes the index of X.</item>
+/// <item>Connect only the other three, and propose commands until they apply one, Y (<c>AgreeAsync</c>). Their log doesn't contain
+/// X.</item>
 /// <item>End all faults, and wait until all five apply a new command (<c>ConvergeAsync</c>). If a server has applied X, the check
 /// fails.</item>
 /// </list>
 /// <para>A wait for a leader or a commit fails the trial if it takes too long. Methods that begin with <c>Pass</c> only let virtual time
 /// pass. A cut doesn't stop messages that were already sent, so wait for <c>Waits.InFlight</c> if they could matter. Numbers such as 5.3
 /// are sections of the Raft paper.</para>
-/// <para>The numbers of rounds are heuristics, which trade the chance of hitting a race against running time. <c>RandomFor(round)</c> gives
-/// each round its own random numbers, and repeats them if it is called again. After changing a scenario, set its <c>ChangedIn</c> to the
-/// next release (<c>Version</c> in Directory.Build.props), and check with <c>labs soak</c> that correct solutions still pass.</para>
+/// <para><c>RandomFor(round)</c> gives each round its own random numbers, and repeats them if it is called again. After changing a
+/// scenario, set its <c>ChangedIn</c> to the next release (<c>Version</c> in Directory.Build.props), and check with <c>./lab soak raft</c>
+/// that the reference solution still passes.</para>
 /// </remarks>
 public sealed class AgreementFaultScenarios
 {
@@ -204,8 +206,8 @@ public sealed class AgreementFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task Servers_that_cannot_win_do_not_prevent_an_election(RaftCluster cluster)
     {
-        // One clock runs 10 % slow, and the others 10 % fast. It matters here who times out first, and a change of speed doesn't affect
-        // timers that are already set. So this scenario sets the speeds only once, before the servers start.
+        // One clock runs 10 % slow, and the others 10 % fast. The speeds are set only once, before the servers start. A change of speed
+        // doesn't affect pending timers, so these would fire early by a clock that was slowed later.
         const int driftPpm = 100_000;
         var slowServer = cluster.Draw(cluster.World.RandomFor("slow clock"), 1)[0];
         foreach (var server in cluster.Servers)
@@ -320,7 +322,7 @@ public sealed class AgreementFaultScenarios
         {
             var random = cluster.RandomFor(round);
             using var phase = cluster.World.Announce("clocks drift, and the leader is paused until the others have committed a command");
-            // The drift is in parts per million. It may change while timers are pending, because no check depends on who times out first.
+            // The drift is in parts per million.
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 

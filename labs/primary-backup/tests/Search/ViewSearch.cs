@@ -15,8 +15,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>So this class checks only progress. Wrong views are caught throughout the trial by <see cref="ViewWatch"/>.</para>
 /// <para>Each action is recorded as a <i>step</i> of the trial's <i>plan</i>. A replay runs the plan instead of <c>Draw</c>, so <c>Draw</c>
 /// must change the world only through steps. Students save plans as text, so keep the text and the effect of released steps. If you change
-/// what is drawn, raise <c>ChangedIn</c> in <see cref="SearchScenarios"/>, and check with <c>labs soak</c> that correct solutions still
-/// pass.</para>
+/// what is drawn, raise <c>ChangedIn</c> in <see cref="SearchScenarios"/>, and check with <c>./lab soak primary-backup</c> that the
+/// reference solution still passes.</para>
 /// </remarks>
 internal sealed class ViewSearch : PlanSearch
 {
@@ -73,7 +73,7 @@ internal sealed class ViewSearch : PlanSearch
         Sometimes("a view has two lives of one server", _ => Newest.Backup is { } backup && backup.Address == Newest.Primary?.Address);
 
         // Other searches may also end without new client operations (Endings.Quiet), or with some servers down (WithoutMinority). Neither
-        // would add anything here: part A has no clients, and FinishAsync leaves silent servers silent.
+        // would add anything here: part A has no clients, and FinishAsync leaves silent servers silent, unless all are.
         Endings.HealthyAgain(ViewOdds.HealthyEndingPercent, HealthyAsync);
         // Lets some trials grow into stress tests. Keep this call last: it defines steps from the nodes and settings that exist by now.
         Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.LargeTrialPercent);
