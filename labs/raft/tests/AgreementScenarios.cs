@@ -274,7 +274,7 @@ public sealed class AgreementScenarios
             await cluster.AgreeAsync();
         }
 
-        // Entries must also go if the new leader has none to put in their place.
+        // Stale entries must also be removed if the new leader has none to put in their place.
         await ReplaceLongerTailAsync(cluster);
     }
 
@@ -322,7 +322,7 @@ public sealed class AgreementScenarios
         // All twelve are proposed in one event, so the leader can batch them.
         var last = await cluster.ProposeTogetherAsync(leader, commands: 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
-        // Heartbeats go on meanwhile, so add what the highest allowed rate (per second, to both followers together) gives in that time.
+        // Heartbeats go on meanwhile, so also allow as many as the leader may send to its two followers in that time.
         var heartbeatAllowance = Rules.HeartbeatsOfThree * (cluster.World.Now - start).Ticks / TimeSpan.TicksPerSecond;
         Rules.BurstRequests.Plus(heartbeatAllowance).Check(
             cluster.World, cluster.Network.Calls - callsBefore, "requests to replicate 12 commands on 3 servers");

@@ -8,13 +8,14 @@ namespace Labs.RaftLab.Tests;
 /// nothing, because after every event the cluster checks that no term has two leaders, that each leader was elected, and that no server's
 /// term goes back while it stays up.</para>
 /// <para>The tests can't tell a server to start an election. Instead they cut its links, and use clock speeds to decide who times out
-/// first. <c>ClockDrift</c> is in parts per million, so -900,000 is a tenth of the normal speed. A correct server may never reach the
+/// first. <c>ClockDrift</c> is in parts per million, so -900,000 is a tenth of the normal speed. A correct server might not reach the
 /// staged situation, so the steps wait with <c>PassUntilAsync</c>, which just gives up. Waits that take a rule fail the trial
 /// instead.</para>
 /// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. A wrong
 /// wait silently disarms a test, so after a change, check that faulty servers still fail (instructors: <c>./lab mutants raft</c>). Old
 /// seeds then give other runs, so also set <c>ChangedIn</c> to the next release.</para>
-/// <para>There are three servers by default. Numbers such as 5.2 are sections of the Raft paper.</para>
+/// <para>A cut doesn't stop messages in flight. There are three servers by default. Numbers such as 5.2 are sections of the Raft
+/// paper.</para>
 /// </remarks>
 public sealed class ElectionFaultScenarios
 {

@@ -3,11 +3,11 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Tests that Raft servers elect one leader per term on networks that lose, duplicate and delay messages, and after a random mix
 /// of all kinds of faults, called a <i>storm</i> (part A).</summary>
 /// <remarks>
-/// <para>Each scenario injects faults for some rounds, ends them, and then demands a leader within a time limit. The rounds need few
-/// assertions. For example, if a candidate counts a duplicated vote twice and wins, the cluster itself fails the trial: after every event,
-/// it checks that each leader was elected, that no term has two leaders, and that no server's term goes back while that server stays
-/// up.</para>
-/// <para>No change may fail a solution with timings that the README allows: a heartbeat every 50 to 200 ms, and election timeouts from
+/// <para>Each scenario injects faults for some rounds, and demands a leader within a time limit. The rounds need few assertions. After
+/// every event, the cluster checks that each leader can have been elected, that no term has two leaders, and that no server's term goes
+/// back while that server stays up. For example, if a candidate counts a duplicated vote twice, and so wins a term that only a minority has
+/// reached, the trial fails.</para>
+/// <para>A correct solution must pass with any timings that the README allows: a heartbeat every 50 to 200 ms, and election timeouts from
 /// three heartbeat intervals to 2 s. Typical timings are 100 ms, and 300 to 600 ms. A wrong delay can also silently disarm a test, so check
 /// that faulty servers still fail (instructors: <c>./lab mutants raft</c>). If you change a scenario's steps, old seeds give other runs, so
 /// set its <c>ChangedIn</c> to the next release. Numbers such as 5.2 are sections of the Raft paper.</para>
@@ -91,8 +91,8 @@ public sealed class ElectionStormScenarios
     // Rules.ShortCuts.Limit times. If it doesn't, it gets a second try with cuts of 45 ms, which lose at most one heartbeat at any allowed
     // rate.
     // A correct submission may need that second try. With a heartbeat every 50 ms, a cut of 90 ms can lose two, and a follower may time out
-    // just as the third is due. With timeouts in coarse steps, that happens in up to half of the cuts.
-    // If you change the three constants, also change the rule's sentence, the message below and the caller's announcement.
+    // just as the third is due. With timeouts in coarse steps, that happens in up to half of the cuts, so no threshold can tell it from a
+    // bug. If you change the three constants, also change the rule's sentence, the message below and the caller's announcement.
     private static async Task LoseHeartbeatsAsync(RaftCluster cluster)
     {
         const int cuts = 20, longCutMs = 90, shortCutMs = 45;
@@ -145,8 +145,8 @@ public sealed class ElectionStormScenarios
         cluster.SlowDown(candidate, 4.Milliseconds(), 5.Milliseconds());
         cluster.Isolate(leader);
         await PassUntilNextTermAsync();
-        // Step 2. A reply's delay is fixed when it is sent. So make it longer than a typical election timeout just until the requests,
-        // which take up to 5 ms, have been answered.
+        // Step 2. A reply's delay is fixed when it is sent. Make that delay longer than a typical election timeout. Then wait just long
+        // enough for the requests, which take up to 5 ms, to be answered.
         SetReplyLatency(600.Milliseconds(), 1500.Milliseconds());
         await cluster.PassAsync(6.Milliseconds());
         // Step 3. Make later replies fast again, because a submission may hold a pre-vote (a trial election), and then needs replies before

@@ -5,11 +5,11 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>For example, a server that never shortens its log never gets a snapshot wrong. So a snapshot scenario can end with
 /// <see cref="CompactionAsync"/>. If no log has been shortened yet, that method commits 200 more commands, and then checks that the saved
-/// logs are small. Most other methods have no check of their own: they cause a fault and wait for progress, while the cluster checks every
-/// applied command in the background.</para>
-/// <para>Call them only after all servers have agreed, and last, because some don't clean up. <see cref="FailoverAsync"/> leaves the old
-/// leader cut off. The methods that force snapshots leave each <i>service</i> (the tests' state machine on a server) creating a snapshot
-/// every ten commands.</para>
+/// logs are small. Other methods, such as <see cref="PersistenceAsync"/>, just cause a fault and wait for progress, while the cluster
+/// checks every applied command in the background.</para>
+/// <para>Call them only after all servers have agreed. Some don't clean up, so any later step must allow for that.
+/// <see cref="FailoverAsync"/> leaves the old leader cut off. The methods that force snapshots leave each <i>service</i> (the tests' state
+/// machine on a server) creating a snapshot every ten commands.</para>
 /// <para>Many scenarios share these steps, so a change alters the runs of all their old seeds. Set their <c>ChangedIn</c> to the next
 /// release, and check that faulty solutions still fail (instructors: <c>./lab mutants raft</c>).</para>
 /// </remarks>
@@ -35,8 +35,6 @@ internal static class Demand
         // Announce labels these steps in a failure report. "line: 0" omits this source line, so that the report points to the scenario.
         using var phase = cluster.World.Announce("the only leader so far is cut off, so another server must be elected", line: 0);
         cluster.Isolate(leader);
-        // LongElection is the more generous of the two time limits for an election. Once any command has been proposed, LeaderAsync uses it
-        // in place of Election anyway.
         await cluster.LeaderAsync(Rules.LongElection, cluster.Except(leader));
     }
 

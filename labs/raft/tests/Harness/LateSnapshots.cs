@@ -3,7 +3,8 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Tests that a Raft server takes no harm from log entries or a snapshot that arrive when it no longer needs them.</summary>
 /// <remarks>
 /// <para>For example, a snapshot of entries 1 to 8 is delayed until the follower has entries 1 to 20. If the follower now goes back to the
-/// snapshot, it loses committed entries. The methods only stage such situations; the cluster's background checks notice the damage.</para>
+/// snapshot, it loses committed entries. The methods mostly just stage such situations; the cluster's background checks notice the
+/// damage.</para>
 /// <para>Each method needs three servers without faults, and a snapshot every four commands (<c>SnapshotEvery(4)</c>; 0 turns snapshots
 /// off). It restores both conditions before it returns. A wrong delay silently disarms a test, so after a change, check that faulty
 /// solutions still fail (instructors: <c>./lab mutants raft</c>), and set the calling scenario's <c>ChangedIn</c> to the next

@@ -109,9 +109,9 @@ public sealed partial class RaftCluster
         return Servers.Count > 1 ? RemoveAsync(Servers[0]) : Task.CompletedTask;
     }
 
-    // Takes at least two rounds of CommitUntilAsync: one requests the change, and a later one finds it committed. So a command always
-    // follows the change. If a leader has removed itself, the remaining members may need that command to learn that the change is
-    // committed.
+    // Unless the members are already as requested, this takes at least two rounds of CommitUntilAsync: one requests the change, and a later
+    // one finds it committed. So a command always follows the change. If a leader has removed itself, the remaining members may need that
+    // command to learn that the change is committed.
     private Task<RaftServer> CommitChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
         CommitUntilAsync("all members to apply a change", among, async leader =>
         {
