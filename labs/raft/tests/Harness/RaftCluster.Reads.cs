@@ -75,7 +75,7 @@ public sealed partial class RaftCluster
         return await read;
     }
 
-    /// <summary>Asserts that "the leader reads": fails the trial unless a single read returns an index in time.</summary>
+    /// <summary>Reads once, and fails the trial unless the leader returns an index in time.</summary>
     /// <remarks>The leader must have committed a command of its term, and be able to reach a majority.</remarks>
     public async Task ReadsAsync(RaftServer leader)
     {

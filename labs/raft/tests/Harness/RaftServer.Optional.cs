@@ -57,7 +57,6 @@ public sealed partial class RaftServer
             Rules.TransferAnswers.Check(
                 // An invalid request must be refused. A valid one must be accepted, unless the server has an excuse.
                 hasBegun == isValid || (!hasBegun && mayRefuse),
-                // The message names one of three cases: the server doesn't lead, it has refused a valid request, or the target is invalid.
                 $"TransferLeadership({target}) of {this} returned {(hasBegun ? "true" : "false")}, but {(!leads ? "the server doesn't lead" : isValid ? $"the server leads in term {term}, and has begun no transfer in that term" : "the target is not another member")}");
             if (!hasBegun)
                 return false;

@@ -42,7 +42,7 @@ public sealed partial class RaftServer : NodeHandle
     internal long Events { get; set; }
 
     /// <summary>Tracks what the server's service has applied since its last start; null before the first start.</summary>
-    /// <remarks>The cluster sets a new instance at each start.</remarks>
+    /// <remarks>Each start replaces the instance.</remarks>
     internal AppliedLog? AppliedLog { get; set; }
 
     /// <summary>A hook that a test sets to call Raft reentrantly: the service calls it at the end of each Apply, with the student's object

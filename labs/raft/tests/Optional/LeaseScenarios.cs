@@ -48,7 +48,7 @@ public sealed class LeaseScenarios
     public async Task A_lease_ends_before_the_next_leader_commits(RaftCluster cluster)
     {
         // The scenario above serves as the setup: it enables leases, and fails a solution that uses none, which would otherwise pass
-        // trivially. Then try each of four faults twice. By ServersFrom, about one trial in three has five servers instead of three.
+        // trivially. Then try each of four faults twice.
         await A_leader_with_a_lease_answers_at_once(cluster);
         for (var round = 0; round < 8; round++)
         {
