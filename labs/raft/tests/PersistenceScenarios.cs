@@ -47,7 +47,6 @@ public sealed class PersistenceScenarios
             leader.Restart();
             await cluster.AgreeAsync();
 
-            // Each round has its own random numbers, so that a change in one round doesn't affect the choices of the others.
             var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[cluster.RandomFor(round).Next(2)];
             cluster.World.Announce("a follower crashes, misses a command, and restarts many seconds later");
             follower.Crash();

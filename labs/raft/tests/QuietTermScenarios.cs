@@ -3,11 +3,11 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Tests that Raft keeps the right log entries when a new leader has not yet committed a command of its own (part B).</summary>
 /// <remarks>
 /// <para>The class is named after <i>quiet</i> terms, in which no command is proposed. Such a term adds no entries, so a server's current
-/// term says nothing about its log. For example, A gets an entry in term 1, and is cut off. B and C lack the entry, and go on to term 2.
-/// When A returns, it has the oldest term, but the most up-to-date log.</para>
+/// term says nothing about its log. For example, A leads in term 1, gets an entry, and is cut off. B and C lack the entry, and go on to
+/// term 2. When A returns, it has the oldest term, but the most up-to-date log.</para>
 /// <para>Each round stages such a situation by cutting links, and then calls <c>AgreeAsync</c>, which requires that the given servers apply
 /// a new command in time. That is the only assertion needed. If a committed command was lost, the new command takes its index, and the
-/// cluster fails the trial, because two commands were applied at one index.</para>
+/// cluster fails the trial, because two commands were applied at one index. A cut doesn't stop messages in flight.</para>
 /// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. With other
 /// timings, a round may miss its situation and test less. It must not fail for that, so the staging uses <c>PassUntilAsync</c>, which just
 /// gives up when its time is over.</para>
@@ -91,7 +91,7 @@ public sealed class QuietTermScenarios
     /// <summary>A former leader's old entries don't count as copies of the new leader's commands at the same indexes (5.3).</summary>
     /// <remarks>
     /// <para>Usual bug: a follower replies with the last index of its log, and the leader assumes that their logs match up to that index.
-    /// In milliseconds since the new leader's election, a round goes like this:</para>
+    /// In milliseconds since the new leader's election, a round goes roughly like this:</para>
     /// <code>
     ///  90   The new leader is connected only to the former leader, whose log is long and uncommitted.
     /// 100   A heartbeat arrives. The former leader steps down and replies. While that reply is in flight, the new leader gets commands.

@@ -52,7 +52,7 @@ public sealed class MembershipScenarios
     [Scenario(Part = "G", Needs = typeof(IRaftMembership), Servers = 7, LimitSeconds = 300)]
     public async Task A_majority_is_counted_among_the_members(RaftCluster cluster)
     {
-        // Of the seven servers, 3 becomes a member for a while. Servers 4 to 6 never do, and only tempt a solution to count them.
+        // Server 3 becomes a member for a while. Servers 4 to 6 never do, and only tempt a solution to count them.
         cluster.BeginWith(members: 3, spares: 1);
         var leader = await cluster.MembersAgreeAsync();
         var (members, newcomer) = (cluster.Members, cluster.Servers[3]);
@@ -105,9 +105,9 @@ public sealed class MembershipScenarios
         cluster.World.Announce("the leader is cut off, and is asked to remove one follower after the other");
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, followers[0]]);
-        // The first removal can't commit, so the second comes too early. ChangeAsync doesn't catch that, and only returns null for a
-        // refusal. A leader that accepted would be a majority by itself, and would commit a command that conflicts with the followers'
-        // command. The refusal is checked last, so that the report shows this damage if it happens.
+        // The first removal can't commit, so the second comes too early. ChangeAsync doesn't check for that mistake; it returns null if the
+        // leader refuses. A leader that accepted would be a majority by itself, and would commit a command that conflicts with the
+        // followers' command. The refusal is checked last, so that the report shows this damage if it happens.
         var secondChange = await leader.ChangeAsync([leader.Id]);
         await cluster.ProposeToLeadersAsync([leader], commands: 1);
         await cluster.MembersAgreeAsync(followers);

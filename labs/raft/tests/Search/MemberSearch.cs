@@ -11,7 +11,7 @@ namespace Labs.RaftLab.Tests;
 /// B runs for election, and reaches C, D                The base class elects the next leader.
 /// B is asked to change the members to B, C, D          A faulty B accepts, although it has committed nothing in its term.
 /// B times out, and reaches C                           TryCommit. B and C are two of three members.
-/// A runs for election, and reaches D, E                They are three of five. A wins without B's committed change: the trial fails.
+/// A runs for election, and reaches D, E                They are three of five, so A wins. Its next commit conflicts with B's change.
 /// </code>
 /// <para>Each line is a <i>step</i>, which is recorded for replay. All clocks are stopped, and a step's messages arrive only at the servers
 /// that it <i>reaches</i>, its last argument. When a leader "times out", it sends its heartbeats.</para>
@@ -42,13 +42,13 @@ internal sealed class MemberSearch : HandoverSearch
         Sometimes("a leader is not a member", _ => _cluster.Leaders.Any(leader => !leader.Members.Contains(leader.Id)));
         Sometimes("two servers lead with different members", _ =>
             _cluster.Leaders is [var old, .., var newest] && !old.Members.SequenceEqual(newest.Members));
-        // In a few trials, the members must catch up after the faults without a new command. This check runs before FinishAsync.
+        // In some trials, the members must catch up after the faults without a new command. This check runs before FinishAsync.
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.CheckMembersCatchUpAsync(cluster));
         // In a few trials, a bare majority of the members must commit, and the leader must remove itself. This check runs after
         // FinishAsync, because until then an uncommitted change could decide which servers are a majority.
         Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.CheckMembersHealthyAsync(cluster));
         // Turn a few trials into stress tests. This must come last, because the steps that it defines know only the nodes and settings that
-        // exist by now. Odds has the probabilities that all Raft searches share.
+        // exist by now.
         Scale.Allow(Dimensions.All, Odds.Trial.LargePercent('G'));
     }
 
