@@ -37,7 +37,7 @@ public sealed class SnapshotFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var victim = cluster.Except(leader)[random.Next(2)];
-            // Announce names the phase that a report quotes. With "using", the phase ends with the round; without, at the next Announce.
+            // Announce names the phase that a report quotes. With "using", the phase ends with this round at the latest.
             using var phase = cluster.World.Announce("a follower is cut off while the others get commands and create snapshots");
             cluster.Isolate(victim);
             await cluster.ProposeAsync(leader, random.Next(10, 16));
@@ -226,8 +226,8 @@ public sealed class SnapshotFaultScenarios
             await cluster.AgreeAsync();
             // A follower that returns in a newer term refuses the snapshot and deposes the leader. The next leader must send it again.
             var senders = cluster.LastLedTerm > last.Term ? 2 : 1;
-            // The limit is five snapshots' worth of bytes for each sender. The texts of both rules in Rules.cs quote this scenario's sizes,
-            // so change them together.
+            // The limit is five snapshots' worth of bytes for each sender. The texts of SnapshotOnce and NeedlessSnapshot quote this
+            // scenario's sizes, so change them together.
             Rules.SnapshotOnce.Times(senders * snapshotBytes).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 

@@ -109,8 +109,8 @@ public sealed class SnapshotRaceScenarios
                 : "services create snapshots; then a server restarts, and bytes are counted without new commands");
             if (fault == Fault.LateReplies)
                 cluster.Profile = Networks.SomeAnswersLate;
-            // Propose 25 commands. Before a restart, stop instead at a multiple of 5, so that the last snapshot covers the whole log. For
-            // example, if the log ends at index 27, the loop starts at 2, and its 23 commands end at index 50.
+            // Propose 25 commands. In a round with a restart, stop instead at a multiple of 5, so that the last snapshot covers the whole
+            // log. For example, if the log ends at index 27, the loop starts at 2, and its 23 commands end at index 50.
             for (var i = fault == Fault.LateReplies ? 0 : cluster.LastCommitted % 5; i < 25; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], commands: 1);

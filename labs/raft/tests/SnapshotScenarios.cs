@@ -193,7 +193,7 @@ public sealed class SnapshotScenarios
             cluster.World.Announce("services create snapshots, and then all servers crash and restart");
             await cluster.ProposeToLeadersAsync(commands: 5);
             await cluster.AgreeAsync();
-            // A service may still be creating a snapshot. This wait of 50 ms outlasts the 20 ms that it can take.
+            // A service may still be creating a snapshot.
             await cluster.PassAsync(Waits.InFlight);
             cluster.CrashAll();
             cluster.RestartAll();
@@ -284,8 +284,7 @@ public sealed class SnapshotScenarios
                 : "a follower is away while the others get commands and create snapshots");
             remove(victim);
             await cluster.AgreeAsync(cluster.Except(victim));
-            // More commands than lie between two snapshots, so the others' snapshots cover entries that the victim lacks. They are
-            // committed in small batches, whose size is a heuristic.
+            // More commands than lie between two snapshots, so the others' snapshots cover entries that the victim lacks.
             for (var commands = random.Next(12, 25); commands > 0; commands -= 6)
             {
                 await cluster.ProposeToLeadersAsync(cluster.Except(victim), Math.Min(commands, 6));

@@ -8,8 +8,8 @@ namespace Labs.RaftLab.Tests;
 /// timing out. A paused server's clock runs on, so that server times out as soon as it resumes.</para>
 /// <para>The delays are heuristics, and their comments assume the README's recommended timings: a heartbeat every 100 ms, and election
 /// timeouts of 300 to 600 ms. A wrong delay usually doesn't fail a scenario, but makes it miss its bug. Any round may miss by chance too,
-/// so each scenario has several; more rounds would find more, but take longer. A solution that always elects the same server would dodge
-/// every round, so the final <see cref="Demand.FailoverAsync"/> forces a change of leader if there has been none.</para>
+/// so each scenario has several. A solution that always elects the same server would dodge every round, so the final
+/// <see cref="Demand.FailoverAsync"/> forces a change of leader if there has been none.</para>
 /// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to
 /// see that the faulty solutions still fail.</para>
 /// </remarks>
@@ -33,7 +33,6 @@ public sealed class VoteOrderScenarios
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task Two_simultaneous_candidates_do_not_both_win(RaftCluster cluster)
     {
-        // Both kinds of link test the voter, and each tests another bug of the candidates. So they alternate.
         foreach (var link in new[] { Link.Cut, Link.Slow, Link.Cut, Link.Slow, Link.Cut })
         {
             var voter = await cluster.LeaderAsync(Rules.Election);
@@ -122,7 +121,6 @@ public sealed class VoteOrderScenarios
             cluster.ConnectOnly(voter, sleeper);
             voter.Restart();
             sleeper.Node.Resume();
-            // The request goes out at once. The wait also leaves the sleeper one election timeout in which to try again.
             await cluster.PassAsync(600.Milliseconds());
             // Discard the timers that were set under the slow clock. EndFaults restarts the voter.
             voter.Crash();
@@ -150,14 +148,14 @@ public sealed class VoteOrderScenarios
             // 1. 0.1 to 0.2 s: "late" wins its pre-vote, and enters term T. Its real request for the vote will take 1.5 s.
             // 2. By 0.3 s: "winner" gets the vote for T, leads, and is cut off.
             // 3. By 0.9 s: the voter times out and begins a pre-vote. Nobody answers in time, so it stays in T.
-            // 4. At about 1.7 s: the delayed request arrives. If the voter has forgotten its vote, "late" leads in T too.
+            // 4. At about 1.7 s: the delayed request arrives. If the voter has forgotten its vote, "late" can win T too.
             cluster.CrashAll();
             cluster.Separate(late, winner);
             // Clocks at three times and twice the normal speed usually make "late" time out first and "winner" second.
             (late.ClockDrift, winner.ClockDrift) = (2_000_000, 1_000_000);
             late.Restart();
             winner.Restart();
-            // The voter must be up before "late" times out, after 100 ms at the earliest. Its late start delays its own timeout.
+            // Restart the voter last, to delay its own timeout. It must be up before "late" times out, which takes at least 100 ms.
             await cluster.PassAsync(80.Milliseconds());
             voter.Restart();
             // Let the first request of "late", its pre-vote, through before the link slows down. Calls counts the requests that it has

@@ -164,7 +164,6 @@ internal sealed class RaftSearch : StoppedClockSearch
             && raft.TermAt(raft.LastLogIndex) < raft.CurrentTerm && raft.TermAt(raft.LastLogIndex - 1) < raft.TermAt(raft.LastLogIndex))));
         if (!_steps.HasSnapshots)
             return;
-        // The sender's snapshot ends after the receiver's log does.
         Sometimes("a follower needs entries that only a snapshot has", point => point?.Message is { IsReply: false } message
             && Probe(message.From, raft => raft.LastIncludedIndex) > Probe(message.To, raft => raft.LastLogIndex));
         // The sender's snapshot covers its whole log, and the receiver has another term at the snapshot's last index.

@@ -33,7 +33,7 @@ internal sealed class TransferSearch : HandoverSearch
         : base(cluster, 'F')
     {
         // Steps.Define adds a step to Raft's usual ones, which are in _steps. Calling the delegate records this sentence, and runs the
-        // method. Saved trials are replayed from the sentence, so don't reword it. _all is the list of all servers.
+        // method. Saved trials are replayed from the sentence, so don't reword it.
         _heldHeartbeatsStep = Steps.Define(
             "{} sends {} rounds of requests that reach no other server",
             StepWord.OneOf(_all),

@@ -3,9 +3,9 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates the elections and commands of a random Raft test, with faults mixed in that tempt a server to miscount votes or
 /// copies.</summary>
 /// <remarks>
-/// <para>A miscount does harm only when a majority is bare. So the servers are split into two <i>sides</i>, which both need one shared
-/// server, the <i>witness</i>, for a majority. In a <i>turn</i>, the active side tries to elect a leader and to commit, while the other
-/// side waits. For example, with the sides A, B and C, D, and the witness W:</para>
+/// <para>A miscount is likeliest to do harm when a single server decides whether there is a majority. So the servers are split into two
+/// <i>sides</i>, which both need one shared server, the <i>witness</i>, for a majority. In a <i>turn</i>, the active side tries to elect a
+/// leader and to commit, while the other side waits. For example, with the sides A, B and C, D, and the witness W:</para>
 /// <list type="number">
 /// <item>A is elected by B and W (<c>TryElect</c>).</item>
 /// <item>A gets a command, which reaches only B (<see cref="ProposeOrHeartbeat"/>).</item>
