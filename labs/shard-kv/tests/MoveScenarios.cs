@@ -6,9 +6,10 @@ namespace Labs.ShardKvLab.Tests;
 /// <remarks>
 /// <para>A controller moves a shard with three <i>orders</i>: freeze at the old owner, install at the new owner, and delete at the old
 /// owner. It then writes the new configuration to the <i>store</i>, where each client's <i>clerk</i> (client library) reads it.</para>
-/// <para>Most scenarios have three steps. First, <c>StartAsync</c> joins the groups, and puts two keys in each shard, at version 1. Second,
-/// shards move while clients work and faults strike; each get and put is checked as it returns. Third, <c>ConcludeAsync</c> ends the
-/// faults, crashes each leader, gets all keys, and checks all results together for linearizability.</para>
+/// <para>Most scenarios have three steps. First, <c>StartAsync</c> joins the groups, and puts two keys in each shard, at version 1. (A put
+/// names the version that it replaces.) Second, shards move while clients work and faults strike; each get and put is checked as it
+/// returns. Third, <c>ConcludeAsync</c> ends the faults, crashes each leader, gets all keys, and checks all results together for
+/// linearizability.</para>
 /// <para><c>cluster.MoveAsync</c> waits for a move and checks it. To strike during a move, a scenario calls <c>controller.MoveAsync</c>
 /// instead, and waits for it later. Short fixed waits are heuristics that let a typical solution reach the step under test.</para>
 /// <para>An edit to a wait or a random draw changes what old seeds do, so set the scenario's <c>ChangedIn</c> to the next release. Check an
@@ -322,7 +323,7 @@ public sealed class MoveScenarios
             if (isNewOwnerDown)
                 cluster.Groups[2 - owner].CrashAll();
             var change = controller.MoveAsync(shard, cluster.Groups[2 - owner]);
-            await cluster.PassAsync(random.Between(20.Milliseconds(), 1000.Milliseconds())); // Lets the move reach a random step.
+            await cluster.PassAsync(random.Between(20.Milliseconds(), 1000.Milliseconds()));
             if (random.Next(3) == 0)
                 cluster.Groups[random.Next(2)].CrashAll();
             cluster.EndFaults();

@@ -6,12 +6,12 @@ namespace Labs.ShardKvLab.Tests;
 /// records its outcome fails or hands its data over.</summary>
 /// <remarks>
 /// <para>A transaction on keys a and b usually locks a, locks b, has a's group record the decision to commit, and then writes both values.
-/// Key a is called its <i>home</i>. A client that finds a leftover lock on b asks the home's group for the decision. Each method tests
-/// this:</para>
+/// Key a is called its <i>home</i>. A client that finds a leftover lock on b asks the home's group for the decision. Each method combines
+/// these steps:</para>
 /// <list type="number">
 /// <item>One client begins a transaction, and is paused or crashed half-way, so that its locks remain.</item>
-/// <item>The home's leader crashes, or the home's shard is <i>frozen</i>: a move has begun, and the old owner must refuse all
-/// requests.</item>
+/// <item>The home's leader crashes, or the home's shard is <i>frozen</i>: a move has begun, and the old owner must refuse all requests for
+/// that shard.</item>
 /// <item>Another client reads the locked keys. <c>UseLockedAsync</c> fails the trial if that exceeds <see cref="Rules.OldLocks"/>.</item>
 /// <item>At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.</item>
 /// </list>

@@ -9,8 +9,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>By default, <c>./lab run shard-kv</c> starts nine servers: 0 to 2 form group 1, 3 to 5 group 2, and 6 to 8 group 3. One more
 /// process, the <i>coordinator</i>, hosts the store that says which group owns which shard, and the student's controller that changes this
 /// assignment. The controller adds the groups one after the other, so that shards move while clients work.</para>
-/// <para><see cref="StartServer"/> must build the same layers as <see cref="Group"/> does in the simulator. To check a change, run <c>./lab
-/// run shard-kv --clients 10 --duration 30s --faults kill,pause,cut</c> with a working solution.</para>
+/// <para><see cref="StartServer"/> must stack the student's classes as <see cref="Group"/> does in the simulator. To check a change, run
+/// <c>./lab run shard-kv --clients 10 --duration 30s --faults kill,pause,cut</c> with a working solution.</para>
 /// </remarks>
 public sealed class ShardDeployment : Deployment
 {

@@ -12,8 +12,9 @@ namespace Labs.ShardKvLab.Tests;
 /// afterwards "2" in b. The first read follows the transaction and the second precedes it, so <see cref="Check"/> fails the trial.</para>
 /// <para>The check also runs if the trial ends early, so the history must be valid at every moment. A write is therefore recorded as
 /// <i>unconfirmed</i> before it is sent, and that entry is replaced or removed once the outcome is certain.</para>
-/// <para>Keep two more rules. Use only the client's unrecorded calls, because the cluster's own history can't represent transactions. Take
-/// times from <c>NextMoment</c>, which never repeats a value; with <c>Now</c>, consecutive operations could look concurrent.</para>
+/// <para>The cluster's own history can't represent transactions, so use the get and the put that bypass it: <c>LookAsync</c> and
+/// <c>PutUnrecordedAsync</c>. Take times from <c>NextMoment</c>, which never repeats a value; with <c>Now</c>, consecutive operations could
+/// look concurrent.</para>
 /// </remarks>
 internal sealed class TransactionLog
 {
