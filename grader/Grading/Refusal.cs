@@ -32,7 +32,9 @@ internal static class Refusal
         };
 
     // Scoring calls a scenario without trials inconclusive, so the verdict is overridden.
-    private static TestResult WithoutTrials(Scenario scenario, Lab lab) =>
-        Scoring.Combine(scenario, trials: [], new SuggestedCommands(lab.Name, Submission: null, WithReference: []))
-            with { Verdict = TestVerdict.Failed };
+    private static TestResult WithoutTrials(Scenario scenario, Lab lab)
+    {
+        var commands = new SuggestedCommands(lab.Name, Submission: null, WithReference: []);
+        return Scoring.Combine(scenario, trials: [], commands) with { Verdict = TestVerdict.Failed };
+    }
 }

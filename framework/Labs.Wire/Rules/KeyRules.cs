@@ -50,8 +50,8 @@ internal sealed class KeyRules
         // RecordKind and RecordRules are used only to list kinds and members. Their complaints are ignored, as TypeCheck reports them.
         var kinds = record.IsAbstract ? RecordKind.Of(record, Ignore).Select(kind => kind.Type) : [record];
         return
-            from kind in kinds
             // Hierarchy is the kind itself, and then its base records, nearest first.
+            from kind in kinds
             let withGeneratedEquals = kind.Hierarchy.TakeWhile(level => !level.HasOwnEquals)
             from member in new RecordRules(kind, Ignore).Members
             where withGeneratedEquals.Contains(member.DeclaringType)

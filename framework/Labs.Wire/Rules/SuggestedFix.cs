@@ -64,19 +64,19 @@ internal static class SuggestedFix
     private static string ReasonAndFix(TypeView type) => type.Category == TypeCategory.Array
         ? "; send an array of arrays instead"
         : type.Id switch
-    {
-        "System.Object" => $", so the receiver can't know its type; use the value's real type instead, or, {AbstractRecordAdvice}",
-        "System.DateTime" or "System.DateTimeOffset" or "System.DateOnly" or "System.TimeOnly" => "; send a TimeSpan or a long instead",
-        "System.IntPtr" or "System.UIntPtr" => "; send a long instead",
-        "System.Half" => "; send a float instead",
-        "System.Memory`1" or "System.ReadOnlyMemory`1" => $"; send {SourceName.WithArticle($"{type.Arguments[0]}[]")} instead",
-        _ when type.FindSupertype("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
-        _ when IsTask(type) => "; await it and send its result instead",
-        _ when type.FindSupertype("System.Exception") is not null => "; send its message as a string instead",
-        _ when type.FindSupertype("System.Collections.IEnumerable") is not null => $"; send {DescribeReplacement(type)} instead",
-        _ when type.IsFromBaseLibrary => "; send numbers, strings, bytes, lists or records of these instead",
-        _ => Own(type),
-    };
+        {
+            "System.Object" => $", so the receiver can't know its type; use the value's real type instead, or, {AbstractRecordAdvice}",
+            "System.DateTime" or "System.DateTimeOffset" or "System.DateOnly" or "System.TimeOnly" => "; send a TimeSpan or a long instead",
+            "System.IntPtr" or "System.UIntPtr" => "; send a long instead",
+            "System.Half" => "; send a float instead",
+            "System.Memory`1" or "System.ReadOnlyMemory`1" => $"; send {SourceName.WithArticle($"{type.Arguments[0]}[]")} instead",
+            _ when type.FindSupertype("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
+            _ when IsTask(type) => "; await it and send its result instead",
+            _ when type.FindSupertype("System.Exception") is not null => "; send its message as a string instead",
+            _ when type.FindSupertype("System.Collections.IEnumerable") is not null => $"; send {DescribeReplacement(type)} instead",
+            _ when type.IsFromBaseLibrary => "; send numbers, strings, bytes, lists or records of these instead",
+            _ => Own(type),
+        };
 
     private static bool IsTask(TypeView type) =>
         type.Id is "System.Threading.Tasks.ValueTask" or "System.Threading.Tasks.ValueTask`1"

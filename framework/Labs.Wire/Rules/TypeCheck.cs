@@ -99,8 +99,10 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     // become records.
     private void CheckAsIfRecord(TypeView type)
     {
-        bool isOwn = type is { Category: TypeCategory.Class or TypeCategory.Struct, IsFromBaseLibrary: false, IsAbstract: false,
-            IsAnonymous: false };
+        bool isOwn = type is
+        {
+            Category: TypeCategory.Class or TypeCategory.Struct, IsFromBaseLibrary: false, IsAbstract: false, IsAnonymous: false,
+        };
         if (isOwn && type.Fields.All(field => field.Access == "public" || type.Properties.Any(property => property.Name == field.Name)))
             Members(type);
     }

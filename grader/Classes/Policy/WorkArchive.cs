@@ -41,9 +41,9 @@ internal sealed class WorkArchive(
     /// keeps are skipped, because their history already preserves earlier work.</summary>
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void SaveSources(IEnumerable<ClassSubmission> submissions) => savedSources.Write(
+        // The hash is empty if the sources were not read. Git is null unless the version is from a clone.
         from submission in submissions
         from version in submission.Versions
-        // The hash is empty if the sources were not read. Git is null unless the version is from a clone.
         where version.Hash.Length > 0 && (version.Git is null || !HasFolderPerStudent)
         select (submission.Name, (InspectedSources)version),
         import.Settings.Cancel);

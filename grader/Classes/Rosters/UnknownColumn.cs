@@ -53,8 +53,8 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
         var (namedHeadings, labs) = (columns.Options.Columns, columns.Options.Labs);
         var matcher = new HeadingMatcher(columns.Header, columns.All, labs);
         return
-            from field in RosterWords.Headings.Keys
             // A match is a pair of a known heading, such as 'team', and a column whose heading fits it.
+            from field in RosterWords.Headings.Keys
             let matches = matcher.AllMatchesFor(field)
             let explicitColumns =
                 columns[field].Where(column => namedHeadings.ContainsKey(field) || labs.MentionsGradedLab(columns.Header[column]))

@@ -49,11 +49,11 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
     /// <summary>Describes for the student what the changed code does, and what the unchanged code does instead.</summary>
     public string Describe(RunDescriber wording) =>
         $"At {RunDescriber.FormatTime(At)} ms, {wording.NameOf(Node)} " + (Expected, Seen) switch
-    {
-        (null, _) => $"{wording.DescribeEvent(Seen!)}. The unchanged code does not.",
-        (_, null) => $"does nothing more. The unchanged code {wording.DescribeEvent(Expected)}.",
-        _ => $"{wording.DescribeEvent(Seen)}. The unchanged code {wording.DescribeEvent(Expected)}.",
-    };
+        {
+            (null, _) => $"{wording.DescribeEvent(Seen!)}. The unchanged code does not.",
+            (_, null) => $"does nothing more. The unchanged code {wording.DescribeEvent(Expected)}.",
+            _ => $"{wording.DescribeEvent(Seen)}. The unchanged code {wording.DescribeEvent(Expected)}.",
+        };
 
     // Given the first pair of events that don't match, decides whether an event was replaced, added or omitted. The two may be unrelated:
     // if the changed code omits a reply at 5 ms, that reply is paired with whatever comes next, such as a message at 9 ms.

@@ -124,30 +124,30 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
     // The template reads the properties of these anonymous objects by name, so rename them in both places.
     private string Page(Sheet sheet, string[]? replays) =>
         HtmlPage.RenderPage(title: $"{(replays is null ? "Quiz" : "Key")}: {lab.Title}", template: "sheet", model: new
-    {
-        Lab = lab.Title,
-        Student = sheet.Student.Label,
-        Submission = sheet.Student.Submission.Name,
-        sheet.Id,
-        sheet.Problem,
-        IsKey = replays is not null,
-        Questions = sheet.Questions.Select((question, i) => new
         {
-            question.Setting,
-            Rows = question.Rows.Select(row => new { row.Time, row.Text }).ToList(),
-            question.Prompt,
-            Options = question.Options.Select((text, option) => new { Letter = $"{Question.Letter(option)}", Text = text }).ToList(),
-            Keys = replays is null ? [] : new[]
+            Lab = lab.Title,
+            Student = sheet.Student.Label,
+            Submission = sheet.Student.Submission.Name,
+            sheet.Id,
+            sheet.Problem,
+            IsKey = replays is not null,
+            Questions = sheet.Questions.Select((question, i) => new
             {
-                new
+                question.Setting,
+                Rows = question.Rows.Select(row => new { row.Time, row.Text }).ToList(),
+                question.Prompt,
+                Options = question.Options.Select((text, option) => new { Letter = $"{Question.Letter(option)}", Text = text }).ToList(),
+                Keys = replays is null ? [] : new[]
                 {
-                    Kind = question.Kind.ToString().ToLowerInvariant(),
-                    question.Answer,
-                    Explanation = $"{question.Explanation} {question.PlanNote}".TrimEnd(),
-                    Lines = question.Lines.Select(part => new { part.Path, part.Text }).ToList(),
-                    Replay = replays[i],
+                    new
+                    {
+                        Kind = question.Kind.ToString().ToLowerInvariant(),
+                        question.Answer,
+                        Explanation = $"{question.Explanation} {question.PlanNote}".TrimEnd(),
+                        Lines = question.Lines.Select(part => new { part.Path, part.Text }).ToList(),
+                        Replay = replays[i],
+                    },
                 },
-            },
-        }).ToList(),
-    });
+            }).ToList(),
+        });
 }

@@ -40,8 +40,11 @@ internal sealed class LastMessagesFinder(FailureScene scene)
     {
         List<Evidence> rows = [];
         if (call.ReplyArrival is { } answer && scene.Turns.HasNotableChanges(scene.Turns.OfEvent(answer)))
-            rows.Add(_turnRows.RowOf(scene.Turns.OfEvent(answer))
-                with { Text = $"handles that reply of {scene.Formatter.NameNode(call.Target)}" });
+        {
+            var row = _turnRows.RowOf(scene.Turns.OfEvent(answer));
+            rows.Add(row with { Text = $"handles that reply of {scene.Formatter.NameNode(call.Target)}" });
+        }
+
         // LastTurnsBefore lists only turns that changed a field, the latest first.
         var earlierReplies = scene.Turns.LastTurnsBefore(call.Caller, call.Send)
             .Where(turn => turn.Input is { Event: EventKind.Answer } input && input.Peer == call.Target);

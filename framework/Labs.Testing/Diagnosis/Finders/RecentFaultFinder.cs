@@ -104,7 +104,9 @@ internal static class RecentFaultFinder
             messagesOnCutLinks.Exists(message => message.Event == EventKind.Receive && message.Cause > cut.Begin.Id);
         string direction = hasRequestGotThrough ? " in at least one direction" : "";
         return new Evidence($"is cut off from {scene.Formatter.NameNodes(named)}{direction}{cut.UntilClause}", cut.Begin)
-            { Relevance = Relevance.Background };
+        {
+            Relevance = Relevance.Background,
+        };
     }
 
     // Describes the change between two successive conditions of a node if it is a crash, a restart or a step-down.

@@ -77,7 +77,8 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         // The client's own code can decide the result of a write, as when it returns Maybe after a resend. So quote that line.
         var row = new Evidence($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit)
         {
-            Kind = FactKind.Result, IsCited = !operation.IsRead
+            Kind = FactKind.Result,
+            IsCited = !operation.IsRead,
         };
         // In a read, the client merely forwards the server's reply. Background keeps the row from being blamed, in spite of its kind.
         return operation.IsRead && hasReply ? row with { Relevance = Relevance.Background, Source = null } : row;

@@ -90,9 +90,9 @@ internal sealed class CloneHistory
     {
         var periodsById = _byId.Values.ToDictionary(commit => commit.Id, PeriodsOf);
         var periodEnds =
+            // Branching off after the deadline doesn't end a period of the checked-out history.
             from child in _commits
             from parent in ParentsOf(child)
-            // Branching off after the deadline doesn't end a period of the checked-out history.
             let isNoFork = child.IsInHeadHistory == parent.IsInHeadHistory
             where isNoFork && !periodsById[child.Id].Equals(periodsById[parent.Id])
             select parent;

@@ -15,8 +15,10 @@ internal static class Attempts
         var work = WorkAmong(uploads, decisions);
         // IsRoutine means that the instructor needs no warning about the upload.
         leftOut.AddRange(uploads.Except(work).Select(upload =>
-            new LeftOut(upload.Entry.Name,
-                decisions.ReasonToIgnore(upload.Entry.Name) ?? $"it is {upload.NonWorkDescription}") { IsRoutine = true }));
+            new LeftOut(upload.Entry.Name, decisions.ReasonToIgnore(upload.Entry.Name) ?? $"it is {upload.NonWorkDescription}")
+            {
+                IsRoutine = true,
+            }));
         return
         [
             .. work.GroupBy(upload => (Replacements: CountReplacements(upload), Time: upload.At?.SortKey))

@@ -47,9 +47,9 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
         let times = version.Lateness.Times
         // An override can displace the roster's times from Declared, but DeclaredInRoster still has them. The roster's times of the version
         // that counts (row.Lateness) are added, because they may come from a teammate who handed in the same sources.
-        from time in times.Declared.Union(times.DeclaredInRoster).Union(row.Lateness.Times.DeclaredInRoster)
         // A time that is already bound keeps its sources. Only a new time is bound to this version's hash, which is empty if its sources
         // were not read.
+        from time in times.Declared.Union(times.DeclaredInRoster).Union(row.Lateness.Times.DeclaredInRoster)
         from hash in stored.HashesOf(time).DefaultIfEmpty(version.LoadSources().Hash)
         where hash.Length > 0
         select new TimeBinding(time, hash);
