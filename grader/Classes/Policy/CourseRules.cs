@@ -5,8 +5,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Turns test results into students' final scores, by applying the course's rules: which work counts, the late penalty, and the
 /// instructor's adjustments.</summary>
 /// <remarks>
-/// <para>A student may have handed in several <i>versions</i>: uploads, folders or Git commits. A score takes two steps. For example,
-/// Ana has one commit from before the deadline, and one that is a day late:</para>
+/// <para>The inputs are the class list (the <i>roster</i>), and the students' files, as the instructor has downloaded them from a learning
+/// platform or cloned them. Each submission has one or more authors, who are students on the roster. It may have several <i>versions</i>:
+/// uploads, folders or Git commits.</para>
+/// <para>A score takes two steps. For example, Ana has one commit from before the deadline, and one that is a day late:</para>
 /// <list type="number">
 /// <item><see cref="GradeAndChoose"/> gives each version a submission time, has those graded that could change the score, and picks one.
 /// Say that the late commit wins, with 30 points less a penalty of 3. The caller stores the results.</item>
@@ -35,17 +37,17 @@ internal sealed class CourseRules
     private readonly bool _mostHaveTimes;
 
     private readonly ILookup<string, GradeRecipient> _authorsBySubmission;
-    private readonly List<GradeRecipient> _withoutSubmission;
+    private readonly List<GradeRecipient> _recipientsWithoutSubmission;
 
     /// <exception cref="InputException">An adjustment matches no student, is ambiguous, or contradicts another.</exception>
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
         (Authorship, Deadline) = (authorship, deadline);
-        _mostHaveTimes = authorship.Submissions.Count(HasTime) * 2 > authorship.Submissions.Count;
+        _mostHaveTimes = authorship.Submissions.Count(HasRecordedTime) * 2 > authorship.Submissions.Count;
         var recipients = GradeRecipient.All(authorship, adjustments ?? AdjustmentFile.None);
         _authorsBySubmission = recipients.Where(recipient => recipient.Submission is not null)
             .ToLookup(recipient => recipient.Submission!.Name);
-        _withoutSubmission = [.. recipients.Where(recipient => recipient.Submission is null)];
+        _recipientsWithoutSubmission = [.. recipients.Where(recipient => recipient.Submission is null)];
     }
 
     /// <summary>The authors of each submission.</summary>
@@ -57,7 +59,8 @@ internal sealed class CourseRules
     /// <summary>The lab's maximum points, which are assumed for work that has no result yet.</summary>
     public required int MaxScore { get; init; }
 
-    /// <summary>Remembers which sources a time in the roster or <c>decisions.csv</c> is for, so that newer work can't inherit it.</summary>
+    /// <summary>Records which version each time in the roster or <c>decisions.csv</c> first applied to. Without that record, a later upload
+    /// would get the time of an earlier one, and seem to be on time.</summary>
     public TimeBindings TimeBindings { get; init; } = TimeBindings.None;
 
     /// <summary>Remembers which versions existed when the instructor chose one, so that newer work is noticed.</summary>
@@ -74,21 +77,17 @@ internal sealed class CourseRules
     public AttemptPolicy AttemptsOption { get; init; }
 
     /// <summary>Whether any input says when some work was handed in, or whether it was late. If not, no penalty can apply.</summary>
-    /// <remarks>Any hint is enough: a time in the roster, in the platform's download of the class or in <c>decisions.csv</c>, a late mark,
-    /// or a Git clone. Even an unreadable time counts, and so does a time that was entered for a since replaced upload, because these raise
-    /// a question instead of passing as on time.</remarks>
+    /// <remarks>Any hint is enough. Even an unreadable time counts, because it raises a question instead of passing as on time.</remarks>
     public bool HasAnyTime =>
         Authorship.Roster.Members.SelectMany(member => member.Rows()).Any(row => row.HandedInAt is not null || row.UnreadTimes.Count > 0)
-        || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(version =>
-            version is { IsTimedByDownload: true } or { Git: not null } or { Uploads: [{ UnreadTime: not null }, ..] }
-            || TimeOverride.OfUpload(version) is not null || version.OverrideRows.OfReplaced is not null);
+        || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(HasHintOfTime);
 
     private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
 
     private VersionCollector Collector => new(Authorship, TeamTimes, Stored, Seen, MaxScore);
 
     // This can't be made in the constructor, because it needs properties that are set afterwards.
-    private StudentsWithoutSubmission WithoutSubmission => field ??= new(_withoutSubmission, Authorship, Collector);
+    private StudentsWithoutSubmission WithoutSubmission => field ??= new(_recipientsWithoutSubmission, Authorship, Collector);
 
     /// <summary>Returns the rule by which a version of a submission is chosen.</summary>
     /// <remarks>Under the default, <c>Ask</c>, the latest version counts unless a doubt raises a question. But for a clone that is timed by
@@ -127,37 +126,34 @@ internal sealed class CourseRules
         LabResult? LookUp(SubmittedVersion version) =>
             VersionCollector.IsResultOf(countedResult, version) ? countedResult : storedResultOf?.Invoke(version);
 
+        // 1. Repeat the choice of the version that counts.
         var work = GradeAndChoose(submission, LookUp, lastResult: countedResult);
         var result = WithRubric(countedResult);
         int scoreOrAssumed = result?.Score ?? AssumedScoreOf(work.Counted.LoadSources());
 
-        // The outcome shows one question, preferably the one about the authors. While that is open, the list of authors is empty. A
-        // question about the score is moot if every author is excused or has a set score.
+        // 2. Find the open questions. Only one is shown, preferably the one about the authors. While that is open, the list of authors is
+        //    empty. A question about the score is moot if every author is excused or has a set score.
         var authorQuestion = Authorship.QuestionAbout(submission.Name);
         var scoreQuestion = QuestionAboutScore(submission, work, scoreOrAssumed);
         var authors = _authorsBySubmission[submission.Name].ToList();
         bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSetOrExcused);
+        bool isSettled = authorQuestion is null && scoreQuestion is null;
         var outcome = OutcomeOf(submission, work, result) with
         {
             NoResultReason = result is null ? absence : null,
-            Facts = authorQuestion is null && scoreQuestion is null ? [.. ScoreFacts.OfSubmission(submission, work, scoreOrAssumed)] : [],
+            // The facts explain the score: which version counts, and when it was handed in.
+            Facts = isSettled ? [.. ScoreFacts.OfSubmission(submission, work, scoreOrAssumed)] : [],
             Question = authorQuestion ?? (areAllScoresSet ? null : scoreQuestion),
         };
 
-        // A question about the score withholds the result's points. Calculate still applies an excuse or a set score.
-        int? settledScore = scoreQuestion is null ? result?.Score : null;
-        int maxScore = result?.MaxScore ?? MaxScore;
-        string stateWithoutScore = outcome.NoResultReason ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
+        // 3. Give each author a grade. A team also gets a common grade, for the report that its members share.
         return outcome with
         {
-            Grades = [.. authors.Select(GradeOf)],
-            TeamGrade = authors.Count > 1 ? GradeOf(AsOneRecipient(authors, outcome)) : null,
+            Grades = [.. authors.Select(GradeFor)],
+            TeamGrade = authors.Count > 1 ? GradeFor(AsOneRecipient(authors, outcome)) : null,
         };
 
-        StudentGrade GradeOf(GradeRecipient author) => WithBetterWork(
-            StudentGrade.Calculate(
-                author, settledScore, maxScore, work, ScoreFacts.OfRecipient(outcome, author, Authorship), stateWithoutScore),
-            work);
+        StudentGrade GradeFor(GradeRecipient author) => GradeOf(author, outcome, work, isScoreInDoubt: scoreQuestion is not null);
     }
 
     /// <summary>Returns a path from which a version's failures can be replayed. For an upload, this is the copy in the results folder,
@@ -167,19 +163,33 @@ internal sealed class CourseRules
     /// <summary>Lists the grades of the students for whom no submission counts. They get points only by an adjustment.</summary>
     /// <param name="maxScore">The maximum points of the other students' results; null for those of the lab.</param>
     public IReadOnlyList<StudentGrade> GradesWithoutSubmission(int? maxScore = null) =>
-        [.. WithoutSubmission.Grades(maxScore ?? MaxScore).Select(grade => WithBetterWork(grade, work: null))];
+        [.. WithoutSubmission.Grades(maxScore ?? MaxScore).Select(grade => AddNoteOnBetterWork(grade, work: null))];
 
     /// <summary>Lists what the instructor must decide: first about authors, then about scores, and last about students without a
     /// submission, whose work may have vanished from the download.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
-        // Skip a question that holds back no submission, if each student whom it concerns is excused or has a set score.
+        // Some of these questions concern only students without a submission. Skip such a question if all of those students are excused or
+        // have a set score, because its answer would change nothing.
         .. Authorship.Questions.Where(question => !WithoutSubmission.IsSettledBySetScores(question)),
         // The questions about authors are listed above. Several submissions can raise the same question, which is asked once.
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
         .. WithoutSubmission.Questions.Except(Authorship.Questions),
     ];
+
+    // Whether anything about this version says when it was handed in, or whether it was late.
+    private static bool HasHintOfTime(SubmittedVersion version)
+    {
+        // The platform's download gives the upload's time, or marks it as late or on time.
+        if (version.IsTimedByDownload) return true;
+        // A clone has the dates of its commits.
+        if (version.Git is not null) return true;
+        // The download has a time that Labs can't read.
+        if (version.Uploads is [{ UnreadTime: not null }, ..]) return true;
+        // The instructor has entered a time, for this upload or for one that it has replaced.
+        return TimeOverride.OfUpload(version) is not null || version.OverrideRows.OfReplaced is not null;
+    }
 
     // Represents a whole team, for the report that its members share. A member's own adjustments are private, so only those that apply to
     // every member are kept.
@@ -189,9 +199,20 @@ internal sealed class CourseRules
             Adjustments = [.. team[0].Adjustments.Where(adjustment => team.TrueForAll(member => member.Adjustments.Contains(adjustment)))],
         };
 
+    // Calculate applies an excuse or a set score first. Otherwise it deducts the penalty from the points and adds the adjustments.
+    // If it gets no points, the grade has no score, and is in the given state.
+    private StudentGrade GradeOf(GradeRecipient author, GradedSubmission outcome, CountedWork work, bool isScoreInDoubt)
+    {
+        int? points = isScoreInDoubt ? null : outcome.Result?.Score;
+        string stateWithoutPoints = outcome.NoResultReason ?? (isScoreInDoubt ? GradeState.Unresolved : GradeState.NotGraded);
+        var facts = ScoreFacts.OfRecipient(outcome, author, Authorship);
+        var grade = StudentGrade.Calculate(author, points, outcome.Result?.MaxScore ?? MaxScore, work, facts, stateWithoutPoints);
+        return AddNoteOnBetterWork(grade, work);
+    }
+
     // Whether the download, Git or the roster supplies a time. This is stricter than HasAnyTime, because it is to show whether times are
     // normal in this class. Canvas's late marks, unreadable times and the instructor's corrections don't count.
-    private bool HasTime(ClassSubmission submission) =>
+    private bool HasRecordedTime(ClassSubmission submission) =>
         submission.DefaultVersion is { At: not null } or { Git: not null }
         || Authorship.StudentsOf(submission).Any(author => author.ListedTime() is not null);
 
@@ -235,6 +256,7 @@ internal sealed class CourseRules
         if ((TeamTimes.QuestionAboutNewerUpload(submission) ?? work.Question ?? aboutExcuses.FirstOrDefault()) is { } question)
             return question;
 
+        // The unchanged starter code is no real work, even if it passes a few tests.
         bool getsNothing = score == 0 || work.Counted.LoadSources().IsUnchanged;
         if (!getsNothing || Authorship.OtherWorkOf(submission) is not { } other)
             return null;
@@ -249,7 +271,7 @@ internal sealed class CourseRules
 
     // Notes in the grade's explanation any graded version that would get more points. The score doesn't change. A student without a
     // submission (work is null) is checked too, because an earlier download may have contained work.
-    private StudentGrade WithBetterWork(StudentGrade grade, CountedWork? work)
+    private StudentGrade AddNoteOnBetterWork(StudentGrade grade, CountedWork? work)
     {
         if (grade.State is not (GradeState.Graded or GradeState.NoSubmission))
             return grade;
