@@ -31,6 +31,9 @@ internal sealed class TrueClass
     private readonly Random _random;
     private readonly HashSet<Mishap> _mishaps;
 
+    // These are drawn only once, because the instructor's options name the headings, and must also fit the tidy roster.
+    private (bool HasZone, string Unit, string Section)? _headings;
+
     /// <summary>Generates a class.</summary>
     /// <param name="seed">Decides everything.</param>
     /// <param name="isDisturbed">Whether some things go wrong.</param>
@@ -250,9 +253,11 @@ internal sealed class TrueClass
     private IEnumerable<string> OwnRoster(bool isTidy)
     {
         bool hasRemarks = Has(Mishap.RemarkForExtension) && !isTidy;
-        bool isRenamed = Has(Mishap.RenamedColumn), isZoneInHeading = Has(Mishap.OtherClock) && _random.Next(2) == 0;
-        string unit = Has(Mishap.OtherUnit) ? OneOf("(minutes)", "in hours", "(echo; hours)") : Has(Mishap.OtherLabsExtension) ? "(echo)" : "";
-        string section = Has(Mishap.TeamPerSection) ? OneOf("section", "Weekday") : "section";
+        bool isRenamed = Has(Mishap.RenamedColumn);
+        var (isZoneInHeading, unit, section) = _headings ??= (
+            Has(Mishap.OtherClock) && _random.Next(2) == 0,
+            Has(Mishap.OtherUnit) ? OneOf("(minutes)", "in hours", "(echo; hours)") : Has(Mishap.OtherLabsExtension) ? "(echo)" : "",
+            Has(Mishap.TeamPerSection) ? OneOf("section", "Weekday") : "section");
         bool hasLabs = !isTidy && Has(Mishap.RowOfOtherLab) && !Has(Mishap.OtherLabsExtension) && !Has(Mishap.OtherUnit);
         yield return $"login,name,email,student number,id,{section},{(Has(Mishap.Tutorials) ? "Groups" : "Seat")},"
             + (Has(Mishap.Team) ? "Team," : "Remarks,")

@@ -44,12 +44,14 @@ public sealed class TruthTests
     [Category("Thorough")]
     public void In_a_disturbed_class_each_score_is_true_or_is_on_the_list_to_check()
     {
+        // The long check takes many minutes, so one run must show all wrong classes.
+        using var allClasses = Assert.EnterMultipleScope();
         int students = 0, open = 0, unseen = 0;
         foreach (int seed in Seeds)
         {
             var truth = new TrueClass(seed, isDisturbed: true);
 
-            var (grades, questions) = Grade(truth, seed);
+            var (grades, questions) = GradeOrFail(truth, seed);
 
             foreach (var (student, grade) in truth.Students.Zip(grades))
             {
@@ -73,6 +75,20 @@ public sealed class TruthTests
         TestContext.Out.WriteLine($"{open} of {students} students wait for a decision, and {unseen} have a wrong score for a reason that no input shows.");
         Assert.That(unseen, Is.Positive);
         Assert.That(open * 3, Is.LessThan(students), "asking about everybody would be right, too, but useless");
+    }
+
+    // A refusal's own message doesn't say which class it is about.
+    private static (StudentGrade[] Grades, string[] Questions) GradeOrFail(TrueClass truth, int seed)
+    {
+        try
+        {
+            return Grade(truth, seed);
+        }
+        catch (InputException refusal)
+        {
+            Assert.Fail($"{refusal.Message} in seed {seed}, {truth}");
+            return ([], []);
+        }
     }
 
     // Everything is as in a batch, except that the sources say their result. The grades are in the order of the students.
