@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// <para>Ignoring an unknown column could silently give wrong scores, but asking about every such column would be a nuisance. So this class
 /// tests whether any of three possible meanings of a cell would matter:</para>
 /// <list type="bullet">
-/// <item>An extension of the deadline matters only if the student's work is late.</item>
+/// <item>An extension of the deadline matters only if some of the student's work may be late.</item>
 /// <item>A submission time matters only if that time is late.</item>
 /// <item>A team or a section matters only if there may be teams.</item>
 /// </list>
@@ -30,13 +30,12 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         from cell in student.Rows().SelectMany(row => row.UnknownCells)
         select (student, cell.Column, cell.Text);
 
-    // The students for whom an extension could matter: the authors of work that is late by the class's deadline. A student with a known
-    // extension is included, because an unknown column may say that this extension is for another lab.
+    // The students for whom an extension could matter: the authors of work that may be late by the class's deadline. A student with a
+    // known extension is included, because an unknown column may say that this extension is for another lab.
     private HashSet<string> LateLogins => field ??= DeadlineWithPenalty is null ? [] :
     [
         .. from row in rows.Value
-           // Any upload that may count can be the late one. Canvas gives no times, but marks late uploads (IsLate).
-           where row.HandedIn.Any(version => version.Lateness.At is { } at ? CostsPoints(at) : version.Lateness.Version.IsLate == true)
+           where row.VersionsWhoseTimeMatters.Any(version => MayBeLate(version.Lateness))
            // One member's extension holds for the whole team, so skip a submission only if all authors are excused or scored by hand.
            where row.Grades.Any(grade => !grade.Recipient.IsSetOrExcused)
            // CopiesOf returns the submission itself, and teammates' submissions with identical sources.
@@ -92,6 +91,10 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
             ? RosterCell.HasYear(text) && RosterCell.HasTimeOfDay(text)
             : times.Exists(at => CostsPoints(at) && at - deadline.End <= TermLength);
     }
+
+    // If the evidence about a time disagrees, take the latest time, because nobody is asked about the disagreement while an extension
+    // covers all the times. Canvas gives no times, but marks late uploads (IsLate).
+    private bool MayBeLate(Lateness work) => work.LatestPossibleAt is { } at ? CostsPoints(at) : work.Version.IsLate == true;
 
     private bool CostsPoints(DateTimeOffset at) => DeadlineWithPenalty?.ScoreAfterPenalty(rules.MaxScore, at) < rules.MaxScore;
 }

@@ -238,6 +238,7 @@ internal sealed class CourseRules
             Lateness = work.Counted.Lateness,
             AwaitsResult = work.AwaitsResult,
             HandedIn = work.Versions.HandedIn,
+            VersionsWhoseTimeMatters = work.Versions.WhoseTimeMatters,
             SetAside = [.. ownAnswers.SelectMany(answer => answer.ExcludedVersions.HandedIn)],
             Replaced = [.. replaced.Select(version => version.Name)],
             RosterUploadTimes = [.. TeamTimes.LatestUploadsOf(submission).Select(upload => upload.Times)],

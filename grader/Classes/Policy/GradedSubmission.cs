@@ -17,6 +17,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The uploads and folders that may count, the latest first.</summary>
     public IReadOnlyList<WorkVersion> HandedIn { get; init; } = [];
 
+    /// <inheritdoc cref="VersionList.WhoseTimeMatters"/>
+    public IEnumerable<WorkVersion> VersionsWhoseTimeMatters { get; init; } = [];
+
     /// <summary>The uploads and folders that can't count because a decision chooses another version.</summary>
     public IReadOnlyList<WorkVersion> SetAside { get; init; } = [];
 

@@ -57,6 +57,11 @@ internal sealed class Lateness(
     /// <summary>The time that counts, as an instant; null if it is unknown.</summary>
     public DateTimeOffset? At => Time?.ToInstant(Zone);
 
+    /// <summary>The latest time that any evidence suggests; null if there is none. It is after <see cref="At"/> if the evidence disagrees,
+    /// as when a commit is dated before its parent.</summary>
+    public DateTimeOffset? LatestPossibleAt =>
+        Times.All.Select(time => (DateTimeOffset?)time.At.ToInstant(Zone)).Append(Times.DoubtAboutCommit?.At).Max();
+
     /// <summary>The number of days late, counting a started day, after any extension. It is 0 if the time is unknown.</summary>
     public int Days => At is { } at ? DaysAt(at) : 0;
 

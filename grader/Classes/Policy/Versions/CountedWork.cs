@@ -84,7 +84,8 @@ internal sealed class CountedWork
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.
     private static LateDayScores GradeWithLateDays(VersionList versions, AttemptPolicy policy, VersionQuestions questions)
     {
-        int usefulDays = Math.Min(LateDaysMax, MaxDaysLate(versions));
+        // More late days than the latest version needs change nothing.
+        int usefulDays = Math.Min(LateDaysMax, versions.WhoseTimeMatters.Max(version => version.Lateness.Days));
         List<decimal> points = [];
         for (int days = 1; days <= usefulDays; days++)
         {
@@ -101,20 +102,6 @@ internal sealed class CountedWork
         }
 
         return new LateDayScores(points, Question: null);
-    }
-
-    // Returns how many days late the latest relevant version is, since more late days than that change nothing. A version is relevant if it
-    // can count (HandedIn and CompetingCommits), or if it can raise a question.
-    private static int MaxDaysLate(VersionList versions)
-    {
-        // Two kinds of work can't count, but may raise a question once there are enough late days:
-        // - uploads and commits that a choice of the instructor (an answer) excludes, but that arrived after that choice;
-        // - commits that were fetched into a clone, but not pulled.
-        var newerThanAnswer = versions.Answers
-            .SelectMany(answer => answer.ExcludedVersions.HandedIn.Concat(answer.ExcludedVersions.AllCommits).Where(answer.Predates));
-        var unpulled = versions.Clones.SelectMany(clone => clone.Unpulled);
-        return versions.HandedIn.Concat(versions.CompetingCommits).Concat(newerThanAnswer).Concat(unpulled)
-            .Max(version => version.Lateness.Days);
     }
 }
 

@@ -35,6 +35,19 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
     /// <summary>The instructor's choices that have excluded other versions from this list.</summary>
     public IReadOnlyList<InstructorAnswer> Answers { get; init; } = [];
 
+    /// <summary>The versions whose score or question an extension or a late day could change. The sequence is lazy.</summary>
+    /// <remarks>Besides the versions that can count, it has two kinds of work that can only raise a question: work that a choice of the
+    /// instructor excludes, but that arrived after that choice; and commits that were fetched into a clone, but not pulled.</remarks>
+    public IEnumerable<WorkVersion> WhoseTimeMatters
+    {
+        get
+        {
+            var newerThanAnswer = Answers
+                .SelectMany(answer => answer.ExcludedVersions.HandedIn.Concat(answer.ExcludedVersions.AllCommits).Where(answer.Predates));
+            return HandedIn.Concat(CompetingCommits).Concat(newerThanAnswer).Concat(Clones.SelectMany(clone => clone.Unpulled));
+        }
+    }
+
     /// <summary>Returns a copy without the earlier attempts and commits, for <c>--attempts latest</c>.</summary>
     /// <remarks>All folders of the latest attempt stay. So does <see cref="LaterOnBranches"/>, because an unmerged branch may hold the
     /// student's real latest work.</remarks>
