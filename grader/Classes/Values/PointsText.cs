@@ -25,8 +25,10 @@ internal static partial class PointsText
     /// <summary>Formats a number with a decimal point, and without trailing zeros: 8.5 or 8.</summary>
     public static string Format(decimal points) => points.ToString("0.##", CultureInfo.InvariantCulture);
 
-    /// <summary>Rounds to two decimals.</summary>
-    public static decimal Round(decimal points) => Math.Round(points, 2, MidpointRounding.AwayFromZero);
+    /// <summary>Rounds to two decimals. A number that lies halfway, such as 11.875, is rounded away from zero.</summary>
+    /// <remarks>A division such as 1/3 is cut off after about 28 digits, so a weighted total of exactly 11.875 may arrive as 11.87499...9.
+    /// Rounding to 18 decimals first removes that error.</remarks>
+    public static decimal Round(decimal points) => Math.Round(Math.Round(points, 18), 2, MidpointRounding.AwayFromZero);
 
     // Scientific notation with a small exponent, such as '1.5E+01'.
     [GeneratedRegex("^[+-]?[0-9]([.,][0-9]{1,15})?[Ee][+-]?0{0,2}[0-5]$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]

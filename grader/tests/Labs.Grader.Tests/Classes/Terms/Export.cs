@@ -85,7 +85,7 @@ internal sealed class Export
     public string RightCell(Student student, Week? week, decimal? score, decimal max)
     {
         if (score is null || OldCell(student, week) == _excused) return OldCell(student, week);
-        decimal scaled = Math.Round(score.Value * _possible / max, 2, MidpointRounding.AwayFromZero);
+        decimal scaled = TrueScore.Rounded(score.Value * _possible / max);
         if (Platform == "moodle") scaled = Math.Min(scaled, _possible);
         return Marked(scaled.ToString("0.##", CultureInfo.InvariantCulture));
     }

@@ -79,7 +79,7 @@ internal static class TermCheck
         bool isOrdinary = term.Weeks.All(week => new TrueScore(term, student, week).IsOrdinary);
         bool isInDoubt = term.Weeks.Any(week => term.Lacks(student, week) || new Export(term).IsCorrected(student, week));
         bool isSettled = max > 0 && !isInDoubt && (isOrdinary || run.Score(student, null) is not null);
-        decimal? right = isSettled ? Math.Round(total, 2, MidpointRounding.AwayFromZero) : null;
+        decimal? right = isSettled ? TrueScore.Rounded(total) : null;
         Assert.That(run.Score(student, null), Is.EqualTo(right), $"the total with {term.LateDays} late days of {where}");
         AssertUpload(run, student, null, isSettled ? total : null, max);
     }

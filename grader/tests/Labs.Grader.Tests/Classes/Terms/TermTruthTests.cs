@@ -12,6 +12,7 @@ public sealed class TermTruthTests
     private static readonly string[] WithVersions = ["git", "blackboard", "git", "brightspace"];
 
     [TestCaseSource(nameof(Seeds), new object[] { 0, 12 })]
+    [TestCase(569801476, Description = "A total of repeating decimals, scaled for the upload, lies exactly halfway between two cells.")]
     public void Each_score_total_and_uploaded_cell_is_true(int seed)
     {
         var generator = new TermGenerator(seed) { UploadingTeams = 24 };

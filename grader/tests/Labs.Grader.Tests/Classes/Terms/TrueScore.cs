@@ -60,6 +60,9 @@ internal sealed class TrueScore(Term term, Student student, Week week)
     public static DateTimeOffset Extended(DateTimeOffset due, int hours) =>
         hours % 24 == 0 ? Berlin.DaysAfter(due, hours / 24) : due.AddHours(hours);
 
+    /// <summary>Rounds to two decimals, without the error that earlier divisions have left in the last digits.</summary>
+    public static decimal Rounded(decimal points) => Math.Floor((points * 100) + 0.5m + 1e-15m) / 100;
+
     /// <summary>Tries all ways to spend the late days, and returns the best total with its maximum.</summary>
     public static (decimal Total, decimal Max) TotalOf(Term term, Student student)
     {
