@@ -34,6 +34,7 @@ LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
 GRADE = ["./lab", "grade", LAB, "--part", "A", "--trials", "1"]
 EDITS = 5
+STUDENTS = 8
 LABS = sorted(path.parent.name for path in REPOSITORY.glob("labs/*/lab.json"))
 MUTANT_LABS = ("kv-server", "paxos", "raft")
 GENERATED_LABS = ("raft", "kv-raft")
@@ -326,6 +327,22 @@ def reference_grade(side: Side, lab: str) -> Cost:
     return side.run(clone, command)
 
 
+def batch(side: Side) -> Cost:
+    """Grades a small class into a new results folder. Each student has handed in a different mutant."""
+    clone, students, results = (side.folder / name for name in ("clone", "class", "results"))
+    if not clone.exists():
+        side.fresh_clone()
+    for old in (students, results):
+        shutil.rmtree(old, ignore_errors=True)
+    sample = ["--sample", str(STUDENTS), "--sample-key", side.sample.seed]
+    side.run(clone, ["./lab", "mutants", LAB, *sample, "--write", str(students)])
+    side.run(clone, [*GRADE, "--submission", "solutions-private"])
+    for student in students.iterdir():
+        edit(student, f"{LAB}/src")
+    command = ["./lab", "batch", LAB, str(students), "--out", str(results), "--trials", "3"]
+    return side.run(clone, command, expected=1)
+
+
 class WrongCode:
     """Compares the processor time of generated mutants with that of the reference, in a handout."""
 
@@ -408,6 +425,7 @@ ROWS: dict[str, Callable[[Side], Cost]] = {
     "first-command": first_command,
     "clone-test": lambda side: side.run(side.fresh_clone(), ["dotnet", "test"]),
     **{lab: functools.partial(reference_grade, lab=lab) for lab in LABS},
+    "batch": batch,
     "gate": lambda side: side.run(side.fresh_clone(), [".ci/run"]),
 }
 
@@ -446,7 +464,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=1, help="the runs of each row at each commit (default: 1)")
     parser.add_argument("--mutants", type=int, default=20, help="the mutants of first-failure (default: 20)")
     parser.add_argument("--generated", type=int, default=30, help="those of wrong-grade and wrong-test (default: 30)")
-    parser.add_argument("--seed", default="1", help="the seed that draws them (default: 1)")
+    parser.add_argument("--seed", default="1", help="the seed that draws them, and those of batch (default: 1)")
     parser.add_argument("--stop", action="store_true", help="stop their grades at the first failure, without points")
     options = parser.parse_args()
     if unknown := [row for row in options.rows if row not in rows]:
