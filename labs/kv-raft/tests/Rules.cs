@@ -9,13 +9,9 @@ namespace Labs.KvRaftLab.Tests;
 /// <list type="bullet">
 /// <item>Keep its id, because course settings and the files of known bugs refer to rules by id.</item>
 /// <item>A new limit changes only the <c>{}</c>. Keep the plain numbers in the text in step with the scenarios by hand.</item>
-/// <item>If you relax it, set <see cref="Rule.LoosenedIn"/> to the next release, so that older grades can still be verified.</item>
-/// <item>If you tighten it, solutions that used to pass may fail. Try correct ones with <c>./lab mutants kv-raft --variants</c>.</item>
-/// <item>Run <c>./lab rules kv-raft --write</c> to update the README's tables.</item>
 /// </list>
-/// <para>In the comments, "Reference" is the reference solution's worst value in 2,000 trials of each scripted scenario (<c>soak kv-raft
-/// --trials 2000</c>). It shows how much slack a limit leaves. 6.5840 is MIT's course in distributed systems. The <i>clerk</i> is the
-/// student's client library.</para>
+/// <para>In the comments, "Reference" is the reference solution's worst value in 2,000 trials of each scripted scenario. It shows how much
+/// slack a limit leaves. 6.5840 is MIT's course in distributed systems. The <i>clerk</i> is the student's client library.</para>
 /// </remarks>
 internal static class Rules
 {

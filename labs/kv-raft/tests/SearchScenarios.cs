@@ -6,7 +6,6 @@ namespace Labs.KvRaftLab.Tests;
 /// <para><see cref="GroupSearch"/> chooses the faults, and its subclasses add the workload and the checks. A <see cref="MachineCluster"/>
 /// submits commands directly to the replicated state machine, while a <see cref="KvCluster"/> tests the key/value service on top of it.
 /// Each trial picks its number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely.</para>
-/// <para>If you change what a scenario does, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class SearchScenarios
 {

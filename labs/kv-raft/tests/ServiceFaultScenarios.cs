@@ -8,8 +8,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>Each scenario starts clients, stages faults, and checks the answers against <see cref="Rules"/>. Finally, <c>ConcludeAsync</c>
 /// checks that no write is lost, and that the history is linearizable ("clients see one copy"). (5.3) cites the Raft paper.</para>
 /// <para>The counts, order and delays of rounds are heuristics, which trade running time against the chance of finding a bug. A changed
-/// delay can silently remove a race, so check that <c>./lab mutants kv-raft --until-dead</c> still catches all known wrong solutions. Also
-/// set the changed scenario's <c>ChangedIn</c> to the next release, because its old seeds give other runs.</para>
+/// delay can silently remove a race.</para>
 /// </remarks>
 public sealed class ServiceFaultScenarios
 {

@@ -15,9 +15,7 @@ namespace Labs.KvRaftLab.Tests;
 /// operations under faults, up to <c>PauseMax</c> apart. The faults last five seconds, or longer until the clients have completed
 /// <c>Least</c> operations. Each <c>Least</c> is a heuristic, and tends to be lower under harsher faults: a higher value proves more, but
 /// may fail a slow, correct solution. It must not exceed what the text of <see cref="Rules.UnderFaults"/> promises to students.</para>
-/// <para>When you change what a scenario does, old seeds give different runs. So set its <c>ChangedIn</c> to the version in which your
-/// change will ship. Check that correct solutions still pass, with <c>./lab mutants kv-raft --variants</c>. "6.5840:" names the matching
-/// test in that MIT course.</para>
+/// <para>"6.5840:" names the matching test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {

@@ -14,9 +14,6 @@ namespace Labs.KvRaftLab.Tests;
 /// </list>
 /// <para>A wait for the servers fails the trial if it exceeds its limit in <see cref="Rules"/>. "(7)" is section 7 of the Raft
 /// paper.</para>
-/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-raft before.txt</c>
-/// before it and <c>./lab compare kv-raft before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
-/// version of Labs.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {

@@ -12,9 +12,6 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>The cluster checks every answer and every execution, so a scenario only stages such a situation and then demands progress. It
 /// opens by getting one command answered without faults (<c>AnswerAsync</c>), or also executed on all servers (<c>AgreeAsync</c>). There
 /// are three servers unless its attribute says otherwise. Numbers such as (5.3) are sections of the Raft paper.</para>
-/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-raft before.txt</c>
-/// before it and <c>./lab compare kv-raft before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
-/// version of Labs.</para>
 /// </remarks>
 public sealed class SubmitFaultScenarios
 {

@@ -10,9 +10,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>Every scenario has three servers, and by default a message takes at most 0.5 ms. Throughout, <see cref="MachineCluster"/> checks
 /// that all machines execute the same commands in the same order, that no command is executed twice, and that each caller gets the answer
 /// to its own command. A wait for a result fails the trial if it takes too long, and its string arguments only label the report.</para>
-/// <para>A changed wait can silently remove a staged race. So after a change, check that <c>./lab mutants kv-raft --until-dead</c> still
-/// catches all known wrong solutions, and set the scenario's <c>ChangedIn</c> to the next release. "6.5840" names the corresponding test in
-/// MIT's course of that number.</para>
+/// <para>A changed wait can silently remove a staged race. "6.5840" names the corresponding test in MIT's course of that number.</para>
 /// </remarks>
 public sealed class SubmitScenarios
 {

@@ -11,9 +11,6 @@ namespace Labs.KvServerLab.Tests;
 /// <para>The cluster fails the trial as soon as two clients hold the same lock. So to check that a client has to wait, a scenario just
 /// starts its Acquire in the background (<c>RunAsync</c>) and lets time pass. To check progress, it waits with a time limit, as
 /// <c>GetsLockAsync</c>, <c>ReleasesLockAsync</c> and <c>FinishAsync</c> do.</para>
-/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
-/// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
-/// version of Labs.</para>
 /// </remarks>
 public sealed class LockFaultScenarios
 {

@@ -13,9 +13,6 @@ namespace Labs.KvServerLab.Tests;
 /// await cluster.ReleasesLockAsync(a, "l");                   // fails unless the release returns in time
 /// await cluster.WithinAsync(Rules.FreeLock, "a lock", "l", waiting); // fails unless b now gets it in time
 /// </code>
-/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
-/// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
-/// version of Labs.</para>
 /// </remarks>
 public sealed class LockScenarios
 {

@@ -8,7 +8,6 @@ namespace Labs.KvServerLab.Tests;
 /// <c>CheckHistory</c> checks that all operations together are linearizable.</para>
 /// <para>A <see cref="KvWorkload"/> gets and puts keys in the background, and counts the puts that return Ok or Maybe.
 /// <c>PassUntilAsync</c> gives a slow solution extra time to do enough of that work, and never fails.</para>
-/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
 /// </remarks>
 public sealed class ReliableScenarios
 {

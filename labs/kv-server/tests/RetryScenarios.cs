@@ -13,9 +13,6 @@ namespace Labs.KvServerLab.Tests;
 /// <para>The cluster fails the trial if an operation exceeds the time limit that was set when the operation began. Before it starts an
 /// operation that can't get a reply, a scenario must therefore lift the limit (<c>Patience = null</c>). It then sets a limit for later
 /// operations (<c>PatienceRule</c>), repairs the link, and gives the stuck operation a deadline (<c>FinishAsync</c>).</para>
-/// <para>Even an added or moved <c>await</c> can give old seeds other runs. To check an edit, run <c>./lab record kv-server before.txt</c>
-/// before it and <c>./lab compare kv-server before.txt</c> after it. If a scenario's runs differ, set its <c>ChangedIn</c> to the next
-/// version of Labs.</para>
 /// </remarks>
 public sealed class RetryScenarios
 {

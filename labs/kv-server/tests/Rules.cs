@@ -7,9 +7,9 @@ namespace Labs.KvServerLab.Tests;
 /// Their arguments are the rule's id, the README table that lists it (a part of the lab, or "all"), its sentence, its limit if it has one,
 /// and the section of FAILURES.md with its hints (by default, the id). The limit replaces <c>{}</c> in the sentence.</para>
 /// <para>The checks read their limits from these fields, but any other number in a sentence is only text, and must match the tests. The
-/// README's tables are generated from these fields too, so run <c>./lab rules kv-server --write</c> after a change.</para>
+/// README's tables are generated from these fields too.</para>
 /// <para>The <i>clerk</i> is the student's client library. "Reference" in a comment shows how much room a limit leaves: it gives the
-/// reference solution's worst value in 60 trials of each scripted scenario (<c>./lab soak kv-server --trials 60</c>).</para>
+/// reference solution's worst value in 60 trials of each scripted scenario.</para>
 /// </remarks>
 internal static class Rules
 {
@@ -139,8 +139,7 @@ internal static class Rules
     public static readonly Rule Released = Rule.Safety(
         "released", "C", "`ReleaseAsync` returns only after the server has executed the release.", "no-lock");
 
-    // Reference: 0.002 s for a free lock. Set LoosenedIn to the next release of Labs whenever you relax a check. Verifying an older grade
-    // then allows for trials that failed at the time and pass now.
+    // Reference: 0.002 s for a free lock.
     public static readonly TimeRule FreeLock = Rule.Within(
         "fast-lock",
         "C",

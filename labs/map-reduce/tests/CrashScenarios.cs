@@ -13,9 +13,7 @@ namespace Labs.MapReduceLab.Tests;
 /// <item>Wait for the end of the job. The trial fails if that exceeds the time limit of the given rule from the README.</item>
 /// <item>In some scenarios, count the attempts, to catch a coordinator that reassigns too early or too late.</item>
 /// </list>
-/// <para>Many task times lie just below or above the timeout, so a small change can fail correct solutions or let bugs pass. Instructors
-/// check both with <c>./lab mutants map-reduce</c>, with and without <c>--variants</c>. Also set a changed scenario's <c>ChangedIn</c> to
-/// the next release, because old seeds may give other runs.</para>
+/// <para>Many task times lie just below or above the timeout, so a small change can fail correct solutions or let bugs pass.</para>
 /// </remarks>
 public sealed class CrashScenarios
 {

@@ -10,8 +10,7 @@ namespace Labs.MapReduceLab.Tests;
 /// sequential run. So a scenario that only starts a job and waits for it still checks the result. <c>cluster.Watch</c> records those calls.
 /// <c>FinishAsync</c> waits for the coordinator's <c>IsDone</c>, and <c>WhenAsync</c> and <c>UntilAllWorkAsync</c> wait for a condition.
 /// Each wait fails the trial after the time limit of its rule, by default <c>Rules.Job</c>.</para>
-/// <para>There are three workers unless <c>Servers</c> says otherwise. <c>RandomFor(n)</c> is the seed's random stream number n. If you
-/// change what a scenario does, set <c>ChangedIn</c> to the next release, because old seeds then give different runs.</para>
+/// <para>There are three workers unless <c>Servers</c> says otherwise. <c>RandomFor(n)</c> is the seed's random stream number n.</para>
 /// </remarks>
 public sealed class JobScenarios
 {

@@ -9,8 +9,6 @@ namespace Labs.MapReduceLab.Tests;
 /// <para>Only the limit reaches the checks. Any other number in a sentence is plain text, which you must keep in step with the scenarios by
 /// hand. A limit must leave room for any correct solution. For comparison, the comments give the worst value that the reference solution
 /// has shown in many trials.</para>
-/// <para>After a change, run <c>./lab rules map-reduce --write</c> to update the README, and <c>./lab mutants map-reduce --variants</c> to
-/// check that correct solutions still pass.</para>
 /// </remarks>
 internal static class Rules
 {

@@ -12,8 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// <item>Server 2 proposes B. If server 1 has forgotten its vote, server 2 decides B.</item>
 /// </list>
 /// <para>The main assertion is implicit: after every event, the cluster checks that no two different values are decided. So after a change
-/// to a delay, a scenario may still pass but no longer catch its bug. Instructors check that with <c>./lab mutants paxos</c>. Also set a
-/// changed scenario's <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// to a delay, a scenario may still pass but no longer catch its bug.</para>
 /// </remarks>
 public sealed class DecreeCrashScenarios
 {

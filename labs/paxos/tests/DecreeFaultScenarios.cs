@@ -7,9 +7,8 @@ namespace Labs.PaxosLab.Tests;
 /// majority in which a typical bug leads to a second value. For example, servers 0, 1 and 2 choose A. Then only 2, 3 and 4 are connected,
 /// and 3 proposes B. If it ignores the vote that 2 reports, it decides B.</para>
 /// <para>The main assertion is implicit: after every event, the cluster checks that no two different values are decided. So after a change
-/// to a delay, a scenario may still pass but no longer catch its bug. Instructors check that with <c>./lab mutants paxos</c>. Also set a
-/// changed scenario's <c>ChangedIn</c> to the next release, since old seeds may give other runs. Numbers such as 2.2 are sections of
-/// Lamport's <i>Paxos Made Simple</i>.</para>
+/// to a delay, a scenario may still pass but no longer catch its bug. Numbers such as 2.2 are sections of Lamport's <i>Paxos Made
+/// Simple</i>.</para>
 /// </remarks>
 public sealed class DecreeFaultScenarios
 {

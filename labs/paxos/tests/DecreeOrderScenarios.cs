@@ -8,8 +8,7 @@ namespace Labs.PaxosLab.Tests;
 /// Simple</i>).</para>
 /// <para>Each scenario holds back an old ballot's phase 2 until a newer ballot has overtaken it. The first scenario shows the pattern on a
 /// timeline. The main assertion is implicit: after every event, the cluster checks that no two different values are decided.</para>
-/// <para>A changed delay can remove the race, and nothing would fail. So instructors run <c>./lab mutants paxos --scenario NAME</c> before
-/// and after a change, and compare which deliberately buggy solutions the scenario catches.</para>
+/// <para>A changed delay can remove the race, and nothing would fail.</para>
 /// </remarks>
 public sealed class DecreeOrderScenarios
 {

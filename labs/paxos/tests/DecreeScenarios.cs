@@ -13,8 +13,6 @@ namespace Labs.PaxosLab.Tests;
 /// </list>
 /// <para>Safety needs no assertions here: after every event, the cluster checks that at most one value is decided, and that some server
 /// proposed it. The "2.4" in a summary is a section of Lamport's <i>Paxos Made Simple</i>.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then
-/// check with <c>./lab mutants paxos --variants</c> that other correct designs still pass.</para>
 /// </remarks>
 public sealed class DecreeScenarios
 {

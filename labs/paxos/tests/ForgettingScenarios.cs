@@ -13,9 +13,7 @@ namespace Labs.PaxosLab.Tests;
 /// </list>
 /// <para><c>ForgetAsync(n)</c> does steps 2 to 4 with the same n for all servers. After every event, the cluster also checks that Min never
 /// decreases or passes an instance that a service needs, and that no instance gets two values.</para>
-/// <para>Never expect Min to rise without step 3, or correct solutions fail. Instructors check a change with
-/// <c>./lab mutants paxos --variants</c> (other correct designs must pass) and <c>./lab mutants paxos --until-dead</c> (buggy ones must
-/// fail).</para>
+/// <para>Never expect Min to rise without step 3, or correct solutions fail.</para>
 /// </remarks>
 public sealed class ForgettingScenarios
 {

@@ -10,14 +10,10 @@ namespace Labs.PaxosLab.Tests;
 /// <para>To change or add a rule:</para>
 /// <list type="number">
 /// <item>Edit the limit, and update by hand any other number in the sentence, such as a total.</item>
-/// <item>If you relax a check, set <c>LoosenedIn</c> to the next release. Verifying an old grade reruns its trials, and this mark tells it
-/// that a trial which broke the rule then may pass now.</item>
 /// <item>If you tighten a limit, keep headroom for other correct designs. 'Reference' in a comment gives the reference solution's worst
 /// value in at least 200 trials of each scripted scenario.</item>
 /// <item>A new rule needs hints, and a mutant (a solution with a planted bug) that breaks it. The randomized test (a <i>search</i>) must
 /// catch that mutant. If its random steps (its <i>plan</i>) can't, give the reason in <c>OnlyStaged</c>; staged means scripted.</item>
-/// <item>Run <c>./lab rules paxos --write</c> to regenerate the README's tables. Without <c>--write</c>, it checks tables, hints and
-/// mutants.</item>
 /// </list>
 /// <para>A <i>call</i> in a limit is one RPC request, whether or not it is answered. 'The 2015 lab' is lab 3 of MIT's course 6.824.</para>
 /// </remarks>

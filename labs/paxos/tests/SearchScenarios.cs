@@ -3,8 +3,7 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>The randomized test that ends each part of the lab, and looks for bugs that no scripted scenario was written for.</summary>
 /// <remarks>Each trial generates a random sequence of proposals or client operations, mixed with faults. <see cref="PaxosSearch"/> and
 /// <see cref="ServiceSearch"/> define the possible steps. The seed also picks the number of servers from <c>ServersFrom</c>, in which
-/// repeating a size makes it more likely. <c>ChangedIn</c> is the last release that changed what a scenario does. Keep it up to date,
-/// because results from before that release can't be replayed exactly.</remarks>
+/// repeating a size makes it more likely. <c>ChangedIn</c> is the last release that changed what a scenario does.</remarks>
 public sealed class SearchScenarios
 {
     /// <summary>Exactly one value is chosen, in whatever order servers propose, time out, restart and receive messages.</summary>

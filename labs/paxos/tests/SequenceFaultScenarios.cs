@@ -14,8 +14,7 @@ namespace Labs.PaxosLab.Tests;
 /// <para>The main assertion is implicit: after every event, the cluster checks that no instance gets two values.</para>
 /// <para>A failed trial is simplified by leaving out faults and proposals, so pass <c>isNeeded: false</c> only for a proposal that no check
 /// relies on. Each round takes its random numbers from <c>RandomFor(round)</c>, so that a change in one round doesn't shift those of the
-/// others; negative keys give further sequences. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds
-/// may give other runs.</para>
+/// others; negative keys give further sequences.</para>
 /// </remarks>
 public sealed class SequenceFaultScenarios
 {

@@ -3,8 +3,7 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests that many Paxos instances are decided independently and with few calls when no server fails (part B).</summary>
 /// <remarks>
 /// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Most assertions are implicit: after every event,
-/// the cluster checks that each instance has at most one value, which some server proposed. After changing a scenario, set its
-/// <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// the cluster checks that each instance has at most one value, which some server proposed.</para>
 /// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
 /// decision in time. Each scenario first gives the servers 10 ms to boot.</para>
 /// </remarks>

@@ -14,9 +14,8 @@ namespace Labs.PaxosLab.Tests;
 /// <para>One scenario stages exactly this. The others use a <see cref="StressRun"/>, whose clients do random operations while it repeatedly
 /// calls <c>Round</c> to inject faults. Every scenario finally ends the faults, reads each key from each server, and checks that all
 /// recorded operations are linearizable.</para>
-/// <para>The clients of a stress run must complete some operations during the faults, so a <c>Round</c> must leave time for progress. After
-/// changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run <c>./lab
-/// soak paxos</c> (the reference solution must pass) and <c>./lab mutants paxos</c> (known bugs must still be caught).</para>
+/// <para>The clients of a stress run must complete some operations during the faults, so a <c>Round</c> must leave time for
+/// progress.</para>
 /// </remarks>
 public sealed class ServiceCrashScenarios
 {

@@ -16,9 +16,7 @@ namespace Labs.PaxosLab.Tests;
 /// <para>A <see cref="StressRun"/> is the random form of this pattern. Its clients (by default, four) do random operations while it calls
 /// <c>Round</c> to inject faults. It runs at least <c>Rounds</c> rounds, and goes on for up to a minute until enough operations (by
 /// default, ten) have completed.</para>
-/// <para>Demand an answer only from a client that can reach a connected majority. After changing a scenario, set its <c>ChangedIn</c> to
-/// the next release, since old seeds may give other runs. Instructors then run <c>./lab soak paxos</c> (the reference solution must pass)
-/// and <c>./lab mutants paxos</c> (known bugs must still be caught).</para>
+/// <para>Demand an answer only from a client that can reach a connected majority.</para>
 /// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
 /// </remarks>
 public sealed class ServiceFaultScenarios

@@ -16,8 +16,6 @@ namespace Labs.PaxosLab.Tests;
 /// instances.</item>
 /// <item>The trial fails unless the server is back under 20 KB. <c>SettleAsync</c> does both this check and step 3.</item>
 /// </list>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run
-/// <c>./lab soak paxos</c> (the reference solution must pass) and <c>./lab mutants paxos</c> (known bugs must still be caught).</para>
 /// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
 /// </remarks>
 public sealed class ServiceScenarios

@@ -13,9 +13,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <c>SettleAsync</c>. Waits of a few ping intervals give the servers time to learn or acknowledge a view.</para>
 /// <para>Each client operation fails the trial if it exceeds the time limit that was in force when it began. <c>PatienceRule</c> sets that
 /// limit to one from the README, and <c>Patience = null</c> removes it. The later assignment wins.</para>
-/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run
-/// <c>./lab soak primary-backup</c> (the reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must still be
-/// caught).</para>
 /// </remarks>
 public sealed class AsynchronousScenarios
 {

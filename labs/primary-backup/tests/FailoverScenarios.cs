@@ -15,9 +15,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Each client operation fails the trial if it exceeds the time limit that was in force when it began. <c>PatienceRule</c> sets that
 /// limit to one from the README, and <c>Patience = null</c> removes it. The later assignment wins.</para>
 /// <para>Keep step 1 before each crash that the service must survive, and crash only one server at a time, or even a correct service may
-/// stop forever. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors
-/// then run <c>./lab soak primary-backup</c> (the reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must
-/// still be caught).</para>
+/// stop forever.</para>
 /// </remarks>
 public sealed class FailoverScenarios
 {

@@ -14,9 +14,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item><c>ConcludeAsync</c> crashes two primaries in turn, and reads every key after each crash, to see what the backups really had. It
 /// then checks that all recorded operations are linearizable.</item>
 /// </list>
-/// <para>Never crash a server amid other faults: it has no disk, and may hold the only copy of the data. After changing a scenario, set its
-/// <c>ChangedIn</c> to the next release, since old seeds may give other runs. Instructors then run <c>./lab soak primary-backup</c> (the
-/// reference solution must pass) and <c>./lab mutants primary-backup</c> (known bugs must still be caught).</para>
+/// <para>Never crash a server amid other faults: it has no disk, and may hold the only copy of the data.</para>
 /// </remarks>
 public sealed class FaultScenarios
 {

@@ -18,8 +18,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>The stale client must get no reply from the view service, or its clerk would leave A. It is enough to cut that one direction
 /// (<c>Network.Cut</c>); cutting both (<c>service.Cut</c>) has the same effect on the clerk.</para>
 /// <para>Set <c>Patience = null</c> before an operation that must stay open, or the time limit for operations fails even a correct
-/// solution. Setting <c>PatienceRule</c> brings a limit back. After changing a scenario, set its <c>ChangedIn</c> to the next release,
-/// since old seeds may give other runs.</para>
+/// solution. Setting <c>PatienceRule</c> brings a limit back.</para>
 /// </remarks>
 public sealed class OldPrimaryScenarios
 {

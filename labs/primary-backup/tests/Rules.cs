@@ -5,9 +5,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>A rule's arguments are its ID, the part of the lab, its sentence, its limit if it has one, and the section of FAILURES.md with its
 /// usual causes (by default, the ID). The checks themselves are in the scenarios and their helpers.</para>
 /// <para><c>{}</c> in the sentence stands for the limit. Any other number in a sentence is plain text, and must be kept in step with the
-/// checks by hand. The README's tables are generated from the rules, so run <c>labs rules --write</c> after a change here.</para>
-/// <para>If you relax a rule or its check, set its <c>LoosenedIn</c> to the next release. When the grader verifies an older result, it then
-/// knows that a trial which broke the rule may pass today.</para>
+/// checks by hand. The README's tables are generated from the rules.</para>
 /// <para>A comment that begins with "Measured" shows how much room a limit leaves. It gives the worst value that correct solutions reached
 /// in the hand-written scenarios. Most limits are at least three times that value.</para>
 /// </remarks>

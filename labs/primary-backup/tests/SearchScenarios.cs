@@ -5,8 +5,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>A search chooses operations and faults at random, to find bugs that no hand-written scenario aims at. <see cref="ViewSearch"/> and
 /// <see cref="ServiceSearch"/> define the possible steps and the checks. Each trial picks its number of servers from <c>ServersFrom</c>, in
 /// which a number that is listed twice is twice as likely.</para>
-/// <para><c>AddedIn</c> is the release of Labs that added a search. Set <c>ChangedIn</c> to the next release whenever old seeds may give
-/// other runs, as after a change to the steps or to <c>ServersFrom</c>.</para>
+/// <para><c>AddedIn</c> is the release of Labs that added a search.</para>
 /// </remarks>
 public sealed class SearchScenarios
 {

@@ -17,9 +17,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </list>
 /// <para><see cref="Service.ConcludeAsync"/> does steps 3 and 4 for every key, with two crashes in a row.</para>
 /// <para>Each operation has the time limit of the <c>PatienceRule</c> under which it began, at first 1 s (<c>Rules.Operation</c>). Choose a
-/// more generous rule before any operation that a fault can delay. If a change alters a scenario's trials, set its <c>ChangedIn</c> to the
-/// next release. <c>./lab record</c> before the change and <c>./lab compare</c> after it show whether it does. <c>LimitSeconds</c> raises
-/// the limit on a trial's virtual time.</para>
+/// more generous rule before any operation that a fault can delay. <c>LimitSeconds</c> raises the limit on a trial's virtual time.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {

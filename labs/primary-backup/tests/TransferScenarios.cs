@@ -14,8 +14,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>An operation gets the time limit that is set when it begins. So set <c>PatienceRule</c> to <c>Rules.Failover</c> (8 s) before an
 /// operation that spans a view change, and back to <c>Rules.Operation</c> (1 s) afterwards. If a fault can block the operation
 /// indefinitely, set <c>Patience = null</c>, and await it with <c>FinishAsync</c> after the faults.</para>
-/// <para><c>LimitSeconds</c> raises the limit on a trial's virtual time. After changing a scenario, set its <c>ChangedIn</c> to the next
-/// release, and check with <c>./lab soak primary-backup</c> that the reference solution still passes.</para>
+/// <para><c>LimitSeconds</c> raises the limit on a trial's virtual time.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {

@@ -14,9 +14,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// as dead, plus the 2.5 s that <c>Rules.NextView</c> allows for a change.</item>
 /// </list>
 /// <para>Meanwhile, <see cref="ViewWatch"/> checks every view against the rules in the lab's README.</para>
-/// <para>A late ping makes a dead server look alive, so let such pings arrive before you demand a change. After changing a scenario, set
-/// its <c>ChangedIn</c> to the next release, and check with <c>./lab soak primary-backup</c> that the reference solution still
-/// passes.</para>
+/// <para>A late ping makes a dead server look alive, so let such pings arrive before you demand a change.</para>
 /// </remarks>
 public sealed class ViewFaultScenarios
 {

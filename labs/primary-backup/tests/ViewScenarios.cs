@@ -15,9 +15,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// selects the rule that a failure cites, here "a view changes only if a member is dead, or to add a missing backup".</item>
 /// </list>
 /// <para>Meanwhile, <see cref="ViewWatch"/> checks every view against the rules in the lab's README.</para>
-/// <para>Before you crash a primary that must be replaced, give it time to acknowledge its view, as <c>AcknowledgedAsync</c> does. After
-/// changing a scenario, set its <c>ChangedIn</c> to the next release, and check with <c>./lab soak primary-backup</c> that the reference
-/// solution still passes.</para>
+/// <para>Before you crash a primary that must be replaced, give it time to acknowledge its view, as <c>AcknowledgedAsync</c> does.</para>
 /// </remarks>
 public sealed class ViewScenarios
 {

@@ -17,9 +17,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>A wait for a leader or a commit fails the trial if it takes too long. Methods that begin with <c>Pass</c> only let virtual time
 /// pass. A cut doesn't stop messages that were already sent, so wait for <c>Waits.InFlight</c> if they could matter. Numbers such as 5.3
 /// are sections of the Raft paper.</para>
-/// <para><c>RandomFor(round)</c> gives each round its own random numbers, and repeats them if it is called again. After changing a
-/// scenario, set its <c>ChangedIn</c> to the next release (<c>Version</c> in Directory.Build.props), and check with <c>./lab soak raft</c>
-/// that the reference solution still passes.</para>
+/// <para><c>RandomFor(round)</c> gives each round its own random numbers, and repeats them if it is called again.</para>
 /// </remarks>
 public sealed class AgreementFaultScenarios
 {

@@ -10,9 +10,7 @@ namespace Labs.RaftLab.Tests;
 /// <para><c>Announce</c> only labels the steps that follow, for the failure report. The label lasts until the next one or, with
 /// <c>using</c>, at most until the end of the block. Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course,
 /// whose tests are the model for these. There are three servers by default.</para>
-/// <para>A cut doesn't stop messages in flight, so wait for <c>Waits.InFlight</c> before you rely on it. If you change a scenario's steps,
-/// old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Also check that faulty solutions still fail (instructors:
-/// <c>./lab mutants raft</c>).</para>
+/// <para>A cut doesn't stop messages in flight, so wait for <c>Waits.InFlight</c> before you rely on it.</para>
 /// </remarks>
 public sealed class AgreementScenarios
 {

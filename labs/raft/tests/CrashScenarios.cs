@@ -11,8 +11,7 @@ namespace Labs.RaftLab.Tests;
 /// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassUntilAsync</c> just gives up.
 /// <c>ProposeToLeadersAsync</c> gives a number of commands to each server that believes it leads, and doesn't wait for their
 /// commit.</para>
-/// <para>Numbers such as 5.3 are sections of the Raft paper. If you change a scenario's steps, old seeds give other runs, so set its
-/// <c>ChangedIn</c> to the next release.</para>
+/// <para>Numbers such as 5.3 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class CrashScenarios
 {

@@ -12,8 +12,7 @@ namespace Labs.RaftLab.Tests;
 /// staged situation, so the steps wait with <c>PassUntilAsync</c>, which just gives up. Waits that take a rule fail the trial
 /// instead.</para>
 /// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. A wrong
-/// wait silently disarms a test, so after a change, check that faulty servers still fail (instructors: <c>./lab mutants raft</c>). Old
-/// seeds then give other runs, so also set <c>ChangedIn</c> to the next release.</para>
+/// wait silently disarms a test.</para>
 /// <para>A cut doesn't stop messages in flight. There are three servers by default. Numbers such as 5.2 are sections of the Raft
 /// paper.</para>
 /// </remarks>

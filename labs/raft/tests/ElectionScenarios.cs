@@ -9,9 +9,8 @@ namespace Labs.RaftLab.Tests;
 /// than the rule allows. For the whole given time, <c>KeepsLeadingAsync</c> checks that the given servers stay in the leader's term, and
 /// <c>HasNoLeaderAsync</c> that none of them is newly elected. Cutting a link doesn't stop messages that were already sent, so scenarios
 /// wait for <c>Waits.InFlight</c> to let them arrive.</para>
-/// <para>A scenario has three servers unless it sets <c>Servers</c>. If you change its steps, old seeds give other runs, so set its
-/// <c>ChangedIn</c> to the next release. Numbers such as 5.2 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests
-/// are the model for these.</para>
+/// <para>A scenario has three servers unless it sets <c>Servers</c>. Numbers such as 5.2 are sections of the Raft paper, and "6.5840" is
+/// MIT's course, whose Raft tests are the model for these.</para>
 /// </remarks>
 public sealed class ElectionScenarios
 {

@@ -8,9 +8,8 @@ namespace Labs.RaftLab.Tests;
 /// back while that server stays up. For example, if a candidate counts a duplicated vote twice, and so wins a term that only a minority has
 /// reached, the trial fails.</para>
 /// <para>A correct solution must pass with any timings that the README allows: a heartbeat every 50 to 200 ms, and election timeouts from
-/// three heartbeat intervals to 2 s. Typical timings are 100 ms, and 300 to 600 ms. A wrong delay can also silently disarm a test, so check
-/// that faulty servers still fail (instructors: <c>./lab mutants raft</c>). If you change a scenario's steps, old seeds give other runs, so
-/// set its <c>ChangedIn</c> to the next release. Numbers such as 5.2 are sections of the Raft paper.</para>
+/// three heartbeat intervals to 2 s. Typical timings are 100 ms, and 300 to 600 ms. A wrong delay can also silently disarm a test. Numbers
+/// such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionStormScenarios
 {

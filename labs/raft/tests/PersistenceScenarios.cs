@@ -11,8 +11,6 @@ namespace Labs.RaftLab.Tests;
 /// </list>
 /// <para>So a scenario needs few assertions, but a restart proves little unless a new command follows it. A wait also fails the trial if it
 /// exceeds its time limit in <see cref="Rules"/>. There are three servers, unless a scenario's attribute says otherwise.</para>
-/// <para>If you change a scenario's steps or waits, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Instructors
-/// check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
 /// <para>Numbers such as 5.3 refer to the Raft paper. "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
 /// </remarks>
 public sealed class PersistenceScenarios

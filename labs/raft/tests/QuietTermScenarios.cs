@@ -11,9 +11,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. With other
 /// timings, a round may miss its situation and test less. It must not fail for that, so the staging uses <c>PassUntilAsync</c>, which just
 /// gives up when its time is over.</para>
-/// <para>If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. A wrong wait can
-/// silently make a scenario test nothing, so instructors then run <c>./lab mutants raft</c>, to see that faulty solutions still fail.
-/// Numbers in parentheses are sections of the Raft paper.</para>
+/// <para>A wrong wait can silently make a scenario test nothing. Numbers in parentheses are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class QuietTermScenarios
 {

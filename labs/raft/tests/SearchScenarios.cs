@@ -5,8 +5,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>In each trial, <see cref="RaftSearch"/> generates and runs a random sequence of steps, such as a timeout, the delivery of a
 /// message or a crash. Its <c>part</c> selects the kinds of step and their odds, and must match the attribute's <c>Part</c>. Safety is
 /// checked throughout, and progress once the faults have ended.</para>
-/// <para>The seed picks the number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. After any change to
-/// that list or to the generated steps, old seeds give other runs, so set <c>ChangedIn</c> to the next release. <c>AddedIn</c> is the
+/// <para>The seed picks the number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. <c>AddedIn</c> is the
 /// release that introduced the scenario. Numbers in parentheses are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class SearchScenarios

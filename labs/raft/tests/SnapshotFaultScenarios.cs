@@ -13,9 +13,8 @@ namespace Labs.RaftLab.Tests;
 /// </list>
 /// <para>A server without snapshots would pass those checks, so a final call of <see cref="Demand"/> forces it to use one. There are three
 /// servers unless the attribute says otherwise. Numbers in parentheses are sections of the paper.</para>
-/// <para>Counts and delays are heuristics, unless a comment gives a condition. A wrong delay usually fails nothing, but misses the bug. If
-/// you change a scenario's steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that
-/// the faulty solutions still fail.</para>
+/// <para>Counts and delays are heuristics, unless a comment gives a condition. A wrong delay usually fails nothing, but misses the
+/// bug.</para>
 /// </remarks>
 public sealed class SnapshotFaultScenarios
 {

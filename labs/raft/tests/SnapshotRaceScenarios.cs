@@ -9,9 +9,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>There are three servers. Each server runs a <i>service</i>, the test's state machine, which executes commands and hands snapshots
 /// to its server. The cluster checks throughout that no service skips a command or goes back to an older state. A server without snapshots
 /// would pass those checks, so a final call of <see cref="Demand"/> forces it to use one.</para>
-/// <para>The counts and delays are heuristics, and a wrong value usually fails nothing, but misses the race. If you change a scenario's
-/// steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions
-/// still fail.</para>
+/// <para>The counts and delays are heuristics, and a wrong value usually fails nothing, but misses the race.</para>
 /// </remarks>
 public sealed class SnapshotRaceScenarios
 {

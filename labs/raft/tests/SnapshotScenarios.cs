@@ -13,8 +13,7 @@ namespace Labs.RaftLab.Tests;
 /// final call of <see cref="Demand"/> commits many more commands, and requires short logs on disk.</item>
 /// </list>
 /// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course. Counts of rounds and
-/// commands are heuristics, unless a comment gives a condition. If you change a scenario's steps, set its <c>ChangedIn</c> to the next
-/// release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions still fail.</para>
+/// commands are heuristics, unless a comment gives a condition.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {

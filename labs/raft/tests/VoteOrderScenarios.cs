@@ -10,8 +10,6 @@ namespace Labs.RaftLab.Tests;
 /// timeouts of 300 to 600 ms. A wrong delay usually doesn't fail a scenario, but makes it miss its bug. Any round may miss by chance too,
 /// so each scenario has several. A solution that always elects the same server would dodge every round, so the final
 /// <see cref="Demand.FailoverAsync"/> forces a change of leader if there has been none.</para>
-/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants raft</c>, to
-/// see that the faulty solutions still fail.</para>
 /// </remarks>
 public sealed class VoteOrderScenarios
 {

@@ -9,8 +9,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <para><c>controller.JoinAsync</c> and the like only call the student's code, so they suit a change that will be interrupted.
 /// <c>cluster.ChangedAsync</c> adds a time limit to such a call. <c>cluster.JoinAsync</c> and the like also check the new configuration.
 /// Each round of a loop, and each helper such as <c>ControllerStops</c>, must begin and end with no change under way.</para>
-/// <para>After you change a scenario's steps, even by adding a wait, set its <c>ChangedIn</c> to the next release. Maintainers check
-/// the change with <c>./lab mutants shard-kv</c>, with and without <c>--variants</c>. "6.5840" names MIT's matching tests.</para>
+/// <para>"6.5840" names MIT's matching tests.</para>
 /// </remarks>
 public sealed class ControllerScenarios
 {

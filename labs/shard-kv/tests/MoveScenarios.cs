@@ -12,8 +12,7 @@ namespace Labs.ShardKvLab.Tests;
 /// linearizability.</para>
 /// <para><c>cluster.MoveAsync</c> waits for a move and checks it. To strike during a move, a scenario calls <c>controller.MoveAsync</c>
 /// instead, and waits for it later. Short fixed waits are heuristics that let a typical solution reach the step under test.</para>
-/// <para>An edit to a wait or a random draw changes what old seeds do, so set the scenario's <c>ChangedIn</c> to the next release. Check an
-/// edit with <c>./lab soak shard-kv</c> and <c>./lab mutants shard-kv</c>. "6.5840" and "DSLabs" name other courses' matching tests.</para>
+/// <para>"6.5840" and "DSLabs" name other courses' matching tests.</para>
 /// </remarks>
 public sealed class MoveScenarios
 {

@@ -3,8 +3,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>The random searches, one for each part, which look for bugs that no hand-written scenario anticipates.</summary>
 /// <remarks><see cref="ShardSearch"/> generates each trial's operations, configuration changes and faults from the seed, and checks the
 /// results. Its <c>part</c> selects the kinds of steps. The seed also picks one entry of <c>ServersFrom</c> as the size of each group. The
-/// 1 is repeated so that most trials use single-server groups, which run much faster. If you change what a search does, set its
-/// <c>ChangedIn</c> to the next release, because old seeds then give different trials.</remarks>
+/// 1 is repeated so that most trials use single-server groups, which run much faster.</remarks>
 public sealed class SearchScenarios
 {
     /// <summary>Gets and puts stay linearizable while shards move, servers crash, and requests are lost or late.</summary>

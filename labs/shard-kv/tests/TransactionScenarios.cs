@@ -10,8 +10,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>To expose wrong results, a <see cref="TransactionLog"/> keeps a list of unique numbers in each key. Suppose that a transaction
 /// appends 7 to the lists a and b. If a client finds 7 in a, and afterwards not in b, no order of the operations explains that, and
 /// <c>log.Check</c> fails. That check also runs when the trial ends, so reads through the log need no assertion of their own.</para>
-/// <para>Changing a scenario's steps or random numbers changes the run of each seed. So then set its <c>ChangedIn</c> to the next release,
-/// and check that the known bugs are still found (instructors: <c>./lab mutants shard-kv</c>). "DSLabs" names that course's tests.</para>
+/// <para>"DSLabs" names that course's tests.</para>
 /// </remarks>
 public sealed class TransactionScenarios
 {

@@ -15,8 +15,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <para><see cref="IRaft"/> doesn't expose the applied index. So applied entries pass through this class on their way to the service:
 /// Raft, this class, <see cref="ProposeGuard"/>, service.</para>
 /// <para>Even in a real process, a node is one logical thread, so this class needs no locks. Transfers, membership changes and reads that
-/// bypass the log are optional parts of the raft lab, so the student's Raft may lack their interfaces. After a change, run
-/// <c>RunLabTests</c>.</para>
+/// bypass the log are optional parts of the raft lab, so the student's Raft may lack their interfaces.</para>
 /// </remarks>
 public sealed class DeployedRaft : IRaftHost
 {

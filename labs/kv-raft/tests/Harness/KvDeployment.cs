@@ -15,7 +15,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <see cref="DeployedRaft"/>, bypassing the service.</item>
 /// </list>
 /// <para>If a new command or read mode needs an optional interface, add it to <see cref="FindMissing"/>, because <see cref="DeployedRaft"/>
-/// casts Raft to a command's interface without a check. After a change, run <c>RunLabTests</c>.</para>
+/// casts Raft to a command's interface without a check.</para>
 /// </remarks>
 public sealed class KvDeployment : Deployment
 {

@@ -18,8 +18,7 @@ namespace Labs.KvRaftLab.Tests;
 /// </code>
 /// <para>A change must keep the batches indistinguishable except by term. Both times, the victim has just restarted, has a log of the same
 /// length, and gets the same number of commands. So the entries have the same server, indexes and counters.</para>
-/// <para>If the sequence goes astray, a faulty service simply passes. So check a change with <c>./lab mutants kv-raft --scenario
-/// 'Alternating_majorities_give_*'</c>, which shows the known bugs that are still caught.</para>
+/// <para>If the sequence goes astray, a faulty service simply passes.</para>
 /// </remarks>
 internal static class TwiceElectedLeader
 {

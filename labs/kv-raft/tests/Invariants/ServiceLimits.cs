@@ -12,8 +12,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <item>Recovery after the leader was cut off. This needs a healthy group, and leaves the old leader cut off.</item>
 /// <item>The rate of retries without a leader. Keep this last: it restarts all servers, which clears any damage in their memory.</item>
 /// </list>
-/// <para>Every wait for a leader or an answer fails the trial if it takes too long. After a change, check that correct solutions still
-/// pass, with <c>./lab mutants kv-raft --variants --scenario 'Search_*'</c>.</para>
+/// <para>Every wait for a leader or an answer fails the trial if it takes too long.</para>
 /// </remarks>
 /// <param name="cluster">The service. All faults must have ended, and no operation may be pending.</param>
 internal sealed class ServiceLimits(KvCluster cluster)

@@ -17,8 +17,7 @@ namespace Labs.KvRaftLab.Tests;
 /// unless it has saved the command too.</item>
 /// </list>
 /// <para>A change must keep two rules: only a server that has every committed entry may lead, and only the latest leader can commit. The
-/// suite of <c>shard-kv</c> compiles this folder, too. So after a change, test a correct solution of each lab with <c>--with-model
-/// raft</c>, which selects the fake.</para>
+/// suite of <c>shard-kv</c> compiles this folder, too.</para>
 /// </remarks>
 internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
 {

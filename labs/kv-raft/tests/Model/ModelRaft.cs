@@ -19,7 +19,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>An instance lasts from a start of the server to its crash. A group of one leads from its start, and commits each command as soon
 /// as it is saved.</para>
 /// <para>The suite of <c>shard-kv</c> compiles this file too, and any change to the timing or the random draws changes the trials of stored
-/// seeds in both labs. After a change, test a correct solution of each lab with <c>--with-model raft</c>, which selects the fake.</para>
+/// seeds in both labs.</para>
 /// </remarks>
 internal class ModelRaft : IRaft
 {

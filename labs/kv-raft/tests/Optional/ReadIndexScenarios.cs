@@ -9,8 +9,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <para><c>StartAsync(n)</c> starts n clients, and <c>PatienceRule</c> is the time limit of each later operation. <c>ConcludeAsync</c>
 /// ends all faults, rereads every key after crashing the leader, and checks the history for linearizability. A solution of part B would
 /// pass that check, so every scenario but the search also checks that gets use read indexes instead of the log.</para>
-/// <para><c>Needs</c> skips a scenario for submissions without this optional part. If you change what a scenario does, set its
-/// <c>ChangedIn</c> to the next release, because old seeds then give different runs.</para>
+/// <para><c>Needs</c> skips a scenario for submissions without this optional part.</para>
 /// </remarks>
 public sealed class ReadIndexScenarios
 {

@@ -16,7 +16,7 @@ namespace Labs.KvRaftLab.Tests;
 /// </list>
 /// <para>Each action is recorded as a <i>step</i>, and a replay runs only the steps. So the <c>Draw…</c> methods must submit commands only
 /// through the two step delegates, and the checks must not depend on those methods. Saved replays contain the steps' texts, so don't change
-/// those texts. After a change, <c>./lab mutants kv-raft --scenario 'Search_*'</c> shows which known bugs are still found.</para>
+/// those texts.</para>
 /// </remarks>
 internal sealed class MachineSearch : GroupSearch
 {

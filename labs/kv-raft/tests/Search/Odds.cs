@@ -13,9 +13,7 @@ namespace Labs.KvRaftLab.Tests;
 /// (<see cref="DepositionAtReplyFactor"/>). Heartbeats don't count, and a move does this at most once.</item>
 /// <item>If that reply is for the leader, it is then held back in 85 % of the cases (<see cref="HoldLastRepliesPercent"/>).</item>
 /// </list>
-/// <para>The values are heuristics: more of one fault leaves less room for others, and for progress. A change alters the trial that each
-/// seed produces, so set <c>ChangedIn</c> on the searches. Then run <c>./lab mutants kv-raft --scenario 'Search_*'</c> to see that they
-/// still find the known bugs, and <c>./lab soak kv-raft --scenario Search_</c> to see that they pass a correct solution.</para>
+/// <para>The values are heuristics: more of one fault leaves less room for others, and for progress.</para>
 /// </remarks>
 internal static class Odds
 {

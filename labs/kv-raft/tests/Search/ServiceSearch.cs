@@ -15,8 +15,8 @@ namespace Labs.KvRaftLab.Tests;
 /// </list>
 /// <para>Each action is recorded as a <i>step</i>, so that a failure can be replayed. A replay skips the <c>Draw…</c> methods. So they must
 /// not change the cluster directly, but only through calls that record steps, as those of <c>_clientSteps</c>, <c>Faults</c>,
-/// <c>RandomFaults</c>, <c>Messages</c> and <c>Scale</c> do. Adding or reordering a use of <c>Dice</c> changes the trial that a seed gives.
-/// After a change, <c>./lab mutants kv-raft --scenario 'Search_*'</c> shows which known bugs the searches still find.</para>
+/// <c>RandomFaults</c>, <c>Messages</c> and <c>Scale</c> do. Adding or reordering a use of <c>Dice</c> changes the trial that a seed
+/// gives.</para>
 /// </remarks>
 internal sealed class ServiceSearch : GroupSearch
 {

@@ -11,8 +11,6 @@ namespace Labs.KvServerLab.Tests;
 /// <para>The base class does the same for gets and puts, which go to the student's client library, the <i>clerk</i>.</para>
 /// <para>A crash destroys the student's objects, but not this one. Pending calls, and calls while the node is down, throw
 /// <see cref="NodeDownException"/>.</para>
-/// <para>An added or moved <c>await</c> can change the runs of stored seeds. To check an edit, run <c>./lab record kv-server
-/// before.txt</c> before it and <c>./lab compare kv-server before.txt</c> after it.</para>
 /// </remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)

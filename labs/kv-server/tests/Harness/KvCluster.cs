@@ -19,8 +19,6 @@ namespace Labs.KvServerLab.Tests;
 /// holders.</para>
 /// <para>A new cluster is strict: each operation must be fast, and no put may return Maybe. Call <see cref="ExpectFaults"/> before you
 /// disturb the network, or correct solutions may fail. <c>EndFaults</c> doesn't make the cluster strict again.</para>
-/// <para>Stored seeds depend on every <c>await</c> and random choice here. To check an edit, run <c>./lab record kv-server before.txt</c>
-/// before it and <c>./lab compare kv-server before.txt</c> after it.</para>
 /// </remarks>
 public sealed class KvCluster : Cluster
 {

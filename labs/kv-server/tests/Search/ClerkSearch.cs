@@ -16,8 +16,7 @@ namespace Labs.KvServerLab.Tests;
 /// <item><see cref="FinishAsync"/> ends all faults, and checks the history. Some trials then run <see cref="CheckBudgetsAsync"/>.</item>
 /// </list>
 /// <para>Each action is recorded as a <i>step</i>, so that a failure can be replayed from that list, the plan. A replay skips the
-/// <c>Draw…</c> methods. So any state that the checks read must be set by a step, as <c>_resendCheckClient</c> is. After a change, <c>./lab
-/// mutants kv-server --scenario 'Search_*'</c> shows which known bugs the searches still find.</para>
+/// <c>Draw…</c> methods. So any state that the checks read must be set by a step, as <c>_resendCheckClient</c> is.</para>
 /// </remarks>
 internal sealed class ClerkSearch : ClientSearch
 {

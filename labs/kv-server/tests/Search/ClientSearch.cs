@@ -17,8 +17,6 @@ namespace Labs.KvServerLab.Tests;
 /// <c>RandomFaults</c>, <c>Messages</c>, <c>Time</c> and <c>Scale</c> record steps, but those of <c>Cluster</c> don't.</item>
 /// <item>A step must be harmless in any state, even with values that would never be drawn.</item>
 /// <item>Saved plans are parsed by the steps' sentences, so don't reword those. <c>SavedPlanTests</c> replays such plans.</item>
-/// <item>Adding or reordering a use of <c>Dice</c> keeps saved plans valid, but gives each seed another plan. Then set the scenarios'
-/// <c>ChangedIn</c> to the next release.</item>
 /// </list>
 /// </remarks>
 internal abstract class ClientSearch : PlanSearch

@@ -7,9 +7,7 @@ namespace Labs.KvServerLab.Tests;
 /// and B of the lab test gets and puts through the student's client library, the <i>clerk</i>. Part C tests locks.</para>
 /// <para>A chance is in percent, unless its name says otherwise. From an array, one entry is picked, so a repeated entry is more
 /// likely.</para>
-/// <para>The values are heuristics: more trials for one kind of bug leave fewer for the others. After a change, run <c>./lab mutants
-/// kv-server</c> to check that known bugs are still found, and add <c>--variants</c> to check that correct solutions pass. Old seeds then
-/// give other trials, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the next release.</para>
+/// <para>The values are heuristics: more trials for one kind of bug leave fewer for the others.</para>
 /// </remarks>
 internal static class Odds
 {

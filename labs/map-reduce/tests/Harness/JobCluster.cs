@@ -12,8 +12,6 @@ namespace Labs.MapReduceLab.Tests;
 /// <para>Students design their own messages, so the tests can't read them. Instead, <see cref="Watch"/> observes the calls of the
 /// application (the map and reduce functions) and the changes to the shared folder. A difference from a sequential run fails the trial at
 /// once, so a scenario needn't check the output itself.</para>
-/// <para>Every await that waits is an event of the simulation, so adding or moving one changes the trials of stored seeds. To see whether
-/// an edit does, run <c>./lab record map-reduce before.txt</c> before it, and <c>./lab compare map-reduce before.txt</c> after it.</para>
 /// </remarks>
 public sealed class JobCluster : Cluster
 {

@@ -16,7 +16,6 @@ namespace Labs.MapReduceLab.Tests;
 /// <item>After 10 s, the coordinator answers the request. The map is lost again, and the tests have seen nothing.</item>
 /// <item>After 20 s, worker 2 begins the map. That is correct, so the limit grows with the number of crashes.</item>
 /// </list>
-/// <para>After tightening a limit, run <c>./lab mutants map-reduce --variants</c>, which checks that correct solutions still pass.</para>
 /// </remarks>
 internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 {

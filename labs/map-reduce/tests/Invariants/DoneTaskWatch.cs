@@ -13,8 +13,7 @@ namespace Labs.MapReduceLab.Tests;
 /// </list>
 /// <para>The inference assumes that a worker does one thing at a time. Once any worker overlaps its tasks or requests, the check stays off
 /// for the rest of the trial. Only the checks that count attempts then enforce the rule.</para>
-/// <para>The check must never fail a correct solution. So when in doubt, assume that a report came late and a request came early. <c>./lab
-/// mutants map-reduce --variants</c> checks that correct solutions of different designs still pass.</para>
+/// <para>The check must never fail a correct solution. So when in doubt, assume that a report came late and a request came early.</para>
 /// </remarks>
 internal sealed class DoneTaskWatch(World world, SharedFolder files)
 {

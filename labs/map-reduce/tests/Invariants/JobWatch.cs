@@ -13,8 +13,7 @@ namespace Labs.MapReduceLab.Tests;
 /// <item>The worker renames its output into place, and <see cref="OnFileChanged"/> compares the file with the expected text.</item>
 /// </list>
 /// <para>A map task makes exactly one call, and a reduce task without keys makes none. A check inside a call must not throw, because the
-/// exception would pass through the student's code. After a change, <c>./lab mutants map-reduce --variants</c> checks that correct
-/// solutions still pass.</para>
+/// exception would pass through the student's code.</para>
 /// </remarks>
 internal sealed class JobWatch
 {

@@ -7,9 +7,7 @@ namespace Labs.MapReduceLab.Tests;
 /// files, and puts up to 2,500 keys into the first. A saved trial doesn't contain that input, but only the recipe's sentence. A replay
 /// finds the recipe by the sentence, and runs it again with the same random numbers, which come from the seed.</para>
 /// <para>So changing a recipe's sizes, or the order of its random choices, changes the input of saved failures too. Adding to
-/// <see cref="Large"/> or reordering it changes only which recipe a seed picks. In both cases, set <c>ChangedIn</c> in
-/// <see cref="SearchScenarios"/> to the next release. <c>./lab mutants map-reduce</c> checks that known bugs are still found, and with
-/// <c>--variants</c> that correct solutions pass.</para>
+/// <see cref="Large"/> or reordering it changes only which recipe a seed picks.</para>
 /// </remarks>
 /// <param name="Sentence">The recipe's name in saved trials, so it must not change.</param>
 /// <param name="Draw">Takes a source of random choices and the usual job, and returns the job to run instead.</param>

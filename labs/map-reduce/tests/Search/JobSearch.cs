@@ -17,9 +17,7 @@ namespace Labs.MapReduceLab.Tests;
 /// </list>
 /// <para>The steps and faults are recorded as the trial's <i>plan</i> (unrelated to <see cref="JobPlan"/>). A replay of a plan calls
 /// neither <see cref="Draw"/> nor <see cref="DrawAt"/>, so no check may depend on what only those two set. Saved plans name steps by their
-/// texts, so don't reword those. Reordering the random choices changes the trial of each seed, and needs a <c>ChangedIn</c> mark on the
-/// scenarios. <c>./lab mutants map-reduce</c> checks that known bugs are still found, and with <c>--variants</c> that correct solutions
-/// pass.</para>
+/// texts, so don't reword those.</para>
 /// </remarks>
 internal sealed class JobSearch : PlanSearch
 {

@@ -9,10 +9,8 @@ namespace Labs.MapReduceLab.Tests;
 /// <para>A Percent value is a chance for each trial, unless its comment says otherwise. From a list, one value is picked, so a repeated
 /// value is more likely. WithoutFaults, WithCrashes and WithAllFaults mean the lab's parts A, B and C, and WithFaults means both B and
 /// C.</para>
-/// <para>The values are heuristics. After a change, run <c>./lab mutants map-reduce</c> to check that known bugs are still found, and add
-/// <c>--variants</c> to check that correct solutions pass. Old seeds then give other trials, so set <c>ChangedIn</c> in
-/// <see cref="SearchScenarios"/> to the next release. A value that shapes the job also affects saved failures, whose job is generated again
-/// from the seed.</para>
+/// <para>The values are heuristics. A value that shapes the job also affects saved failures, whose job is generated again from the
+/// seed.</para>
 /// </remarks>
 internal static class Odds
 {

@@ -14,8 +14,7 @@ namespace Labs.PaxosLab.Tests;
 /// </code>
 /// <para>Students design their own messages, so the adversary can't read them. It polls each proposer's count of calls every millisecond.
 /// Calls that follow a phase 1 within about one round trip are taken for phase 2.</para>
-/// <para>Wrong timing fails no trial: it only ends the duel early. So after a change, replay the scenario
-/// <c>Proposers_that_preempt_each_other_finally_decide</c> on the reference solution, and compare the run with OPTIONAL.md.</para>
+/// <para>Wrong timing fails no trial: it only ends the duel early.</para>
 /// </remarks>
 internal sealed class DuelingProposers
 {

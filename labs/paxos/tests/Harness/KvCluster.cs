@@ -11,8 +11,8 @@ namespace Labs.PaxosLab.Tests;
 /// <item><see cref="ConcludeAsync"/> reads every key from every server, and checks the history. These reads expose, for example, a server
 /// that has applied an append twice, but that no client has asked since.</item>
 /// </list>
-/// <para>Meanwhile, the base class checks the safety of Paxos after every event. Every time limit here must be one that the README grants.
-/// After changing a limit, check with <c>./lab mutants paxos --variants</c> that other correct designs still pass.</para>
+/// <para>Meanwhile, the base class checks the safety of Paxos after every event. Every time limit here must be one that the README
+/// grants.</para>
 /// </remarks>
 public sealed class KvCluster : PaxosGroup
 {

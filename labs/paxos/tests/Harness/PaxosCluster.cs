@@ -12,8 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// cluster.Renew();                         // get fresh servers for the next round
 /// </code>
 /// <para>The base class checks safety after every event, and this class adds the waits for progress. A correct server needn't learn a
-/// decision that it has missed until it is asked to propose. So after faults, a wait must first make the undecided servers propose. Check a
-/// changed wait with <c>./lab mutants paxos --variants</c>, which runs other correct designs.</para>
+/// decision that it has missed until it is asked to propose. So after faults, a wait must first make the undecided servers propose.</para>
 /// </remarks>
 public class PaxosCluster : PaxosGroup
 {

@@ -12,8 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// </list>
 /// <para>From part B on, a service calls <c>Done</c> for the instances that it no longer needs. A server's <c>Min</c>, the first instance
 /// that it has not forgotten, is checked against these calls. So every call of <c>Start</c> or <c>Done</c> must be recorded in the log, as
-/// <see cref="PaxosServer"/> and <see cref="PaxosSpy"/> do. Otherwise, correct solutions fail, which <c>./lab mutants paxos --variants</c>
-/// shows.</para>
+/// <see cref="PaxosServer"/> and <see cref="PaxosSpy"/> do. Otherwise, correct solutions fail.</para>
 /// </remarks>
 public abstract class PaxosGroup : Cluster<PaxosServer>
 {

@@ -11,8 +11,7 @@ namespace Labs.PaxosLab.Tests;
 /// <item><see cref="GossipAsync"/> gets instances 5 to 7 decided, whose messages carry the Done values.</item>
 /// <item><see cref="MinIsAsync"/> waits until Min is 5 everywhere.</item>
 /// </list>
-/// <para>Never expect Min to rise without step 3. Check a change with <c>./lab mutants paxos --variants</c>, which runs other correct
-/// designs.</para>
+/// <para>Never expect Min to rise without step 3.</para>
 /// </remarks>
 public sealed class SequenceCluster : PaxosCluster
 {

@@ -8,7 +8,7 @@ namespace Labs.PaxosLab.Tests;
 /// <para>The checks also run after the faults of a randomized test. All earlier instances must be decided by then, because proposers that
 /// are still at work would add their calls to the counts.</para>
 /// <para>The numbers of instances, twenty and ten, are repeated in the calls of <c>Times</c>, in the messages and in the README, so change
-/// them together. Then check with <c>./lab mutants paxos --variants</c> that other correct designs still pass.</para>
+/// them together.</para>
 /// </remarks>
 internal static class SequenceLimits
 {

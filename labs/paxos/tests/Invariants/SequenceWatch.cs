@@ -13,8 +13,7 @@ namespace Labs.PaxosLab.Tests;
 /// to spread its Done value, so only this traffic is sure to spread it.</item>
 /// <item>Min must then become 6 on every server, one more than the lowest Done.</item>
 /// </list>
-/// <para>Every call of Done must be recorded in <c>_highestDone</c>, or step 3 expects the wrong Min. Check a change with
-/// <c>./lab mutants paxos --variants --scenario 'Search_*'</c>, which runs other correct designs.</para>
+/// <para>Every call of Done must be recorded in <c>_highestDone</c>, or step 3 expects the wrong Min.</para>
 /// </remarks>
 internal sealed class SequenceWatch
 {

@@ -17,7 +17,6 @@ namespace Labs.PaxosLab.Tests;
 /// servers may have restarted or be behind. No operation may be under way when a check begins. Several checks set the time limit for later
 /// operations (<c>PatienceRule</c>; <c>Patience = null</c> removes it) or the servers that a client can reach (<c>ReachOnly</c>), and don't
 /// restore them.</para>
-/// <para>After a change, <c>./lab mutants paxos</c> checks that solutions with known bugs still fail.</para>
 /// </remarks>
 internal static class ServiceLimits
 {

@@ -12,8 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// <item>Exactly the instances below <c>Min</c> must be reported as forgotten.</item>
 /// <item>A decision must agree with those of all other servers, and must stay until the server restarts or forgets the instance.</item>
 /// </list>
-/// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial, because students are free to design the rest. After a change,
-/// <c>./lab mutants paxos</c> checks that solutions with known bugs still fail.</para>
+/// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial, because students are free to design the rest.</para>
 /// </remarks>
 internal sealed class Watch
 {

@@ -14,7 +14,7 @@ namespace Labs.PaxosLab.Tests;
 /// <item>In some trials of part B, <see cref="HealthyAsync"/> checks that the group is as efficient as before the faults.</item>
 /// </list>
 /// <para>An ending may demand only what the README promises. Reordering the endings in <see cref="Define"/> changes which ending a seed
-/// gets. After a change, <c>./lab mutants paxos</c> checks that solutions with known bugs still fail.</para>
+/// gets.</para>
 /// </remarks>
 /// <param name="sequenceWatch">Tracks which instances (slots of the log) each server's application has released by calling <c>Done</c>;
 /// <see langword="null"/> in part A, which has only instance 0.</param>

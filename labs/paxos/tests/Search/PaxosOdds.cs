@@ -12,9 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// </list>
 /// <para>The static members hold for all trials. The properties are chosen anew for each round, so that rounds differ in character (swarm
 /// testing). Chances are in percent unless the name says otherwise.</para>
-/// <para>The numbers are heuristics: more trials for one kind of bug leave fewer for the others. Changing a number changes the trial of
-/// each seed, so set <c>ChangedIn</c> in SearchScenarios.cs to the next release. <c>./lab mutants paxos</c> checks that known bugs are
-/// still found.</para>
+/// <para>The numbers are heuristics: more trials for one kind of bug leave fewer for the others.</para>
 /// </remarks>
 internal sealed class PaxosOdds
 {

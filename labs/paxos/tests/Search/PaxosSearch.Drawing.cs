@@ -12,9 +12,7 @@ namespace Labs.PaxosLab.Tests;
 /// </list>
 /// <para>Part A of the lab has one round. Part B has several, and is recognized by <c>_sequenceWatch is not null</c>.</para>
 /// <para>A replay runs only the recorded steps, so change the world only through steps, which include the actions of <c>Messages</c>,
-/// <c>Faults</c> and <c>Scale</c>. Adding, removing or reordering a use of <c>Dice</c> changes the trial of each seed, so set
-/// <c>ChangedIn</c> in SearchScenarios.cs to the next release. <c>./lab mutants paxos</c> checks that known bugs are still
-/// found.</para></content>
+/// <c>Faults</c> and <c>Scale</c>.</para></content>
 internal sealed partial class PaxosSearch
 {
     // The proposals that were begun. A restart ends a proposal, so each entry includes the server's incarnation.

@@ -15,8 +15,6 @@ namespace Labs.PaxosLab.Tests;
 /// <para>Each method named <c>Draw...</c> picks some <i>steps</i> (operations, faults or waits) at random, and runs them at once. The steps
 /// are recorded, and a replay runs only them. So such a method must change the world only through steps: those of <c>Faults</c> and
 /// <c>Scale</c>, and the inherited <c>Draw...</c> helpers.</para>
-/// <para>Changing a random choice changes the trial of each seed, so set <c>ChangedIn</c> in SearchScenarios.cs to the next release.
-/// <c>./lab mutants paxos</c> checks that known bugs are still found.</para>
 /// </remarks>
 internal sealed class ServiceSearch : KvSearch
 {

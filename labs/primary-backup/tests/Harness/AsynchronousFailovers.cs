@@ -15,8 +15,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </list>
 /// <para>A <i>view</i> is the view service's choice of a primary and a backup. A new backup first gets a copy of all data: the <i>state
 /// transfer</i>.</para>
-/// <para>After a change, set the calling scenario's <c>ChangedIn</c> to the next release. Instructors then run <c>./lab mutants
-/// primary-backup</c> (known bugs must still be caught), and the same with <c>--variants</c> (correct solutions must pass).</para>
 /// </remarks>
 internal static class AsynchronousFailovers
 {

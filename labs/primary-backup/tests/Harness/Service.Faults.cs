@@ -10,8 +10,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item>The injector from <see cref="Faults"/> causes other faults, which pile up.</item>
 /// <item>The cluster's <c>EndFaults</c> undoes them all, and restarts the crashed server.</item>
 /// </list>
-/// <para>After adding or changing a fault, instructors check with <c>./lab soak primary-backup</c> that the reference solution still
-/// passes.</para>
 /// </content>
 public sealed partial class Service
 {

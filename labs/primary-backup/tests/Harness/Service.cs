@@ -19,8 +19,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Don't skip step 2 before a crash that the service must survive. A backup is promoted only if its primary has <i>acknowledged</i>
 /// the view, by pinging with the view's number once the backup has the data. Servers have no disk, so if the primary crashes before that,
 /// even a correct service stops for good.</para>
-/// <para>Adding or moving an await or a call to a node changes the runs that stored seeds give. After a change, instructors run <c>./lab
-/// mutants primary-backup</c>: faulty solutions must still fail and, with <c>--variants</c>, correct ones must still pass.</para>
 /// </remarks>
 public sealed partial class Service
 {

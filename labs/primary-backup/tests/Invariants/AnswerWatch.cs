@@ -16,8 +16,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// view service's choice of a primary and a backup. So the time limit restarts with each new view, and doesn't run while a fault keeps the
 /// primary from learning that view.</para>
 /// <para>Report each fault's start and end to <see cref="RecordFaultChange"/>. After each poll of the view service, call
-/// <see cref="RecordView"/> and then <see cref="Check"/>. Narrowing an excuse can fail correct solutions, so check a change with <c>./lab
-/// mutants primary-backup --variants</c>.</para>
+/// <see cref="RecordView"/> and then <see cref="Check"/>. Narrowing an excuse can fail correct solutions.</para>
 /// </remarks>
 internal sealed class AnswerWatch(Service service)
 {

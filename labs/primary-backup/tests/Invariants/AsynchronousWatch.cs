@@ -15,8 +15,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item>A get may now return "x", "xy" or "xyz". It must not return "", because "x" was due at the backup, nor "xz", because only the
 /// latest writes may be lost. Once a get has returned "x", "y" must never come back.</item>
 /// </list>
-/// <para>The estimates must err on the lenient side: <c>From</c> too late, <c>To</c> and <c>CopiedUntil</c> too early. After a change,
-/// <c>./lab mutants primary-backup --variants</c> checks that correct solutions still pass.</para>
+/// <para>The estimates must err on the lenient side: <c>From</c> too late, <c>To</c> and <c>CopiedUntil</c> too early.</para>
 /// </remarks>
 internal sealed class AsynchronousWatch(Service service)
 {

@@ -12,8 +12,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// limit. To limit traffic, read a node's count of requests (<c>Calls</c>) before and after, and check the difference.</item>
 /// </list>
 /// <para>Each public method needs a service that works and has no pending operation. The counts and periods in the messages also appear in
-/// the sentences of the <see cref="Rules"/>, so change both together. Then run <c>./lab mutants primary-backup --variants</c>, to see that
-/// correct solutions still pass.</para>
+/// the sentences of the <see cref="Rules"/>, so change both together.</para>
 /// </remarks>
 internal static class ServiceLimits
 {

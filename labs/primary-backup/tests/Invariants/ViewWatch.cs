@@ -14,7 +14,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </list>
 /// <para>Replies can be lost or overtake each other, so views may be seen out of order, or never. Only views with consecutive numbers are
 /// compared. A ping counts from the moment it is sent, because it may have arrived even if no reply comes. A new check must be just as
-/// lenient; <c>./lab mutants primary-backup --variants</c> shows whether correct solutions still pass.</para>
+/// lenient.</para>
 /// </remarks>
 internal sealed class ViewWatch(World world)
 {

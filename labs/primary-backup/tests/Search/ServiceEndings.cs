@@ -15,7 +15,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <item>In every trial, the <i>usual end</i>, <see cref="FinishAsync"/>, which finds out whether the service still answers.</item>
 /// <item>Perhaps <see cref="HealthyAsync"/>, which checks that the faults have not left a working service slow or wasteful.</item>
 /// </list>
-/// <para>After a change, <c>./lab mutants primary-backup --variants</c> checks that correct solutions still pass.</para>
 /// </remarks>
 /// <param name="views">Polls the view service every <see cref="Pace.Ping"/>. A wait of twice that time lets the next poll finish.</param>
 /// <param name="asynchronous">The checks of asynchronous mode (part C), in which a primary answers before its backup has the operation;

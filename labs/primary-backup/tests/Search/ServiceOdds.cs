@@ -14,9 +14,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>A number is a probability in percent, unless its name or comment gives a unit or a count. From an array, one element is picked at
 /// random, so a repeated element is more likely. In part C, a primary answers before its backup has the operation. There, a value named
 /// "Asynchronous..." replaces the value just above it, which is for part B.</para>
-/// <para>The odds are heuristics: making one pattern more likely leaves fewer trials for the others. Any change gives old seeds other
-/// trials. So update <c>ChangedIn</c> in <see cref="SearchScenarios"/>, and check with <c>./lab mutants primary-backup</c> that the known
-/// faulty solutions still fail.</para>
+/// <para>The odds are heuristics: making one pattern more likely leaves fewer trials for the others.</para>
 /// </remarks>
 internal static class ServiceOdds
 {

@@ -9,10 +9,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// and for a transfer (<c>TransferTime</c>) are estimates: if a solution is slower, the attack merely misses.</para>
 /// <para><see cref="DrawRound"/> picks at most one attack per round, so add a new attack there. An attack need not clean up, even after a
 /// fault that lasts <c>Forever</c>: the round usually ends the faults afterwards, and the final checks always do.</para>
-/// <para>A replay runs only the recorded steps, so change the world only through steps, such as those of <c>Faults</c>, <c>Messages</c>
-/// and <c>Time</c>. Any change to the random choices gives old seeds other trials, so set <c>ChangedIn</c> in
-/// <see cref="SearchScenarios"/> to the next release. Instructors then run <c>./lab mutants primary-backup</c>, to see that the faulty
-/// solutions still fail.</para>
+/// <para>A replay runs only the recorded steps, so change the world only through steps, such as those of <c>Faults</c>, <c>Messages</c> and
+/// <c>Time</c>.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {

@@ -14,8 +14,6 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// inherited helpers: <c>Faults</c>, <c>RandomFaults</c>, <c>Time</c>, <c>Scale</c> and the <c>Draw...</c> methods. They all record
 /// whatever they do as steps, and so does <c>AwaitView</c>. The waits give up silently, so <c>Primary</c> and <c>Backup</c> may be null or
 /// out of date anywhere.</para>
-/// <para>Any change to the use of <c>Dice</c> gives old seeds other trials, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the
-/// next release. Instructors then run <c>./lab mutants primary-backup</c>, to see that the faulty solutions still fail.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {

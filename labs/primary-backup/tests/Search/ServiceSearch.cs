@@ -15,8 +15,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// therefore demand answers only if the last view's primary has never crashed. The checks must be fair for any plan, however it was edited,
 /// so they can't rely on how the steps are chosen.</para>
 /// <para>Students save plans as text, so don't change the text or the effect of a released step. Keep the order of the definitions, too: if
-/// a saved line fits several steps, the first one wins. Instructors check a change with <c>./lab mutants primary-backup</c>: faulty
-/// solutions must still fail and, with <c>--variants</c>, correct ones must still pass.</para>
+/// a saved line fits several steps, the first one wins.</para>
 /// </remarks>
 internal sealed partial class ServiceSearch : KvSearch
 {

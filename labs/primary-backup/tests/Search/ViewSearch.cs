@@ -14,9 +14,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </list>
 /// <para>So this class checks only progress. Wrong views are caught throughout the trial by <see cref="ViewWatch"/>.</para>
 /// <para>Each action is recorded as a <i>step</i> of the trial's <i>plan</i>. A replay runs the plan instead of <c>Draw</c>, so <c>Draw</c>
-/// must change the world only through steps. Students save plans as text, so keep the text and the effect of released steps. If you change
-/// what is drawn, raise <c>ChangedIn</c> in <see cref="SearchScenarios"/>, and check with <c>./lab soak primary-backup</c> that the
-/// reference solution still passes.</para>
+/// must change the world only through steps. Students save plans as text, so keep the text and the effect of released steps.</para>
 /// </remarks>
 internal sealed class ViewSearch : PlanSearch
 {

@@ -10,8 +10,6 @@ namespace Labs.RaftLab.Tests;
 /// <para>Call them only after all servers have agreed. Some don't clean up, so any later step must allow for that.
 /// <see cref="FailoverAsync"/> leaves the old leader cut off. The methods that force snapshots leave each <i>service</i> (the tests' state
 /// machine on a server) creating a snapshot every ten commands.</para>
-/// <para>Many scenarios share these steps, so a change alters the runs of all their old seeds. Set their <c>ChangedIn</c> to the next
-/// release, and check that faulty solutions still fail (instructors: <c>./lab mutants raft</c>).</para>
 /// </remarks>
 internal static class Demand
 {

@@ -6,9 +6,7 @@ namespace Labs.RaftLab.Tests;
 /// snapshot, it loses committed entries. The methods mostly just stage such situations; the cluster's background checks notice the
 /// damage.</para>
 /// <para>Each method needs three servers without faults, and a snapshot every four commands (<c>SnapshotEvery(4)</c>; 0 turns snapshots
-/// off). It restores both conditions before it returns. A wrong delay silently disarms a test, so after a change, check that faulty
-/// solutions still fail (instructors: <c>./lab mutants raft</c>), and set the calling scenario's <c>ChangedIn</c> to the next
-/// release.</para>
+/// off). It restores both conditions before it returns. A wrong delay silently disarms a test.</para>
 /// </remarks>
 internal static class LateSnapshots
 {

@@ -15,9 +15,8 @@ namespace Labs.RaftLab.Tests;
 /// that run three times as fast. So they fit if the solution's timeout is below about 1.4 s and no vote is split, although the README
 /// allows 2 s. Without a pre-vote, the first requests are the real ones, and arrive on time. The calling scenario tests such solutions
 /// separately.</para>
-/// <para>If the sequence misses, the trial passes without testing anything. So after an edit, instructors run <c>./lab mutants raft</c>: a
-/// solution with a pre-vote that grants old requests must still fail <c>A_request_of_an_old_term_gets_no_vote</c>. Also set that scenario's
-/// <c>ChangedIn</c> to the next release.</para>
+/// <para>If the sequence misses, the trial passes without testing anything. The sequence is there to catch a pre-vote that grants old
+/// requests, in <c>A_request_of_an_old_term_gets_no_vote</c>.</para>
 /// </remarks>
 internal static class OvertakenCandidate
 {

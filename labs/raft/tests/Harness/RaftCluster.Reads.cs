@@ -10,8 +10,8 @@ namespace Labs.RaftLab.Tests;
 /// 2. <see cref="OvertakeAsync"/> lets a successor commit index 5, and reads at the old leader. The answer 4 would fail the trial.
 /// 3. <see cref="ResumeReadsAsync"/> ends the faults, and demands that reads work again.</para>
 /// <para>Demand no more than a correct server can deliver. During faults, use <see cref="ReadAsync"/>, which accepts null and any delay.
-/// Without faults, <see cref="ReadSoonAsync"/> adds a time limit. For an established leader, <see cref="ReadsAsync"/> also rejects null.
-/// After a change, <c>./lab mutants raft --variants</c> checks that correct solutions still pass.</para>
+/// Without faults, <see cref="ReadSoonAsync"/> adds a time limit. For an established leader, <see cref="ReadsAsync"/> also rejects
+/// null.</para>
 /// </content>
 public sealed partial class RaftCluster
 {

@@ -7,8 +7,7 @@ namespace Labs.RaftLab.Tests;
 /// catch up. <see cref="TransferAsync"/> tests that refusal at once. Whether server 2 really takes over is for the scenario to
 /// check.</para>
 /// <para>All servers of the cluster run, but only the <i>members</i> vote. Cast to <see cref="IRaftMembership"/> only if
-/// <see cref="HasMembers"/> is true, because a student may have done part F without part G. After a change, <c>./lab mutants raft
-/// --variants</c> checks that correct solutions still pass.</para>
+/// <see cref="HasMembers"/> is true, because a student may have done part F without part G.</para>
 /// </content>
 public sealed partial class RaftServer
 {

@@ -12,8 +12,7 @@ namespace Labs.RaftLab.Tests;
 /// 4. At 40 ms, the far request arrives. A voter that has forgotten its vote grants it again.</para>
 /// <para>The term then has two leaders, which the cluster's background checks detect. A solution may use <i>pre-votes</i>, a trial election
 /// that adds one round trip before the real vote. The two real requests then arrive at about 60 and 80 ms.</para>
-/// <para>Nothing here verifies that the race has happened, so a wrong delay silently disarms the test. Before and after a change, compare
-/// which known bugs <c>./lab mutants raft --scenario 'A_server_that_crashes_around_its_vote*'</c> catches.</para>
+/// <para>Nothing here verifies that the race has happened, so a wrong delay silently disarms the test.</para>
 /// </remarks>
 internal static class RivalCandidates
 {

@@ -9,9 +9,9 @@ namespace Labs.RaftLab.Tests;
 /// <para>There are three servers: the leader, the <i>slow</i> follower, and the <i>absent</i> follower. The absent follower confirms enough
 /// entries for a snapshot, and is then cut off, so that later commits depend on the slow follower alone. Replies that are already in flight
 /// survive that cut. Only replies are delayed; the leader's requests stay fast.</para>
-/// <para>Nothing here verifies that such a snapshot was sent, so a wrong delay silently disarms the test. After an edit, instructors run
-/// <c>./lab mutants raft</c>: solutions in which a snapshot discards the later entries, or takes the service back to an older state, must
-/// still fail <c>Entries_after_a_snapshot_are_kept</c>. Also set the calling scenario's <c>ChangedIn</c> to the next release.</para>
+/// <para>Nothing here verifies that such a snapshot was sent, so a wrong delay silently disarms the test. In
+/// <c>Entries_after_a_snapshot_are_kept</c>, it catches solutions in which a snapshot discards the later entries, or takes the service back
+/// to an older state.</para>
 /// </remarks>
 internal static class SlowFollower
 {

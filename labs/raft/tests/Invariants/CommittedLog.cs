@@ -14,8 +14,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>Step 3 may precede step 2, and a crash may prevent step 2 altogether. So while any proposal of a command has no known result, any
 /// position is accepted. A command that is proposed several times may be applied as often.</para>
 /// <para>A rule's <c>Check</c> fails the trial unless its condition holds. It formats its message only on failure, so a message may use an
-/// index that is otherwise out of range. After a change, run <c>./lab mutants raft --variants</c>: correct solutions must still
-/// pass.</para>
+/// index that is otherwise out of range.</para>
 /// </remarks>
 internal sealed class CommittedLog
 {

@@ -9,8 +9,8 @@ namespace Labs.RaftLab.Tests;
 /// 2. If server 0 has sent fewer than two requests since it last won, it can't have collected a majority.
 /// 3. If the scenario has cut server 0 off from any majority, it can't have been elected either.
 /// 4. If three servers are still in term 6, and have never crashed, no majority can have voted in term 7.</para>
-/// <para>A new check must hold for every correct solution, however it is designed; <c>./lab mutants raft --variants</c> tries several. A
-/// node's <i>incarnation</i> is the number of its latest start, from 1.</para>
+/// <para>A new check must hold for every correct solution, however it is designed. A node's <i>incarnation</i> is the number of its latest
+/// start, from 1.</para>
 /// </remarks>
 internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {

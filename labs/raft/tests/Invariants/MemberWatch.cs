@@ -9,7 +9,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>For example, the members are {0, 1, 2}, and the leader accepts a change to {0, 1, 2, 3} at index 5. A server that has applied up
 /// to index 4 may report either set. Once it has applied that change, it must report the new set.</para>
 /// <para>A change takes a log index like a command. So it is encoded as a command, and <see cref="CommittedLog"/> checks it like any other
-/// proposal. After editing a check, run <c>./lab mutants raft --variants</c>: correct solutions must still pass.</para>
+/// proposal.</para>
 /// </remarks>
 /// <param name="firstMembers">The ids of the initial members, in ascending order like all member lists that this class stores.</param>
 /// <param name="serverCount">The number of servers, members or not.</param>

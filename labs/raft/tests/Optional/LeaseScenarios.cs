@@ -12,7 +12,7 @@ namespace Labs.RaftLab.Tests;
 /// command, and requires that reads work. Numbers such as 6.2 are sections of Ongaro's dissertation, which describes leases in
 /// 6.4.1.</para>
 /// <para><c>UseLeases</c> must come before a scenario's first wait, because the servers are told of it when they boot. A wrong delay can
-/// silently disarm a scenario, so after a change check with <c>./lab mutants raft</c> that the known bugs are still caught.</para>
+/// silently disarm a scenario.</para>
 /// </remarks>
 public sealed class LeaseScenarios
 {

@@ -17,8 +17,7 @@ namespace Labs.RaftLab.Tests;
 /// after every event that a server reports the right members. <c>LimitSeconds</c> is only a cap on the virtual time of a whole
 /// trial.</para>
 /// <para><c>BeginWith</c> must come before the first await. Don't use the ordinary <c>AgreeAsync</c> here, because it waits for non-members
-/// too. If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. On a new scenario,
-/// set <c>AddedIn</c>. Instructors check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
+/// too.</para>
 /// <para>Numbers such as 4.1 are sections of Ongaro's dissertation.</para>
 /// </remarks>
 public sealed class MembershipScenarios

@@ -16,8 +16,7 @@ namespace Labs.RaftLab.Tests;
 /// <para>A leader has no read index until it has committed a command of its own term. <c>ResumeReadsAsync</c> commits such a command, so
 /// scenarios also call it as their setup.</para>
 /// <para>The randomized tests rerun the first two scenarios after their own steps (see <see cref="HealthyChecks"/>), so those two must not
-/// assume an empty log. If you change a scenario's steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.
-/// Instructors check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
+/// assume an empty log.</para>
 /// </remarks>
 public sealed class ReadScenarios
 {

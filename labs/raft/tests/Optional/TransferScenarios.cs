@@ -14,8 +14,6 @@ namespace Labs.RaftLab.Tests;
 /// <para>Each scenario calls <c>RequireServers</c>, because a saved trial can be replayed with fewer servers. With too few, the run is
 /// inconclusive instead of failed. The randomized tests rerun three of the scenarios after their own steps (see
 /// <see cref="HealthyChecks"/>), so those must not depend on an empty log.</para>
-/// <para>If you change a scenario's steps or waits, old seeds give other runs, so set its <c>ChangedIn</c> to the next release. Instructors
-/// check an edit with <c>./lab mutants raft --variants</c>, which tries other correct solutions.</para>
 /// <para>Numbers such as 4.2.3 are sections of Ongaro's dissertation, which describes transfers in 3.10.</para>
 /// </remarks>
 public sealed class TransferScenarios

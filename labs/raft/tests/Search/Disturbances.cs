@@ -15,9 +15,7 @@ namespace Labs.RaftLab.Tests;
 /// none of this class. So act only through <c>Steps</c>, <c>Messages</c>, <c>Time</c>, <c>Drawing.Scale</c> and the helpers of
 /// <see cref="Moves"/>.</para>
 /// <para>Each argument of <c>Dice.Chance</c> is a percentage, tuned by heuristics: <c>Odds</c> has the fixed ones, and <c>Style</c> those
-/// of the current round. Even reordering calls to <c>Dice</c> gives old seeds other trials. So after a change, set <c>ChangedIn</c> in
-/// <see cref="SearchScenarios"/> to the next release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions
-/// still fail.</para>
+/// of the current round.</para>
 /// </remarks>
 internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 {

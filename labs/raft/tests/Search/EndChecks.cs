@@ -13,8 +13,7 @@ namespace Labs.RaftLab.Tests;
 /// versions.</item>
 /// </list>
 /// <para>The catch-up checks must not propose a command. The sentences in <see cref="Rules"/> repeat <see cref="SlowLink"/> and
-/// <see cref="ExtraCatchUpTime"/>, so change them together. Adding an await gives old seeds other runs, so then set <c>ChangedIn</c> on the
-/// searches' scenarios. Instructors check with <c>./lab mutants raft --variants</c> that correct solutions still pass.</para>
+/// <see cref="ExtraCatchUpTime"/>, so change them together.</para>
 /// </remarks>
 internal static class EndChecks
 {

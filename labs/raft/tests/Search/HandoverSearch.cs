@@ -18,9 +18,7 @@ namespace Labs.RaftLab.Tests;
 /// steps, and a step must not use <c>Dice</c>. Steps include the delegates that <c>Steps.Define</c> returns, and the actions of
 /// <c>_steps</c> (Raft's own), <c>Faults</c> and <c>Messages</c>. But <c>_steps.Replicate</c> is no step, and may be called only inside
 /// one.</para>
-/// <para>Even reordering calls to <c>Dice</c> gives old seeds other trials, and some of these calls sit in lazy queries. After a change,
-/// set <c>ChangedIn</c> to the next release on the subclasses' scenarios. Instructors then run <c>./lab mutants raft</c>, to see that the
-/// faulty solutions still fail.</para>
+/// <para>Even reordering calls to <c>Dice</c> gives old seeds other trials, and some of these calls sit in lazy queries.</para>
 /// </remarks>
 internal abstract class HandoverSearch : StoppedClockSearch
 {

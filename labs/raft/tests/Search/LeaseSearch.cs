@@ -15,8 +15,6 @@ namespace Labs.RaftLab.Tests;
 /// delegates, <c>Time.Wait</c>, <c>Faults</c> and <c>Messages</c>, and never use <c>Dice</c> inside a step.</para>
 /// <para>Unlike in the other Raft searches, the clocks run, because leases may rely on them. Keep their drift within the README's 10 %, or
 /// correct solutions will fail.</para>
-/// <para>An edit can disable an attack without failing any test. So maintainers should compare the wrong solutions that
-/// <c>./lab mutants raft --scenario "Search_*leases"</c> detects before and after it. With <c>--variants</c>, no trial may fail.</para>
 /// </remarks>
 internal sealed class LeaseSearch : PlanSearch
 {

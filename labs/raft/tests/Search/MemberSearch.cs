@@ -15,9 +15,7 @@ namespace Labs.RaftLab.Tests;
 /// </code>
 /// <para>Each line is a <i>step</i>, which is recorded for replay. All clocks are stopped, and a step's messages arrive only at the servers
 /// that it <i>reaches</i>, its last argument. When a leader "times out", it sends its heartbeats.</para>
-/// <para>A replay runs only the steps, so a step must not use <c>Dice</c>. Any change to the odds, or to the order of the calls to
-/// <c>Dice</c>, gives old seeds other trials. Then set <c>ChangedIn</c> on the scenario <c>Search_in_membership</c> to the next release.
-/// Instructors run <c>./lab mutants raft</c>, to see that faulty solutions still fail.</para>
+/// <para>A replay runs only the steps, so a step must not use <c>Dice</c>.</para>
 /// </remarks>
 internal sealed class MemberSearch : HandoverSearch
 {

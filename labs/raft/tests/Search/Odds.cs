@@ -11,10 +11,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>A single number is a chance in percent, whether or not its name ends in <c>Percent</c>, and its comment says what then happens.
 /// The exceptions end in <c>Max</c> or <c>Bytes</c>. From an array, one value is picked at random, so a repeated value is more likely.
 /// The lab's parts are A (elections), B (commands, without crashes), C (crashes) and D (snapshots).</para>
-/// <para>The values are heuristics: making one situation more likely takes trials from the others. To check a change, maintainers compare
-/// the wrong solutions that <c>./lab mutants raft --scenario "Search_*"</c> detects before and after it. Any change also alters the trials
-/// of old seeds, so set <c>ChangedIn</c> to the next release on the affected <see cref="SearchScenarios"/>. The searches of the optional
-/// parts E to G use some values of <see cref="Trial"/>, <see cref="Ending"/>, <see cref="Style"/> and <see cref="Election"/> too.</para>
+/// <para>The values are heuristics: making one situation more likely takes trials from the others. The searches of the optional parts E to
+/// G use some values of <see cref="Trial"/>, <see cref="Ending"/>, <see cref="Style"/> and <see cref="Election"/> too.</para>
 /// </remarks>
 internal static class Odds
 {

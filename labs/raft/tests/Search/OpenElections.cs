@@ -14,9 +14,6 @@ namespace Labs.RaftLab.Tests;
 /// </list>
 /// <para>The last argument of <c>TimeOut</c>, <c>Propose</c> and <c>TryElect</c> lists the servers that get the resulting messages at once.
 /// This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
-/// <para>Even reordering the calls to <c>Dice</c> gives old seeds other trials, so set <c>ChangedIn</c> on the
-/// <see cref="SearchScenarios"/> to the next release. Instructors check an edit with <c>./lab mutants raft --scenario "Search_*"</c>, which
-/// should find as many faulty solutions as before.</para>
 /// </remarks>
 internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, Turns turns) : Moves(drawing)
 {

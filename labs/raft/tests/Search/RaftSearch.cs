@@ -12,9 +12,7 @@ namespace Labs.RaftLab.Tests;
 /// <item><see cref="FinishAsync"/> ends all faults, lets the clocks run, and demands progress.</item>
 /// </list>
 /// <para>A replay runs the recorded steps instead of <see cref="Draw"/>. So anything that affects the final check must be set by a step.
-/// Saved plans are parsed by the steps' sentences, so don't reword them. If you change the generated steps, set <c>ChangedIn</c> on the
-/// <see cref="SearchScenarios"/> to the next release. Instructors check an edit with <c>./lab mutants raft --scenario "Search_*"</c>, which
-/// should find as many faulty solutions as before.</para>
+/// Saved plans are parsed by the steps' sentences, so don't reword them.</para>
 /// </remarks>
 internal sealed class RaftSearch : StoppedClockSearch
 {

@@ -13,9 +13,7 @@ namespace Labs.RaftLab.Tests;
 /// </list>
 /// <para>The steps must work with every correct design. So they see only each server's status, what it has applied, and the types of its
 /// messages. Any step can be removed from a plan to minimize a failure, so each step must be harmless in any state. Saved plans contain the
-/// steps' sentences: don't reword them, or narrow the range of a number. Instructors check an edit with
-/// <c>./lab mutants raft --scenario "Search_*"</c>, which should find as many faulty solutions as before. With <c>--variants</c>, it runs
-/// correct designs, and no trial may fail.</para>
+/// steps' sentences: don't reword them, or narrow the range of a number.</para>
 /// </remarks>
 internal sealed class RaftSteps
 {

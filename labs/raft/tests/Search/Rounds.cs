@@ -14,9 +14,6 @@ namespace Labs.RaftLab.Tests;
 /// undelivered messages of earlier rounds. So it must cope with any state, and with losing any election.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. So <c>Steps.TimeOut(leader, [W])</c> sends
 /// heartbeats that only W gets. The other messages are <i>held</i>, and can be delivered late.</para>
-/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates. If you change it, set <c>ChangedIn</c> to the next
-/// release in <see cref="SearchScenarios"/>. An edit can also disarm a round without failing any test. So maintainers should compare the
-/// wrong solutions that <c>./lab mutants raft --scenario "Search_*"</c> detects before and after it.</para>
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {

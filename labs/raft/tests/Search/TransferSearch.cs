@@ -15,8 +15,6 @@ namespace Labs.RaftLab.Tests;
 /// <para>The base class elects one leader after another, and passes each to <see cref="DrawLeadership"/>. Servers act only in <i>steps</i>,
 /// such as <c>Command</c>, which are recorded for replay. A step's messages arrive only at the servers that it lists as
 /// <i>reached</i>.</para>
-/// <para>Even reordering the calls to <c>Dice</c> gives old seeds other trials, so set <c>ChangedIn</c> on <c>Search_in_transfers</c> to
-/// the next release. Instructors then run <c>./lab mutants raft</c>, to see that the faulty solutions still fail.</para>
 /// </remarks>
 internal sealed class TransferSearch : HandoverSearch
 {

@@ -15,9 +15,6 @@ namespace Labs.RaftLab.Tests;
 /// <para>All clocks are stopped. Servers act only in steps, whose last argument lists the servers that their messages reach. The other
 /// messages are held, and can be delivered late. So <c>Steps.TimeOut(server, [])</c> sends heartbeats or vote requests that nobody gets
 /// yet.</para>
-/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates, so even swapping two conditions can change trials. If
-/// it does, set <c>ChangedIn</c> on the <see cref="SearchScenarios"/> to the next release. Instructors check an edit with
-/// <c>./lab mutants raft --scenario "Search_*"</c>, which should find as many faulty solutions as before.</para>
 /// </remarks>
 internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {

@@ -16,8 +16,8 @@ namespace Labs.ShardKvLab.Tests;
 /// <item>At the end of the trial, the <see cref="TransactionLog"/> detects a transaction that took effect only in part.</item>
 /// </list>
 /// <para>The waits and message counts are heuristics, aimed at what most clerks (the students' client libraries) do: they lock the keys in
-/// ordinal order, and take the first as the home. Other clerks are hit at another point, and must pass too. A wrong aim merely misses bugs,
-/// so check a change with <c>./lab mutants shard-kv</c>.</para>
+/// ordinal order, and take the first as the home. Other clerks are hit at another point, and must pass too. A wrong aim merely misses
+/// bugs.</para>
 /// <para>Each method needs three groups and two idle clients. <c>Lists</c> holds the test's keys, so named because each key's value is a
 /// list of numbers. Its first two keys in ordinal order must be in different groups.</para>
 /// </remarks>

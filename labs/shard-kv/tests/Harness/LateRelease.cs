@@ -16,8 +16,7 @@ namespace Labs.ShardKvLab.Tests;
 /// </list>
 /// <para>A clerk that waits for B instead of starting over just sees one slow request, and passes.</para>
 /// <para>Nothing asserts that the race was reached: <c>PassUntilAsync</c> simply returns when its time is up. So an edit of the timing can
-/// silently disable the test. Maintainers should check that the deliberately buggy solutions are still caught, with <c>./lab mutants
-/// shard-kv --scenario 'A_transaction_that_waits_*'</c>.</para>
+/// silently disable the test.</para>
 /// </remarks>
 internal static class LateRelease
 {

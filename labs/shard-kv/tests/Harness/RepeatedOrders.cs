@@ -15,8 +15,7 @@ namespace Labs.ShardKvLab.Tests;
 /// </code>
 /// <para>There are no explicit assertions. The cluster checks the result of every get and put. Each step is wrapped in a wait with a time
 /// limit, which detects a shard that nobody serves; the wait's string arguments only label a timeout.</para>
-/// <para>Nothing checks the timeline, so an edit can leave the test passing but useless. Maintainers should check that the deliberately
-/// buggy solutions are still caught, with <c>./lab mutants shard-kv --scenario 'Duplicated_and_late_*'</c>.</para>
+/// <para>Nothing checks the timeline, so an edit can leave the test passing but useless.</para>
 /// </remarks>
 internal static class RepeatedOrders
 {

@@ -17,8 +17,6 @@ namespace Labs.ShardKvLab.Tests;
 /// </code>
 /// <para>To inject a fault during a change, begin the change on the controller itself, and wait for it later. <c>ChangedAsync</c> then
 /// checks only the time taken, and <c>ChangedToAsync</c> also checks the configuration.</para>
-/// <para>Each <c>await</c> that has to wait is an event of the simulation, so adding or moving one changes the trials of stored seeds. To
-/// find out, run <c>./lab record shard-kv before.txt</c> before an edit, and <c>./lab compare shard-kv before.txt</c> after it.</para>
 /// </remarks>
 public sealed class ShardCluster : Cluster
 {

@@ -10,9 +10,8 @@ namespace Labs.ShardKvLab.Tests;
 /// were under way leads to it from the last known configuration. A change may occur in that sequence more than once, because its controller
 /// repeats it if another controller has undone it.</para>
 /// <para>Changes that the lab's contract forbids are silently skipped, such as one that might remove the last group.</para>
-/// <para>Add all groups to the cluster before the first change, because an attempt has data only for the groups that existed when it began.
-/// After an edit, check that correct code still passes (<c>./lab soak shard-kv</c>) and bugs are still found (<c>./lab mutants
-/// shard-kv</c>).</para>
+/// <para>Add all groups to the cluster before the first change, because an attempt has data only for the groups that existed when it
+/// began.</para>
 /// </remarks>
 /// <param name="start">The configuration before the first of these changes; by default, the empty one.</param>
 internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start = null)

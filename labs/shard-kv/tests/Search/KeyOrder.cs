@@ -13,7 +13,7 @@ namespace Labs.ShardKvLab.Tests;
 /// is small for the few clients of a randomized scenario. Unlike <see cref="TransactionLog"/>, it doesn't need unique values.</para>
 /// <para>An <i>unanswered</i> operation has never returned. Its return time is the largest possible, and it may take effect late or
 /// never.</para>
-/// <para>Pruning away a valid order would fail correct solutions. Check an edit with <c>./lab soak shard-kv --scenario Search_</c>.</para>
+/// <para>Pruning away a valid order would fail correct solutions.</para>
 /// </remarks>
 internal sealed class KeyOrder
 {

@@ -16,10 +16,7 @@ namespace Labs.ShardKvLab.Tests;
 /// </list>
 /// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, one entry is
 /// picked at random, so a repeated entry is more likely. A <i>caller</i> is a client or a controller.</para>
-/// <para>The values are heuristics: making one situation more common takes trials away from the others. To judge a change, maintainers run
-/// <c>./lab mutants shard-kv --scenario 'Search_*'</c> before and after it, and compare how often the deliberately buggy solutions are
-/// caught. Old seeds then generate different tests, so also set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the next
-/// release.</para>
+/// <para>The values are heuristics: making one situation more common takes trials away from the others.</para>
 /// </remarks>
 /// <param name="hasRecovery">Whether controllers crash (parts B and C).</param>
 /// <param name="hasRivals">Whether several controllers work at once (part C).</param>

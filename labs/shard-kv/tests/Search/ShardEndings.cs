@@ -15,9 +15,7 @@ namespace Labs.ShardKvLab.Tests;
 /// move, and the requests and the disk space are measured.</item>
 /// </list>
 /// <para>Each stage starts from the state that the previous stage leaves. Before a new stage times an operation, it should call
-/// <see cref="WarmUpAsync"/>, or a correct client may spend the time on finding the leader. Only some trials run these checks, so
-/// maintainers should try a change on the correct solutions with many trials: <c>./lab mutants shard-kv --variants --scenario
-/// 'Search_*'</c>.</para>
+/// <see cref="WarmUpAsync"/>, or a correct client may spend the time on finding the leader. Only some trials run these checks.</para>
 /// </remarks>
 /// <param name="history">Runs the clients' operations and checks their results. It gives each put the key's highest known version.</param>
 /// <param name="changes">Knows the current configuration.</param>

@@ -12,8 +12,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <item><c>DriveOperation</c> pops the move, resumes the controller, and calls itself with no countdown, so that the move can end.</item>
 /// </list>
 /// <para>Change the world only through <i>steps</i> (<c>PutStep</c>, <c>Faults.Crash</c> and so on). They are recorded as the trial's plan,
-/// and a replay runs only that plan. Adding or moving a call of <c>Dice</c> changes the test of each seed. So then set <c>ChangedIn</c> in
-/// <see cref="SearchScenarios"/>, and check that the known bugs are still found (instructors: <c>./lab mutants shard-kv</c>).</para>
+/// and a replay runs only that plan.</para>
 /// </remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
