@@ -2,9 +2,8 @@ namespace Labs.BroadcastLab.Tests;
 
 /// <summary>Specifies reliable, uniform and causal broadcast as properties of two event logs: the broadcasts and the deliveries.</summary>
 /// <remarks>
-/// <para>Labs generates most of the lab's scenarios, and the rules in its README, from the declarations in the constructor. After changing
-/// a rule, run <c>./lab rules broadcast --write</c>. A rule's first two arguments are its id and its sentence, in which <c>{}</c> stands
-/// for the limit.</para>
+/// <para>Labs generates most of the lab's scenarios, and the rules in its README, from the declarations in the constructor. A rule's first
+/// two arguments are its id and its sentence, in which <c>{}</c> stands for the limit.</para>
 /// <para>An <c>Always</c> property is checked at each delivery. An <c>Eventually</c> property must hold at each <i>correct</i> server (one
 /// that never stops) within a time limit after the last fault and the last broadcast. A check gets the new delivery or the server's number,
 /// and calls <c>Require</c> with a condition, the text for its failure, and optionally the event that the report should point to.</para>

@@ -8,8 +8,7 @@ namespace Labs.BroadcastLab.Tests;
 /// servers (those that never stop) deliver every required value in time. <c>SearchAsync</c> makes random broadcasts under random faults of
 /// the given kinds, and ends with the same check.</para>
 /// <para>The broadcast values are arbitrary, but none may be used twice in a trial. There are three servers, unless the seed picks a number
-/// from <c>ServersFrom</c>. <c>LimitSeconds</c> caps a trial's virtual time. If you change a scenario's steps, set its <c>ChangedIn</c> to
-/// the next release, because old seeds will give different trials.</para>
+/// from <c>ServersFrom</c>. <c>LimitSeconds</c> caps a trial's virtual time.</para>
 /// </remarks>
 public sealed class Scenarios
 {

@@ -8,8 +8,7 @@ namespace Labs.EventualLab.Tests;
 /// not count.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links and the reliable
 /// network, cancels planned crashes, and restarts crashed servers.</para>
-/// <para>There are three servers by default. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old
-/// seeds will give different trials.</para>
+/// <para>There are three servers by default.</para>
 /// </remarks>
 public sealed class MergeScenarios
 {

@@ -6,8 +6,7 @@ namespace Labs.EventualLab.Tests;
 /// <para>In each trial, a subclass of <see cref="ReplicaSearch"/> runs a random sequence of operations and faults, and then checks that the
 /// servers converge. The seed picks the number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely.
 /// <c>LimitSeconds</c> caps the virtual time, and is so high because a trial can let hours pass.</para>
-/// <para><c>AddedIn</c> and <c>ChangedIn</c> are releases of Labs. If a change makes old seeds give different trials, set <c>ChangedIn</c>
-/// to the next release.</para>
+/// <para><c>AddedIn</c> and <c>ChangedIn</c> are releases of Labs.</para>
 /// </remarks>
 public sealed class SearchScenarios
 {

@@ -10,8 +10,6 @@ namespace Labs.EventualLab.Tests;
 /// that their session had already seen. Count only the gets that every correct submission must answer.</para>
 /// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, so use them where a server may be behind. <c>GetsAsync</c> and
 /// <c>PutsAsync</c> retry until they succeed, and fail the trial after 5 s (30 s on a lossy network).</para>
-/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different trials. Then
-/// run <c>./lab soak eventual</c>, which checks that the reference solution passes with many seeds.</para>
 /// </remarks>
 public sealed class SessionScenarios
 {

@@ -7,8 +7,6 @@ namespace Labs.EventualLab.Tests;
 /// <para>Sending all data to everyone all the time would make the servers agree too, so two scenarios measure the traffic. The budgets in
 /// <see cref="Rules"/> are for one second or one element. <c>Times</c> and <c>Plus</c> scale them, and <c>Check</c> fails the trial if the
 /// measured amount is higher.</para>
-/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
-/// trials.</para>
 /// </remarks>
 public sealed class SpreadScenarios
 {

@@ -9,8 +9,6 @@ namespace Labs.EventualLab.Tests;
 /// because the cluster records every change. The trial fails unless the servers agree with each other and with that record within 5 s. A
 /// change on a server that is down, or that crashes during the call, may or may not count. <c>AgreeOnKeysAsync</c> also checks that each
 /// put got a new stamp, higher than the stamp that the key had on that server just before.</para>
-/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different trials. Then
-/// run <c>./lab soak eventual</c>, which checks that the reference solution passes with many seeds.</para>
 /// </remarks>
 public sealed class StoreScenarios
 {

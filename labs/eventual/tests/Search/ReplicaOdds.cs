@@ -5,7 +5,6 @@ namespace Labs.EventualLab.Tests;
 /// <para>A <i>plan</i> is one trial's sequence of operations, waits and faults. It may contain one <i>split</i>: a phase in which one
 /// server is cut off from the others, while all of them keep accepting changes. The three parameters are chosen anew for each trial
 /// (swarm testing), so that some trials are calm and others are full of faults.</para>
-/// <para>Changing a number changes the plans that existing seeds produce, so also set <c>ChangedIn</c> on the search scenarios.</para>
 /// </remarks>
 /// <param name="Equal">The chance that a value comes from a small pool, which includes the empty string, instead of being unique. A faulty
 /// merge may mistake two changes with equal values for one.</param>

@@ -13,8 +13,7 @@ namespace Labs.EventualLab.Tests;
 /// <para>Each operation, wait and fault is a <i>step</i>, which is recorded as a line of text when it runs. To <i>draw</i> a step is to
 /// choose it with <c>Dice</c> and run it at once. The recorded lines are the trial's <i>plan</i>.</para>
 /// <para>A failed plan is replayed, and shrunk to fewer steps, without running the <c>Draw</c> methods. So these may change the simulated
-/// world only by calling steps, and no check may depend on the fields that they set. A change in the use of <c>Dice</c> can give old seeds
-/// new trials, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/>.</para>
+/// world only by calling steps, and no check may depend on the fields that they set.</para>
 /// </remarks>
 internal abstract class ReplicaSearch : PlanSearch
 {
