@@ -9,9 +9,13 @@ namespace Labs.EventualLab;
 /// </para>
 /// <para>
 /// A session keeps four guarantees, whichever servers it asks. <b>Read your writes</b>: a get shows the session's last put of the key, or a
-/// later one. <b>Monotonic reads</b>: a get never shows an older put than an earlier get did. <b>Monotonic writes</b>: no server shows a
-/// put without the earlier puts of the same session. <b>Writes follow reads</b>: no server shows a put without the puts that its
-/// session had read before it.
+/// later one. <b>Monotonic reads</b>: a get never shows an older put than an earlier get did. <b>Monotonic writes</b>: whoever reads a
+/// put has also seen the earlier puts of the writer's session. <b>Writes follow reads</b>: whoever reads a put has also seen all that the
+/// writer's session had read or seen before, through any number of sessions.
+/// </para>
+/// <para>
+/// Once a session has seen a put in any of these ways, its gets of that key show that put or a later one, on every server. A server that
+/// has neither must answer <see cref="AnswerStatus.Behind"/>.
 /// </para>
 /// </remarks>
 public interface ISession

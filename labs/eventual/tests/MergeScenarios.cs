@@ -117,9 +117,11 @@ public sealed class MergeScenarios
     /// <item>A restarted server numbers its changes from 0 again, so the others ignore its new changes as old.</item>
     /// <item>Changes that are loaded from disk count twice.</item>
     /// <item>Adding an existing element uses up a change number, but the number is not saved.</item>
+    /// <item>A server sends a change, or confirms another server's change, before it has saved that change.</item>
+    /// <item>A server saves a change and its version vector in two steps.</item>
     /// </list>
     /// </remarks>
-    [Scenario(Part = "A", Servers = 3)]
+    [Scenario(Part = "A", Servers = 3, ChangedIn = "1.20.0")]
     public async Task Accepted_changes_survive_a_crash(EventualCluster cluster)
     {
         cluster.World.Announce("in each of twenty rounds, a server gets two changes, and may be cut off or crash");
@@ -172,5 +174,63 @@ public sealed class MergeScenarios
         await cluster.AddAsync(target, "after the crash");
         cluster.EndFaults();
         await cluster.AgreeOnSetAsync();
+
+        await CrashDuringExchangesAsync(cluster);
+    }
+
+    private static async Task CrashDuringExchangesAsync(EventualCluster cluster)
+    {
+        var number = 0;
+        Task AddAsync(Server server) => cluster.AddAsync(server, $"exchanged {++number}");
+        Task CountAsync(Server server) => cluster.CountAsync(server, ++number);
+        // Each kind of change gets its own crashes, because the save of one kind could hide that the other is saved too late.
+        (string Name, Func<Server, Task> MakeAsync)[] changes = [("an element", AddAsync), ("a change of the total", CountAsync)];
+        foreach (var crash in CrashPoint.All(cluster))
+        {
+            foreach (var (name, makeAsync) in changes)
+            {
+                cluster.World.Announce($"a server accepts {name}, and crashes {crash}");
+                await CrashAsync(crash, () => makeAsync(crash.Victim));
+                await RecoverAsync(cluster, crash);
+
+                // If the peer has a change that the victim has lost, the victim's next change may get the same number.
+                cluster.World.Announce($"a server accepts {name}, crashes {crash}, and accepts another");
+                await CrashAsync(crash, () => makeAsync(crash.Victim));
+                await makeAsync(crash.Victim);
+                await RecoverAsync(cluster, crash);
+
+                // If the victim has confirmed a change that it then loses, the peer may never send that change again.
+                cluster.World.Announce($"a server hears of {name}, and crashes {crash}");
+                await CrashAsync(crash, () => makeAsync(crash.Peer));
+                await RecoverAsync(cluster, crash);
+            }
+
+            cluster.World.Announce($"a server that was cut off hears of three changes, and crashes {crash}");
+            cluster.ConnectOnly();
+            await AddAsync(crash.Peer);
+            await CountAsync(crash.Peer);
+            await CrashAsync(crash, () => AddAsync(crash.Peer));
+            await RecoverAsync(cluster, crash);
+        }
+    }
+
+    private static async Task CrashAsync(CrashPoint crash, Func<Task> changeAsync)
+    {
+        crash.Plan();
+        await changeAsync();
+        await crash.PassAsync(() => crash.Victim.Elements?.Count == crash.Peer.Elements?.Count && crash.Victim.Total == crash.Peer.Total);
+        crash.Restart();
+    }
+
+    private static async Task RecoverAsync(EventualCluster cluster, CrashPoint crash)
+    {
+        await crash.AgreeAsync(Rules.SameSet, "the same set", "set", (server, other) => server.FindLack(other.Elements ?? []));
+        // While a server is cut off, only Rules.Link demands that the total spreads. A restarted server gets the usual time to agree.
+        var link = EventualCluster.With(Rules.Link, Rules.SameTotal.Limit).WithHints("different-totals");
+        await crash.AgreeAsync(link, "the same total", "total", (server, other) =>
+            server.Total == other.Total ? null : $"shows {server.Total}, but {other} shows {other.Total}");
+        cluster.EndFaults();
+        await cluster.AgreeOnSetAsync();
+        await cluster.AgreeOnTotalAsync();
     }
 }

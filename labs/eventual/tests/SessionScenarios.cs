@@ -28,12 +28,14 @@ public sealed class SessionScenarios
     /// <item>A server answers with the old value, or answers <c>Behind</c> although it has everything.</item>
     /// <item>A server never answers, because it waits for a put that it already has.</item>
     /// <item>A server receives a put that loses to a newer put, and doesn't save that it has seen the loser.</item>
+    /// <item>A server doesn't catch up while other sessions keep it busy.</item>
+    /// <item>A server answers a session's put, or passes it on, before it has saved the put.</item>
     /// </list>
     /// </remarks>
-    [Scenario(Part = "C", ChangedIn = "1.8.0")]
+    [Scenario(Part = "C", ChangedIn = "1.20.0")]
     public async Task A_session_reads_its_own_puts_on_every_server(EventualCluster cluster)
     {
-        var clients = cluster.StartClients(2);
+        var clients = cluster.StartClients(6);
         cluster.World.Announce("two clients put keys on one server, and at once get them from each server");
         for (var round = 0; round < 10; round++)
         {
@@ -53,6 +55,11 @@ public sealed class SessionScenarios
         cluster.World.Announce("");
         // In each of the ten rounds, the client has read the key of its own put on all three servers.
         cluster.History.Check(least: 30);
+
+        cluster.EndFaults();
+        await MoveWhileBusyAsync(cluster, [.. clients.Skip(2)]);
+        foreach (var (round, crash) in CrashPoint.All(cluster).Index())
+            await CrashDuringAPutAsync(cluster, crash, round, clients[0], clients[1]);
     }
 
     /// <summary>While servers can't reach each other, a client that changes servers never sees an older value, and a client that stays with
@@ -144,11 +151,12 @@ public sealed class SessionScenarios
     /// <summary>Causality across keys: one client puts a question, and a second client reads it and puts an answer. Any server that shows
     /// the answer must also show the question.</summary>
     /// <remarks>Usual bugs: each put travels in its own message, and the question's message is lost; a server passes on only its own
-    /// clients' puts; a server accepts the answer although it lacks the question.</remarks>
-    [Scenario(Part = "C", ChangedIn = "1.9.0")]
+    /// clients' puts; a server accepts the answer although it lacks the question; a session remembers only a stamp for each key; a
+    /// server saves the puts of one message, or the puts and its version vector, in several steps.</remarks>
+    [Scenario(Part = "C", ChangedIn = "1.20.0")]
     public async Task No_answer_is_shown_without_its_question(EventualCluster cluster)
     {
-        var clients = cluster.StartClients(3);
+        var clients = cluster.StartClients(8);
         cluster.World.Announce("while the servers are apart, a client reads a question on one, and answers on another");
         await AnswerOnAServerWithoutTheQuestionAsync(cluster, clients[0], clients[1], clients[2]);
         cluster.World.Announce("a question and its answer are put on two servers, and read on a third; messages are lost");
@@ -171,6 +179,12 @@ public sealed class SessionScenarios
         cluster.World.Announce("");
         // The last get of each round counts, because whoever has read an answer has indirectly seen its question.
         cluster.History.Check(least: 10);
+
+        cluster.EndFaults();
+        await cluster.AgreeOnKeysAsync();
+        await MoveToAServerWithNewerRepliesAsync(cluster, [.. clients.Skip(3)]);
+        foreach (var (round, crash) in CrashPoint.All(cluster).Index())
+            await CrashDuringAMergeAsync(cluster, crash, round, clients[0], clients[1]);
 
         static bool IsThere(Answer answer) => answer.Value is not null;
     }
@@ -272,6 +286,109 @@ public sealed class SessionScenarios
         await reader.GetAsync(second, "first answer");
         await reader.GetAsync(second, "first question");
         cluster.World.Announce("the servers are connected again after a question and its answer, and must agree");
+        cluster.EndFaults();
+        await cluster.AgreeOnKeysAsync();
+    }
+
+    // The reader has seen the question through a chain of two replies. The second server lacks the question, so it must refuse the reader,
+    // although it has newer puts of both replies' keys. The five clients must have seen nothing yet, so that any server serves them.
+    private static async Task MoveToAServerWithNewerRepliesAsync(EventualCluster cluster, SessionClient[] clients)
+    {
+        cluster.World.Announce("while the servers are apart, a client reads a reply, and moves to a server with newer puts of its key");
+        var servers = cluster.Shuffled(cluster.World.RandomFor("replies"));
+        var (first, second) = (servers[0], servers[1]);
+        var (reader, rival) = (clients[3], clients[4]);
+        string[] keys = ["last question", "reply", "second reply"];
+        cluster.ConnectOnly();
+        foreach (var (step, key) in keys.Index())
+        {
+            await clients[step].PutsAsync(first, key, "text");
+            await clients[step + 1].GetsAsync(first, key);
+        }
+
+        // Stamps may also follow the time of day, so the second server's stamps needn't ever overtake those of the first.
+        foreach (var key in keys.Skip(1))
+        {
+            for (var put = 0; put < 10 && second.Find(key)?.Stamp <= first.Find(key)?.Stamp; put++)
+                await rival.PutsAsync(second, key, $"other text {put}");
+        }
+
+        await reader.GetAsync(second, keys[0]);
+        cluster.History.Check(least: 0);
+        cluster.EndFaults();
+    }
+
+    // Each of the writer's three puts depends on the one before, and the keys alternate. So a server that has saved only the newest put of
+    // one key shows a put without its predecessor, whichever key that is.
+    private static async Task CrashDuringAMergeAsync(
+        EventualCluster cluster, CrashPoint crash, int round, SessionClient writer, SessionClient reader)
+    {
+        cluster.World.Announce($"a server hears of a session's three puts, and crashes {crash}; clients ask it");
+        string[] keys = ["ping", "pong", "ping"];
+        await writer.GetsAsync(crash.Peer, keys[0]);
+        await reader.GetsAsync(crash.Victim, keys[0]);
+        cluster.ConnectOnly();
+        foreach (var (step, key) in keys.Index())
+            await writer.PutsAsync(crash.Peer, key, $"{round}.{step}");
+        crash.Plan();
+        await crash.PassAsync(() => crash.Victim.Find(keys[0]) == crash.Peer.Find(keys[0]));
+        // What the victim shows now must survive its crash.
+        if (crash.Victim.IsUp)
+            await reader.GetAsync(crash.Victim, keys[0]);
+        crash.Restart();
+        foreach (var key in keys)
+            await reader.GetAsync(crash.Victim, key);
+        // If the victim has saved the puts without its version vector, the reader's session doesn't know that the bystander is behind.
+        await reader.GetAsync(crash.Bystander, keys[0]);
+        // If the victim has saved its version vector without the puts, it doesn't know that it is behind the writer.
+        await writer.GetAsync(crash.Victim, keys[0]);
+        cluster.History.Check(least: 0);
+        cluster.EndFaults();
+        await writer.GetsAsync(crash.Victim, keys[0]);
+        await cluster.AgreeOnKeysAsync();
+    }
+
+    // Two clients put a key while the servers are apart, and then swap servers. Two others keep putting all the while. The four clients
+    // must have seen nothing yet, so that any server serves them.
+    private static async Task MoveWhileBusyAsync(EventualCluster cluster, SessionClient[] clients)
+    {
+        cluster.World.Announce("the servers are connected again, and two clients move, while other clients keep putting on two servers");
+        var servers = cluster.Shuffled(cluster.World.RandomFor("busy"));
+        var (busy, quiet) = (servers[..2], servers[2]);
+        cluster.ConnectOnly();
+        await clients[2].PutsAsync(quiet, "quiet", "before the move");
+        await clients[3].PutsAsync(busy[0], "busy 0", "before the move");
+        await BusyServers.RunAsync(cluster, busy, PutAsync, async () =>
+        {
+            await clients[2].GetsAsync(busy[0], "quiet");
+            await clients[3].GetsAsync(quiet, "busy 0");
+        });
+
+        Task PutAsync(Server server, int number)
+        {
+            var index = Array.IndexOf(busy, server);
+            return clients[index].PutAsync(server, $"busy {index}", $"{number}");
+        }
+    }
+
+    private static async Task CrashDuringAPutAsync(
+        EventualCluster cluster, CrashPoint crash, int round, SessionClient writer, SessionClient reader)
+    {
+        cluster.World.Announce($"a server gets a session's put, and crashes {crash}; clients ask it");
+        const string Key = "exchanged";
+        await writer.GetsAsync(crash.Victim, Key);
+        await reader.GetsAsync(crash.Peer, Key);
+        crash.Plan();
+        await writer.PutAsync(crash.Victim, Key, $"{round}");
+        await crash.PassAsync(() => crash.Victim.Find(Key) == crash.Peer.Find(Key));
+        crash.Restart();
+        await writer.GetAsync(crash.Victim, Key);
+        // If the peer has a put that the victim has lost, the victim's next put may get the same number. The victim then believes that it
+        // has everything that the reader has seen on the peer.
+        await writer.PutAsync(crash.Victim, "next", $"{round}");
+        await reader.GetAsync(crash.Peer, Key);
+        await reader.GetAsync(crash.Victim, Key);
+        cluster.History.Check(least: 0);
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
     }

@@ -10,11 +10,12 @@ namespace Labs.EventualLab.Tests;
 /// </remarks>
 public sealed class SpreadScenarios
 {
-    /// <summary>All changes reach all servers by being passed on, although only one link works at a time.</summary>
+    /// <summary>All changes reach all servers by being passed on, although only one link works at a time. They also spread while
+    /// clients keep some servers busy.</summary>
     /// <remarks>The servers form a chain. Its links work one after the other, each for a second, from one end to the other and back. Usual
     /// bugs: a server passes on only its own changes; it waits for a call to an unreachable server, and misses the second in which it could
-    /// reach its neighbour.</remarks>
-    [Scenario(Part = "A", Servers = 5)]
+    /// reach its neighbour; it neglects some servers for as long as new changes keep coming.</remarks>
+    [Scenario(Part = "A", Servers = 5, ChangedIn = "1.20.0")]
     public async Task Changes_travel_through_other_servers(EventualCluster cluster)
     {
         // A call to an unreachable server takes up to several seconds to fail.
@@ -48,6 +49,11 @@ public sealed class SpreadScenarios
         var immediately = EventualCluster.With(Rules.Link, TimeSpan.Zero);
         await cluster.AgreeOnSetAsync(immediately);
         await cluster.AgreeOnTotalAsync(immediately.WithHints("different-totals"));
+
+        cluster.World.Announce("all servers have new changes, and are connected again while clients keep changing the total on two");
+        await SpreadWhileBusyAsync(cluster, round: 1, (server, _) => cluster.CountAsync(server, 1));
+        cluster.World.Announce("all servers have new changes, and are connected again while clients keep adding elements on two");
+        await SpreadWhileBusyAsync(cluster, round: 2, (server, number) => cluster.AddAsync(server, $"busy {number}"));
     }
 
     /// <summary>Two halves that were separated for half a minute soon agree, and send only the elements that differ.</summary>
@@ -101,6 +107,37 @@ public sealed class SpreadScenarios
         cluster.World.Announce("one server gets an element after six quiet seconds");
         await cluster.AddAsync(cluster.Servers[0], "after the pause");
         await cluster.AgreeOnSetAsync();
+    }
+
+    // Gives each server an element and a change of the total, which must reach all servers while two of them keep getting other changes.
+    private static async Task SpreadWhileBusyAsync(EventualCluster cluster, int round, Func<Server, int, Task> change)
+    {
+        // The busy servers count far less than this, so their changes can't make up for a missing one.
+        const int Amount = 100_000;
+        var totalMin = cluster.Servers[0].Total + (cluster.Servers.Count * Amount);
+        string[] elements = [.. cluster.Servers.Select(server => $"{round}, from {server.Id}")];
+        cluster.ConnectOnly();
+        foreach (var server in cluster.Servers)
+        {
+            await cluster.AddAsync(server, elements[server.Id], isNeeded: true);
+            await cluster.CountAsync(server, Amount, isNeeded: true);
+        }
+
+        // The links are slower than usual, and a correct exchange may need several calls. So allow twice the rule's time.
+        var link = Rules.Link.Plus(Limits.Link);
+        await BusyServers.RunAsync(cluster, [.. cluster.Draw(cluster.RandomFor(round), 2)], change, async () =>
+        {
+            await cluster.UntilNoneLacksAsync(
+                link, "the elements from before the connection to spread", cluster.Servers, "set", server => server.FindLack(elements));
+            await cluster.UntilNoneLacksAsync(
+                link.WithHints("different-totals"),
+                "the changes of the total from before the connection to spread",
+                cluster.Servers,
+                "total",
+                server => server.Total >= totalMin ? null : $"shows {server.Total}, but those changes alone make it {totalMin}");
+        });
+        await cluster.AgreeOnSetAsync();
+        await cluster.AgreeOnTotalAsync();
     }
 
     // Makes the set so large (about 30,000 bytes) that resending it breaks the budgets. In particular, five copies of the whole set must

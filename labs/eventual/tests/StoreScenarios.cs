@@ -12,9 +12,11 @@ namespace Labs.EventualLab.Tests;
 /// </remarks>
 public sealed class StoreScenarios
 {
-    /// <summary>A later put replaces an earlier one on all servers, whichever server gets it.</summary>
-    /// <remarks>Usual bug: a merge keeps the server's own value, or takes the one that arrived last.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.5.0")]
+    /// <summary>A later put replaces an earlier one on all servers, whichever server gets it, and even while clients keep putting
+    /// other values.</summary>
+    /// <remarks>Usual bugs: a merge keeps the server's own value, or takes the one that arrived last; a server sends a key only when the
+    /// key has stopped changing.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.20.0")]
     public async Task A_later_put_replaces_an_earlier_one_everywhere(EventualCluster cluster)
     {
         for (var round = 0; round < 8; round++)
@@ -24,6 +26,9 @@ public sealed class StoreScenarios
             await cluster.PutAsync(cluster.Draw(random, 1)[0], random.Next(2) == 0 ? "other key" : "key", $"value {random.Next(2)}");
             await cluster.AgreeOnKeysAsync();
         }
+
+        cluster.World.Announce("all servers have new puts, and are connected again while clients keep putting on two");
+        await SpreadWhileBusyAsync(cluster);
     }
 
     /// <summary>Keys and values can be empty, or contain any characters.</summary>
@@ -123,8 +128,9 @@ public sealed class StoreScenarios
     /// <summary>A server that crashes just before or after it saves a put never gives the same stamp to two puts, and never gives a stamp
     /// lower than one it had seen.</summary>
     /// <remarks>Usual bugs: a server doesn't save the counter from which it makes stamps; it saves a put only after <c>Put</c> has
-    /// returned; it doesn't save what it gets from other servers.</remarks>
-    [Scenario(Part = "B")]
+    /// returned; it doesn't save what it gets from other servers; it sends or confirms a put before it saves the put; it saves the puts and
+    /// the counter in two steps.</remarks>
+    [Scenario(Part = "B", ChangedIn = "1.20.0")]
     public async Task A_restarted_server_reuses_no_stamp(EventualCluster cluster)
     {
         var server = cluster.Draw(cluster.RandomFor(0), 1)[0];
@@ -148,6 +154,8 @@ public sealed class StoreScenarios
         await cluster.AgreeOnKeysAsync();
         cluster.World.Announce("a server learns of another's puts, restarts while it is cut off, puts the same key, and returns");
         await PutAfterMergeAndRestartAsync(cluster, server);
+        foreach (var (round, crash) in CrashPoint.All(cluster).Index())
+            await CrashDuringExchangesAsync(cluster, crash, round);
     }
 
     /// <summary>A server that starts late, with an empty disk, catches up with the others, and then its own puts win.</summary>
@@ -282,5 +290,94 @@ public sealed class StoreScenarios
 
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
+    }
+
+    // Each server puts its own key, and two of them keep replacing the value. Each first put, or a later one, must reach all servers.
+    private static async Task SpreadWhileBusyAsync(EventualCluster cluster)
+    {
+        cluster.ConnectOnly();
+        List<(string Key, long Stamp)> puts = [];
+        foreach (var server in cluster.Servers)
+            puts.Add((KeyOf(server), await cluster.PutAsync(server, KeyOf(server), "first") ?? 0));
+        // Puts get as much time here as anywhere else in this part.
+        var link = EventualCluster.With(Rules.Link, Rules.SameValues.Limit).WithHints("different-values");
+        await BusyServers.RunAsync(
+            cluster,
+            [.. cluster.Draw(cluster.World.RandomFor("busy"), 2)],
+            (server, number) => cluster.PutAsync(server, KeyOf(server), $"busy {number}"),
+            async () =>
+            {
+                foreach (var (key, stamp) in puts)
+                {
+                    await cluster.UntilNoneLacksAsync(
+                        link,
+                        "the puts from before the connection to spread",
+                        cluster.Servers,
+                        ShownState.NameOfKey(key),
+                        server => server.Find(key)?.Stamp >= stamp ? null : $"lacks the put of \"{key}\" with stamp {stamp}");
+                }
+            });
+        await cluster.AgreeOnKeysAsync();
+
+        static string KeyOf(Server server) => $"of {server}";
+    }
+
+    private static async Task CrashDuringExchangesAsync(EventualCluster cluster, CrashPoint crash, int round)
+    {
+        var (victim, peer) = (crash.Victim, crash.Peer);
+        cluster.World.Announce($"a server accepts a put, and crashes {crash}");
+        await CrashAsync(victim, $"{round}: only put");
+        await RecoverAsync();
+
+        // If the peer has a put that the victim has lost, the victim's next put may get the same stamp.
+        cluster.World.Announce($"a server accepts a put, crashes {crash}, and puts the same key");
+        await CrashAsync(victim, $"{round}: before the crash");
+        await cluster.PutAsync(victim, "key", $"{round}: after the crash");
+        await RecoverAsync();
+
+        // If the victim has confirmed a put that it then loses, the peer may never send that put again.
+        cluster.World.Announce($"a server hears of a put, and crashes {crash}");
+        await CrashAsync(peer, $"{round}: of the peer");
+        await RecoverAsync();
+        cluster.World.Announce($"a server hears of a deletion, and crashes {crash}");
+        await CrashAsync(peer, value: null);
+        await RecoverAsync();
+
+        // The peer's stamps get well ahead of the victim's. A victim that has saved the puts must also have saved its raised counter.
+        cluster.World.Announce($"a server that was cut off hears of four puts, crashes {crash}, and puts a key");
+        cluster.ConnectOnly();
+        await cluster.PutAsync(peer, "other key", $"{round}: apart");
+        for (var put = 0; put < 2; put++)
+            await cluster.PutAsync(peer, "key", $"{round}: apart {put}");
+        await CrashAsync(peer, $"{round}: newest");
+        await cluster.PutAsync(victim, "key", $"{round}: after the merge");
+        cluster.History.CheckEachKey();
+        await RecoverAsync();
+
+        async Task CrashAsync(Server writer, string? value)
+        {
+            crash.Plan();
+            await cluster.PutAsync(writer, "key", value);
+            await crash.PassAsync(() => victim.Find("key") == peer.Find("key"));
+            crash.Restart();
+        }
+
+        async Task RecoverAsync()
+        {
+            foreach (var key in cluster.History.Keys)
+            {
+                await crash.AgreeAsync(Rules.SameValues, "the same values", ShownState.NameOfKey(key), (server, other) =>
+                    server.Find(key) == other.Find(key)
+                        ? null
+                        : $"has {Show(server, key)} in \"{key}\", but {other} has {Show(other, key)}");
+            }
+
+            cluster.EndFaults();
+            await cluster.AgreeOnKeysAsync();
+        }
+
+        static string Show(Server server, string key) => server.Find(key) is { Stamp: > 0 } found
+            ? $"{(found.Value is null ? "null" : $"\"{found.Value}\"")} with stamp {found.Stamp}"
+            : "nothing";
     }
 }

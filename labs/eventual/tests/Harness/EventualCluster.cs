@@ -182,6 +182,29 @@ public sealed class EventualCluster : Cluster<Server>
     internal Task AgreeOnTotalAsync(TimeRule rule) =>
         AgreeAsync(rule, "all servers to show the same total", () => (ProblemOfTotal(), "total"), DescribeExpectedTotal);
 
+    /// <summary>Waits until none of these servers lacks anything, even if the servers don't agree on everything else.</summary>
+    /// <param name="what">Completes "waiting for ...".</param>
+    /// <param name="stateName">The name under which <see cref="ShownState"/> displays the data in question.</param>
+    /// <param name="findLack">Says what a server lacks, as in <c>lacks "pear"</c>; null if it lacks nothing.</param>
+    internal Task UntilNoneLacksAsync(
+        TimeRule rule, string what, IReadOnlyList<Server> servers, string stateName, Func<Server, string?> findLack)
+    {
+        _describeExpected = null;
+        return UntilAsync(rule, what, Name(servers), () =>
+        {
+            _problem = null;
+            return AllHave(servers, HasAll, stateName);
+        });
+
+        bool HasAll(Server server)
+        {
+            if (findLack(server) is not { } lack)
+                return true;
+            _problem ??= $"{server} {lack}";
+            return false;
+        }
+    }
+
     /// <summary>Waits until all servers have the same elements, total and values.</summary>
     /// <remarks>It reads the total and the keys only if the trial has used them, because the student may not have written those methods
     /// yet.</remarks>

@@ -17,6 +17,10 @@ public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node
     /// <summary>Returns a key's current value and stamp on this server; <see langword="null"/> while the server is down.</summary>
     public StampedValue? Find(string key) => Node.Inspect<IEventualServer, StampedValue>(server => server.Find(key));
 
+    /// <summary>Names one of these elements that the server lacks, as in <c>lacks "pear"</c>; null if it has them all.</summary>
+    internal string? FindLack(IEnumerable<string> elements) =>
+        elements.Except(Elements ?? []).FirstOrDefault() is { } element ? $"lacks \"{element}\"" : null;
+
     /// <summary>Fails the trial unless the server shows exactly these elements and this total.</summary>
     /// <remarks>Use it for a server that is cut off from the others, and pass that server's own changes.</remarks>
     public void ShowsOnly(IReadOnlyCollection<string> elements, long total)
