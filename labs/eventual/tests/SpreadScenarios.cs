@@ -134,7 +134,9 @@ public sealed class SpreadScenarios
                 "the changes of the total from before the connection to spread",
                 cluster.Servers,
                 "total",
-                server => server.Total >= totalMin ? null : $"shows {server.Total}, but those changes alone make it {totalMin}");
+                server => server.Total >= totalMin
+                    ? null
+                    : $"shows {server.Total}, but with those changes, the total is at least {totalMin}");
         });
         await cluster.AgreeOnSetAsync();
         await cluster.AgreeOnTotalAsync();
