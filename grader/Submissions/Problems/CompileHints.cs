@@ -27,7 +27,9 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         if (DoubleDefinition.Is(error)) return DoubleDefinition.Explain(problem, error, node, model);
         // This rewords the message and guesses what the student meant. A hint below replaces the guess, but keeps the new message.
         if (UnknownName.Is(error)) problem = UnknownName.Explain(problem, node, model);
-        string? help = CourseHint(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text)
+        string? help = TimeHint.For(error, node, model)
+            ?? RequestHint.For(error.Id, node, model)
+            ?? CourseHint(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text)
             ?? CreationHint(error.Id, node, model)
             ?? LanguageHint(error.Id);
         return help is null ? problem : problem with { Help = help };

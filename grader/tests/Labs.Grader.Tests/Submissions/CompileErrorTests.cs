@@ -113,6 +113,59 @@ public sealed class CompileErrorTests
         Approved.Check(text.ToString(), "Submissions/CompileErrors");
     }
 
+    [TestCase("node.Delay(100);", "write 100.Milliseconds()")]
+    [TestCase("node.Every(count, () => { });", "write count.Milliseconds()")]
+    [TestCase("node.Others[0].CallAsync(new Ask(), timeout: 500);", "write 500.Milliseconds()")]
+    [TestCase("node.Every(50, () => Beat()); void Beat() { }", "write 50.Milliseconds()")]
+    [TestCase("node.Every(50, Beat); void Beat() { }", "write 50.Milliseconds()")]
+    [TestCase("node.Every(50, async () => await Task.Yield());", "write 50.Milliseconds()")]
+    [TestCase("node.Every(wait, () => { int number = \"one\"; });", "change one of the two types")]
+    [TestCase("node.Random.Between(150, wait);", "write 150.Milliseconds()")]
+    [TestCase("TimeSpan? time = 5;", "write 5.Milliseconds()")]
+    [TestCase("List<TimeSpan> times = [5];", "write 5.Milliseconds()")]
+    [TestCase("_ = wait > 300;", "write 300.Milliseconds()")]
+    [TestCase("wait += 7;", "write 7.Milliseconds()")]
+    [TestCase("node.Delay(2 * count);", "TimeSpan.FromMilliseconds(...)")]
+    [TestCase("node.Delay(0.5);", "TimeSpan.FromMilliseconds(...)")]
+    [TestCase("int time = wait;", "change one of the two types")]
+    [TestCase("_ = 1 / wait;", "change one of the two types")]
+    [TestCase("node.Handle((Plain plain) => new Reply());", "add ': IRequest<Reply>' to the declaration of Plain")]
+    [TestCase("node.Handle(async (Plain plain) => await Task.FromResult(new Reply()));", "to the declaration of Plain")]
+    [TestCase("node.Handle<Plain, Reply>(plain => new Reply());", "to the declaration of Plain")]
+    [TestCase("node.Others[0].CallAsync(new Plain());", "to the declaration of Plain")]
+    [TestCase("node.Others[0]?.CallAsync<Reply>(timeout: null, request: new Plain());", "to the declaration of Plain")]
+    [TestCase("Send(1, new Plain()); void Send<T>(int to, IRequest<T> request) where T : class { }", "to the declaration of Plain")]
+    [TestCase("IRequest<Reply> request = new Plain();", "to the declaration of Plain")]
+    [TestCase("node.Others[0].CallAsync(\"ping\");", "a request must be a record")]
+    [TestCase("node.Handle((int number) => new Reply());", "a request must be a record")]
+    [TestCase("node.Others[0].CallAsync<Plain>(new Ask());", "change one of the two types")]
+    public void A_mistake_of_the_first_hour_gets_help_that_fits(string statement, string help)
+    {
+        string code = $$"""
+            using Labs.Framework;
+            public sealed record Reply;
+            public sealed record Plain;
+            public sealed record Ask : IRequest<Reply>;
+            public sealed class A { public void M(INode node, int count, TimeSpan wait) { {{statement}} } }
+            """;
+
+        var error = Assert.Throws<InputException>(() => Checked.Compile([("lab/src/A.cs", code)]));
+
+        Assert.That(error.Message.Split('\n').Where(line => line.StartsWith("  help: ", StringComparison.Ordinal)),
+            Is.Not.Empty.And.All.Contain(help), error.Message);
+    }
+
+    [TestCase("File.ReadAllText(name)")]
+    [TestCase("new StreamWriter(name)")]
+    [TestCase("Directory.GetFiles(name)")]
+    [TestCase("new FileInfo(name)")]
+    public void The_help_for_a_file_names_the_shared_folder(string expression)
+    {
+        var problems = Checked.Violations(("lab/src/A.cs", $"using System.IO; class A {{ object M(string name) => {expression}; }}"));
+
+        Assert.That(problems.Select(problem => problem.Help), Is.Not.Empty.And.All.StartWith("use ISharedFolder"));
+    }
+
     [TestCase("<Project>\n<Compile Include='../../Shared.cs' /></Project>", "csproj:2:10: error LABS005: the linked file ../../Shared.cs")]
     [TestCase("<Project>", "the name 'Shared' is unknown")]
     public void A_linked_file_explains_unknown_names_if_the_project_file_can_be_read(string project, string error)
