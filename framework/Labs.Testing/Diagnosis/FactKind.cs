@@ -48,8 +48,8 @@ internal enum FactKind
     /// <summary>The first difference between two replicas' state machines at the same index of the log.</summary>
     Divergence,
 
-    /// <summary>The change that removed, overwrote or duplicated the key or value that the failure is about. Also a write that left a
-    /// file half done for its reader.</summary>
+    /// <summary>The change that removed or overwrote the key or value that the failure is about. Also a write that left a file half
+    /// done for its reader.</summary>
     Loss,
 
     /// <summary>The change that brought back a value which had been removed.</summary>

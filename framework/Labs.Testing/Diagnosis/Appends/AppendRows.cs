@@ -13,11 +13,11 @@ namespace Labs.Testing;
 /// OfLoss          stores "b;": _store["k"]: "a;" -> "a;b;"
 ///                 loses "b;": _store["k"]: "a;b;" -> "a;"                  (can be marked as the likely cause)
 /// OfDoubling      stores "b;": _store["k"]: "a;" -> "a;b;"
-///                 now has "b;" twice: _store["k"]: "a;b;" -> "a;b;b;"      (can be marked as the likely cause)
+///                 now has "b;" twice: _store["k"]: "a;b;" -> "a;b;b;"
 /// OfMissedAppend  stores "b;": _store["k"]: "a;" -> "a;b;"                 (on one server)
 ///                 has never stored "b;": _store["k"]: "a;" -> "a;c;"       (on another)
 /// </code>
-/// <para>The dangerous mistake is to blame correct code, so take care with <see cref="KindOfHarm"/>. After a change, run
+/// <para>The dangerous mistake is to blame correct code, so take care with <see cref="KindOfLoss"/>. After a change, run
 /// <c>AppendFactTests</c> and the grader's <c>TimelineTruthTests</c>.</para>
 /// </remarks>
 internal sealed class AppendRows
@@ -66,7 +66,8 @@ internal sealed class AppendRows
             yield break;
         string times = doubling.After == 2 ? "twice" : $"{doubling.After} times";
         var row = RowOfCountChange(doubling, $"now has {Name} {times}", _append.Text);
-        yield return WithReadsAndChanges(row, doubling.StepIndex) with { Kind = KindOfHarm(doubling) };
+        // The row gets no mark, because correct servers also execute an append twice if its client sends it again under a new number.
+        yield return WithReadsAndChanges(row, doubling.StepIndex) with { Kind = FactKind.LastWrite };
         if (doubling.Before > 0 && _trail.GainBefore(doubling) is { } first)
             yield return WithOtherChanges(RowOfGain(first), first.StepIndex);
     }
@@ -79,7 +80,7 @@ internal sealed class AppendRows
         // the value that was read, and was not a rightful overwrite by a newer leader. Any other loss is shown only as context.
         if (loss is null || !_trail.ExplainsAnswer(loss))
             return [.. OfMissedAppend(), .. loss is null ? (Evidence[])[] : [RowOfLoss(loss)]];
-        List<Evidence> rows = [WithReadsAndChanges(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfHarm(loss) }];
+        List<Evidence> rows = [WithReadsAndChanges(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfLoss(loss) }];
         if (_trail.GainBefore(loss) is { } gain)
             rows.Add(RowOfGain(gain));
         // If the answering server lost the text in another step, show that step too, unless it is the server's start-up.
@@ -142,16 +143,16 @@ internal sealed class AppendRows
         return request?.Send.Activity == write.Activity;
     }
 
-    // Decides whether the row of a loss or a doubling may be marked as the likely cause. Despite their names, the kind Loss means "may be
-    // blamed", and LastWrite means "as prominent, but without blame".
+    // Decides whether the row of a loss may be marked as the likely cause. Despite their names, the kind Loss means "may be blamed", and
+    // LastWrite means "as prominent, but without blame".
     // A crash can come between a change and its save, so correct code also loses text at a restart. Such a loss is excused in two cases:
     // - The restart kept every copy that the node had when it last showed its state to others, as by a send or a reply. So nobody can have
     //   seen the lost copy.
     // - The node can rebuild the text by replaying its log.
-    private FactKind KindOfHarm(CountChange harm)
+    private FactKind KindOfLoss(CountChange loss)
     {
-        bool isExcusedRestart = harm.After < harm.Before && Restart.FindInStep(_scene, harm.StepIndex) is { } restart
-            && (_place.CountCopies(_append.Text, restart.LastRevealedState) <= harm.After || restart.CanRebuild(_place.Root, _append.Text));
+        bool isExcusedRestart = Restart.FindInStep(_scene, loss.StepIndex) is { } restart
+            && (_place.CountCopies(_append.Text, restart.LastRevealedState) <= loss.After || restart.CanRebuild(_place.Root, _append.Text));
         return IsCertain && !isExcusedRestart ? FactKind.Loss : FactKind.LastWrite;
     }
 

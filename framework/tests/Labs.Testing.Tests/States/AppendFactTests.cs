@@ -92,7 +92,7 @@ public sealed class AppendFactTests
     }
 
     [Test]
-    public void A_doubled_append_has_the_mark_on_its_second_write(
+    public void A_doubled_append_shows_its_second_write_without_the_mark(
         [ValueSource(nameof(DesignNames))] string design, [Values(2, 60)] int others)
     {
         var diagnosis = Diagnose(design, async run =>
@@ -105,8 +105,9 @@ public sealed class AppendFactTests
             await run.AppendManyAsync(300, others);
         });
 
-        Assert.That(diagnosis.Lead?.Text, Does.StartWith("gets Append(Key=\"k\", Text=\"[0.1];\")"));
-        Assert.That(diagnosis.Lead!.Details[0], Does.Match(@"^now has ""\[0\.1\];"" twice: .*_store.*\[0\.1\]"));
+        Assert.That(diagnosis.Lead, Is.Null);
+        Assert.That(diagnosis.ChooseRows()[0].Text, Does.StartWith("gets Append(Key=\"k\", Text=\"[0.1];\")"));
+        Assert.That(diagnosis.ChooseRows()[0].Details[0], Does.Match(@"^now has ""\[0\.1\];"" twice: .*_store.*\[0\.1\]"));
         Assert.That(DetailsOf(diagnosis), Has.One.StartsWith("stores \"[0.1];\""));
     }
 
@@ -121,7 +122,8 @@ public sealed class AppendFactTests
             await run.AppendAsync("21;");
         });
 
-        Assert.That(diagnosis.Lead?.Details[0], Does.StartWith(isDoubled ? "now has \"1;\" twice" : "loses \"1;\""));
+        Assert.That(diagnosis.Cause?.Details[0], Does.StartWith(isDoubled ? "now has \"1;\" twice" : "loses \"1;\""));
+        Assert.That(diagnosis.Lead, Is.EqualTo(isDoubled ? null : diagnosis.Cause));
     }
 
     [Test]
