@@ -83,8 +83,10 @@ internal sealed class ClerkChecker(VersionedHistory history)
     private void CheckLaterResult(ClientOperation later)
     {
         if (_disprovableMaybes.Find(put => put.Key == later.Key && put.Returned < later.Called && put.Version >= later.Version)
-            is { } maybe)
-            throw Unsafe(maybe, $"but the key kept this version, so none of its requests can have been refused: later, {later} and is told {later.ResultText}", "maybe");
+            is not { } maybe)
+            return;
+        history.Events.Mention(later);
+        throw Unsafe(maybe, $"but the key kept this version, so none of its requests can have been refused: later, {later} and is told {later.ResultText}", "maybe");
     }
 
     // Ends the trial with a safety failure, and returns an exception to stop the scenario too. The lab maps checkId to one of its rules.

@@ -55,12 +55,15 @@ public sealed class ClientOperation
     internal bool IsRefused => Returned is not null && Result is OperationResult.Version or OperationResult.NoKey;
 
     /// <inheritdoc/>
-    public override string ToString() => Kind switch
+    public override string ToString() => $"{Client} {DescribeAction()}";
+
+    /// <summary>Describes the operation without its client, as in <c>gets "k"</c>.</summary>
+    internal string DescribeAction() => Kind switch
     {
-        OperationKind.Get => $"{Client} gets \"{Key}\"",
-        OperationKind.Append => $"{Client} appends \"{Value}\" to \"{Key}\"",
-        _ when Version is { } version => $"{Client} puts \"{Value}\" in \"{Key}\" with version {version}",
-        _ => $"{Client} puts \"{Value}\" in \"{Key}\"",
+        OperationKind.Get => $"gets \"{Key}\"",
+        OperationKind.Append => $"appends \"{Value}\" to \"{Key}\"",
+        _ when Version is { } version => $"puts \"{Value}\" in \"{Key}\" with version {version}",
+        _ => $"puts \"{Value}\" in \"{Key}\"",
     };
 
     /// <summary>Converts the entry into the input of the linearizability checker, which calls a slot a <c>Line</c>.</summary>

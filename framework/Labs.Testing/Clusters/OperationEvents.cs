@@ -1,4 +1,5 @@
 using Labs.Checking;
+using Labs.Checking.Models;
 using Labs.Simulation;
 
 namespace Labs.Testing;
@@ -11,6 +12,9 @@ internal sealed class OperationEvents(World world)
 {
     private const int OrderShownMax = 20;
 
+    // An operation's own Returned may be a few ticks later than its event, which would put its row after others of the same instant.
+    private readonly Dictionary<ClientOperation, TimeSpan> _returnTimes = [];
+
     public void RecordCall(ClientOperation operation)
     {
         if (world.Tester.IsLogging)
@@ -19,8 +23,20 @@ internal sealed class OperationEvents(World world)
 
     public void RecordReturn(ClientOperation operation)
     {
-        if (world.Tester.IsLogging)
-            operation.TraceEvents = (operation.TraceEvents.Began, AddEvent(operation, EventKind.Return, WithResult(operation)));
+        if (!world.Tester.IsLogging)
+            return;
+        operation.TraceEvents = (operation.TraceEvents.Began, AddEvent(operation, EventKind.Return, WithResult(operation)));
+        _returnTimes[operation] = world.Now;
+    }
+
+    /// <summary>Adds an operation's return to the report's timeline, without calling it wrong.</summary>
+    /// <remarks>This is for the other operation in a failure's message, such as the earlier put that a stale get has missed.</remarks>
+    public void Mention(ClientOperation operation)
+    {
+        if (!_returnTimes.TryGetValue(operation, out var time))
+            return;
+        string text = $"{Shortening.InMiddle(operation.DescribeAction())}, and is told {Shortening.InMiddle(operation.ResultText)}";
+        operation.Client.Node.Remark(time, text, operation.TraceEvents.Ended);
     }
 
     /// <summary>Marks an operation as evidence of a failure.</summary>

@@ -190,7 +190,7 @@ public sealed class ReliableScenarios
                 await clients[1].GetsAsync(key, $"of {key}", 1);
 
             cluster.World.Announce("one clerk makes the same put twice at once, and gets the key when one of them returns");
-            await PutTwiceAtOnceAsync(clients[0], $"{round}.equal");
+            await PutTwiceAtOnceAsync(cluster.History, clients[0], $"{round}.equal");
             cluster.World.Announce("one clerk begins a get before another client's put, and a second get after it");
             await GetBeforeAndAfterAPutAsync(cluster, $"{round}.0", cluster.RandomFor(round).Between(20.Milliseconds(), 50.Milliseconds()));
         }
@@ -246,16 +246,16 @@ public sealed class ReliableScenarios
         cluster.CheckHistory();
     }
 
-    private static async Task PutTwiceAtOnceAsync(KvClient client, string key)
+    private static async Task PutTwiceAtOnceAsync(VersionedHistory history, KvClient client, string key)
     {
         Task<PutResult>[] puts = [client.PutAsync(key, "equal", 0), client.PutAsync(key, "equal", 0)];
         await Task.WhenAny(puts);
         // One put has returned. If it was refused, the other put must already have been executed, so the key has the value either way.
         await client.GetsAsync(key, "equal", 1);
         var results = await Task.WhenAll(puts);
-        Rules.RefusalIsFinal.Check(
-            results.Count(result => result == PutResult.Ok) == 1,
-            $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}");
+        var seen = $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}";
+        if (results.Count(result => result == PutResult.Ok) != 1)
+            throw history.Unsafe(seen, "done-or-not", [.. history.Operations.Where(put => put.Key == key && put.Version == 0)]);
     }
 
     // Client 0, whose link is slow, begins a get. Client 1 then puts, usually while the reply with the old value is still under way. A

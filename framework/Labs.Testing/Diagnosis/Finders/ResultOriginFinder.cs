@@ -22,6 +22,8 @@ namespace Labs.Testing;
 /// </remarks>
 internal sealed class ResultOriginFinder(FailureScene scene)
 {
+    private const int OtherOperationsMax = 3;
+
     private readonly RunIndex _index = scene.Index;
     private readonly ActionExtractor _actions = new(scene.Index);
     private readonly CallTree _tree = new(scene.Index, scene.Formatter);
@@ -42,8 +44,17 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         // For a client's operation, the recorded history of reads and writes identifies the earlier write. A method that the scenario
         // called directly on a node has no such history, so the write is inferred from the earlier calls.
         bool isDirectCall = operation.Begin.Event == EventKind.Called;
-        return [.. resultRows, .. isDirectCall ? EarlierDirectCallRows(operation, resultRows) : EarlierWriteRows(operation)];
+        var earlierRows = isDirectCall ? EarlierDirectCallRows(operation, resultRows) : EarlierWriteRows(operation);
+        // A check can object to several operations, such as two puts of which only one may succeed.
+        var others = _index.Operations.Where(other => other.Conflict is not null && other != operation).TakeLast(OtherOperationsMax);
+        return [.. resultRows, .. earlierRows, .. others.SelectMany(OutcomeRow)];
     }
+
+    // Shows how an operation ended, without blame. An operation that has not returned is shown by its beginning.
+    private IEnumerable<Evidence> OutcomeRow(TracedOperation operation) =>
+        operation.End is not null && _actions.EventsOf(operation).FindLast(IsExitOfStudent) is { } exit
+            ? [new($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit)]
+            : Title(operation);
 
     // For example: begins its put of "k", which takes 2 s. A direct call of the scenario or a worker's task gets no title.
     private IEnumerable<Evidence> Title(TracedOperation operation)

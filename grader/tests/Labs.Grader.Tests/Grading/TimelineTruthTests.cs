@@ -86,6 +86,35 @@ public sealed class TimelineTruthTests
         Assert.That(TextOf(FailureOf(lab, name)), Does.Match(fact).And.Not.Match(misleading));
 
     [Test]
+    public void A_check_of_two_puts_shows_both_and_not_the_get_after_them()
+    {
+        var rows = Diagnosis.Of(FailureOf("kv-server", "equal-puts-sent-as-one"))!.ChooseRows().Select(row => row.Text);
+
+        Assert.That(rows, Has.Exactly(2).StartsWith("PutAsync returns Ok").And.None.Contains("Get"));
+    }
+
+    [Test]
+    public void The_earlier_operation_that_a_reason_names_has_a_row()
+    {
+        var run = FailureOf("kv-server", "gets-under-way-are-shared");
+        var diagnosis = Diagnosis.Of(run)!;
+
+        var row = diagnosis.ChooseRows().Single(row => row.Event.Event == EventKind.Return);
+        string shown = $"{diagnosis.Scene.Formatter.NameNode(row.Node)} {row.Text.Replace(", and", " and", StringComparison.Ordinal)}";
+        Assert.That(run.Failure!.Reason, Does.Contain($"but earlier {shown}"));
+        Assert.That(row.At, Is.EqualTo(row.Event.At));
+    }
+
+    [Test]
+    public void A_correct_server_is_not_blamed_for_an_append_that_its_client_sends_under_a_new_number()
+    {
+        var run = FailureOf("primary-backup", "new-number-on-resend");
+
+        Assert.That(TextOf(run), Does.Match("now has \".*\" twice"));
+        Assert.That(Diagnosis.Of(run)!.Lead, Is.Null);
+    }
+
+    [Test]
     public void An_answer_without_consent_is_blamed_neither_on_the_clerk_nor_on_a_loss() => Assert.That(
         Diagnosis.Of(FailureOf("primary-backup", "refused-forward-counts-as-done"))!.Lead?.Kind,
         Is.Not.AnyOf(FactKind.Result, FactKind.Loss));
