@@ -125,6 +125,11 @@ internal sealed class FailureScene
     /// <summary>The event on a node that led to the first symptom; null if there is none, as in a stall or for an exceeded limit.</summary>
     public TraceEvent? OffendingEvent { get; }
 
+    /// <summary>Whether the failed check itself named the <see cref="OffendingEvent"/>, which is otherwise only a guess.</summary>
+    public bool IsOffenceCited => OffendingEvent is { } offending
+        && (offending == WorkerTask?.End || Citations.Any(citation => citation.Event == offending)
+            || (Operation is { Conflict: not null } && offending == Operation.End));
+
     /// <summary>The server's reply that led to the wrong result; null if there is none.</summary>
     public TraceEvent? Reply { get; }
 

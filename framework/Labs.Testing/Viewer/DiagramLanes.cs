@@ -27,9 +27,10 @@ internal static class DiagramLanes
             return all;
         // A fact about several nodes has an empty Node.
         var inEvidence = diagnosis.Evidence.Select(evidence => evidence.Node).Where(node => node.Length > 0);
+        var accused = scene.Index.Operations.Where(operation => operation.IsWrong).Select(operation => operation.Begin.Node);
         // scene.Nodes lists the nodes that took part in the failure, the most important first. They get only half of the places at first,
-        // to leave room for the nodes in the evidence. Intersect removes the duplicates below, and keeps this order.
-        string[] involved = [.. scene.Nodes.Take(SelectionMax / 2), .. inEvidence, .. scene.Nodes];
+        // to leave room for the others. Intersect removes the duplicates below, and keeps this order.
+        string[] involved = [.. scene.Nodes.Take(SelectionMax / 2), .. accused, .. inEvidence, .. scene.Nodes];
         var firstServerGroup = involved.DefaultIfEmpty(all[0]).Select(TracedEvents.GroupOf).Except(["client"]).Take(1);
         var groupMembers = firstServerGroup.SelectMany(group => all.Where(node => TracedEvents.GroupOf(node) == group));
         return involved.Concat(groupMembers).Intersect(all).Take(SelectionMax);

@@ -31,7 +31,9 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
         var log = scene.Fields.Log;
         // The page navigates by events. A step's Event is the Id of the event at which its changes appear, and StepEvents adjusts it so
         // that the fields change together with the node's other displayed state, such as its role.
-        var steps = new StepEvents(_index).MoveToShownEvents(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
+        var changing = log.Steps.Index().Where(step => step.Item.Changes.Count > 0).ToList();
+        var steps = new StepEvents(_index).MoveToShownEvents(changing.Select(step => step.Item)).ToList();
+        var lines = changing.SelectMany(step => step.Item.Changes.Select(change => scene.Fields.LineThatSets(step.Index, [change.Key])));
         var changes = steps.SelectMany(step => step.Changes).ToList();
         var previousEvents = steps.Select(step => step.Event).Prepend(_firstEvent);
         // The page first shows the fields of a node that is involved in the failure, or else of any node with recorded fields.
@@ -48,13 +50,14 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
             ["event"] = Column(steps.Zip(previousEvents, (step, previous) => step.Event - previous)),
             ["earlier"] = Column(steps.Select(MillisecondsBeforeEvent)),
             ["node"] = Column(steps.Select(step => textIndex(scene.Formatter.Reword(step.Node)))),
-            // The method of the lab's interface with which the step began, if any, and a source line that ran in the step.
+            // The method of the lab's interface with which the step began, if any.
             ["method"] = Column(steps.Select(step => textIndex(step.Method))),
-            ["source"] = Column(steps.Select(step => excerpts.NumberOf(step.Source))),
             ["count"] = Column(steps.Select(step => step.Changes.Count)),
             // One entry per change, in the order of the steps. "count" says how many changes belong to each step.
             ["path"] = Column(changes.Select(change => change.Key)),
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textIndex(change.Value))),
+            // The line that made the change, if that is known.
+            ["source"] = Column(lines.Select(excerpts.NumberOf)),
             // The rest are single values. A set is recorded like a dictionary, and the page recognizes its items by this dummy value.
             ["member"] = textIndex(FieldText.SetItemValue),
             // The time at which the recording reached its limit, if it did. After that, only the final values are known.

@@ -74,6 +74,7 @@ internal static partial class PageData
     /// <param name="Breaking">The event on a node that led to <paramref name="Violation"/>. If <paramref name="IsBrokenByEvent"/> is false,
     /// it just repeats <paramref name="Violation"/>.</param>
     /// <param name="IsBrokenByEvent">Whether there is such an event on a node. A timeout, for example, has none.</param>
+    /// <param name="IsBreakingCited">Whether the failed check named that event. Otherwise, the page must not blame it.</param>
     /// <param name="Thrown">The event at which the student's code threw; <see cref="NoEvent"/> without a stack trace of that code.</param>
     /// <param name="Accused">The operations that the page retraces, such as those that returned a wrong result or never finished.</param>
     /// <param name="Silent">After a timeout, shows who has stopped calling whom: for each such pair of nodes, the event that sent the last
@@ -87,6 +88,7 @@ internal static partial class PageData
         int Violation,
         int Breaking,
         bool IsBrokenByEvent,
+        bool IsBreakingCited,
         int Thrown,
         Suspect[] Accused,
         int[] Silent,

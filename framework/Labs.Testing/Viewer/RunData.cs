@@ -28,6 +28,9 @@ internal sealed class RunData
     private const int StoryMax = 200;
     private const int StoryWithNoiseMax = StoryMax / 4;
 
+    // A story that is too long keeps this many sentences after the first symptom, or more if the ones before it leave room.
+    private const int StoryAfterSymptomMax = StoryMax / 10;
+
     // How many suspect operations the page lists, and how many silent links (pairs of nodes between which requests have stopped).
     private const int SuspectsMax = 3;
     private const int SilentLinksMax = 6;
@@ -54,7 +57,7 @@ internal sealed class RunData
     // Ids are consecutive and count from 1, but a long trace has dropped its beginning.
     private int FirstEventId => Run.Trace is [var first, ..] ? first.Id : 1;
 
-    /// <summary>Tells the run in plain sentences, or only its end if it is very long.</summary>
+    /// <summary>Tells the run in plain sentences. A very long run is told only around its first symptom.</summary>
     /// <remarks>An ordinary run has thousands of routine sentences (<c>IsNoise</c>) about single messages and operations. They are included
     /// only if the story stays short with them, as it usually does after shrinking.</remarks>
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
@@ -64,7 +67,17 @@ internal sealed class RunData
         var sentences = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
         if (sentences.Count > StoryWithNoiseMax)
             sentences = [.. sentences.Where(sentence => !sentence.IsNoise)];
-        return [.. sentences.Skip(sentences.Count - StoryMax)];
+        // The last sentence is the outcome, which always stays.
+        List<StorySentence> steps = [.. sentences.SkipLast(1)];
+        if (steps.Count <= StoryMax)
+            return sentences;
+        int symptom = run.Trace.Count == 0 ? int.MaxValue : new FailureLocator(run).FirstSymptom.Id;
+        int end = Math.Clamp(steps.Count(step => step.Event <= symptom) + StoryAfterSymptomMax, StoryMax, steps.Count);
+        int first = end - StoryMax;
+        return [.. LeftOut(steps[..first], "earlier"), .. steps[first..end], .. LeftOut(steps[end..], "later"), sentences[^1]];
+
+        static StorySentence[] LeftOut(List<StorySentence> left, string when) =>
+            left.Count <= 1 ? [.. left] : [left[0] with { Text = $"({left.Count} {when} steps are left out)" }];
     }
 
     public void Write(Utf8JsonWriter json)
@@ -199,6 +212,7 @@ internal sealed class RunData
             // The event on a node that led to it. A timeout has none.
             Breaking: PositionOf(scene.OffendingEvent ?? scene.FirstSymptom),
             IsBrokenByEvent: scene.OffendingEvent is not null,
+            IsBreakingCited: scene.IsOffenceCited,
             Thrown: PositionOfThrow(scene),
             Accused: [.. scene.SuspectOperations().Take(SuspectsMax).Select(EncodeSuspect)],
             Silent: [.. focus.SilentLinks(DiagramLanes.AllNodes(scene.Index)).Take(SilentLinksMax).Select(PositionOf)],
@@ -211,7 +225,7 @@ internal sealed class RunData
             Fields: scene.Fields.TopLevelFields.Any() ? new FieldData(Run, _texts.IndexOf, _excerpts).ToJson(scene) : null);
 
         PageData.Suspect EncodeSuspect(TracedOperation operation) => new(
-            Title: $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, scene.Index)}",
+            Title: $"{HeadingOf(operation, scene)}: {TitleOf(operation.Begin, scene.Index)}",
             Steps: [.. focus.EventsOf(operation).Select(PositionOf)]);
 
         PageData.EvidenceRow EncodeRow(Evidence evidence) => new(
@@ -256,6 +270,17 @@ internal sealed class RunData
         var lastClue = diagnosis.Scene.Chain?.Clues.LastOrDefault(clue => clue.Source is not null);
         return diagnosis.Lead ?? lastClue ?? diagnosis.ShownRows.FirstOrDefault();
     }
+
+    // Says why the page retraces an operation. If the failed check has marked none, the operation is merely the one that returned just
+    // before the check. A mark's Value is the name that the failure's message uses for the operation, such as T1.
+    private static string HeadingOf(TracedOperation operation, FailureScene scene) => operation switch
+    {
+        { End: null, Conflict.Value: { } name } => $"Without an answer, {name}",
+        { End: null } => "Without an answer",
+        { Conflict.Value: { } name } => $"From call to return, {name}",
+        { Conflict: null } when operation == scene.Operation => "Returned before the check failed",
+        _ => "From call to return",
+    };
 
     // Names an operation by the kind of its first event:
     // - Invoke begins a client's operation, and has a suitable text.

@@ -31,13 +31,13 @@ function changesPart(page) {
 }
 
 /**
- * Shows the changes of one step, with its event and the code that ran.
+ * Shows the changes of one step, with its event and the lines that made them.
  * @type {(page: ShownPage, tree: FieldTree, path: number, changes: FieldChange[]) => HTMLElement}
  */
 function stepElement(page, tree, path, changes) {
   const { run } = page;
   const { history } = tree;
-  const { earlier, method, source, node } = history.columns;
+  const { earlier, method, node } = history.columns;
   const [{ step }] = changes;
   const event = history.eventOf[step];
   const levels = history.ancestryOf(path).length;
@@ -59,6 +59,7 @@ function stepElement(page, tree, path, changes) {
     page.select(event, true);
     tree.show(node[step]);
   };
-  const code = run.code[source[step] - 1];
-  return element('li', {}, element('button', { id: `step${step}`, click: go }, ...lines, occasion), code && placeElement(code));
+  const sources = new Set(changes.slice(0, ChangesOfStepMax).map(change => change.source).filter(source => source > 0));
+  const places = [...sources].map(source => element('div', {}, placeElement(run.code[source - 1])));
+  return element('li', {}, element('button', { id: `step${step}`, click: go }, ...lines, occasion), ...places);
 }

@@ -17,10 +17,10 @@
  * its node did next.
  * @param {ShownRun} run
  * @param {number} event
+ * @param {number} selected If this is another event, the titles say which event they are about.
  */
-function codeElements(run, event) {
-  const next = run.effectsOf(event, Math.min(run.count - 1, event + 20))
-    .find(i => run.node[i] === run.node[event] && run.seconds[i] === run.seconds[event] && run.source[i] && run.lookOf(i).mark !== 'dash');
+function codeElements(run, event, selected) {
+  const next = nextWithLine(run, event);
   const isOwn = run.source[event] > 0 || run.isResponse(event) || next === undefined;
   const lines = linesOfEvent(run, isOwn ? event : next).map(one => isOwn ? one : { ...one, title: `Then ${one.title.toLowerCase()}` });
   // The line of a clue may belong to another event, such as the wait in a loop.
@@ -30,11 +30,28 @@ function codeElements(run, event) {
     lines.unshift({ title: 'Clue seen at', line: blamed, caller: undefined });
   // A clue without a line is about something that did not happen, so the code of its event would mislead.
   const quoted = clue ? blamed : lines[0]?.line;
+  const owner = event === selected ? '' : `Event ${run.idOf(event)}: `;
   return lines.flatMap(({ title, line, caller }) => {
     const head = document.createElement('h2');
-    head.append(`${title} `, placeElement(line), ...caller ? [', called from ', placeElement(caller)] : []);
+    head.append(`${owner}${title} `, placeElement(line), ...caller ? [', called from ', placeElement(caller)] : []);
     return quoted && (quoted === line || quoted === caller) ? [head, excerptElement(quoted)] : [head];
   });
+}
+
+/**
+ * Finds the next effect of an event that has a line, on the same node and at the same instant. What follows the end of an operation, or the
+ * start of another, is the scenario's doing, and says nothing about the event.
+ * @param {ShownRun} run
+ * @param {number} event
+ */
+function nextWithLine(run, event) {
+  if (['return', 'returned'].includes(run.kindOf(event))) return undefined;
+  for (const i of run.effectsOf(event, Math.min(run.count - 1, event + 20))) {
+    if (run.node[i] !== run.node[event] || run.seconds[i] !== run.seconds[event]) continue;
+    if (['invoke', 'called'].includes(run.kindOf(i))) break;
+    if (run.source[i] && run.lookOf(i).mark !== 'dash') return i;
+  }
+  return undefined;
 }
 
 /**

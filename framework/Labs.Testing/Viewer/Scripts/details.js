@@ -1,4 +1,4 @@
-// The right side of the page: the parts that explain the selected event. The evidence comes first.
+// The right side of the page: the parts that explain the selected event.
 /* exported detailElements, tablePart */
 /* global changesPart, codeElements, describe, element, evidencePart, logsPart, placeElement, statePart, statesPart, styled, timeText */
 
@@ -15,16 +15,18 @@ function detailElements(page) {
   // A stack trace names the line of code to look at first.
   const isTrace = isStart && run.thrown >= 0;
   const details = textPart('Details of the failure', run.details);
-  const code = codeElements(run, isTrace ? run.thrown : isStart && run.isBrokenByEvent ? run.breaking : selected);
+  // Other details define the names that the reason uses, such as T1, so at the failure they come first.
+  const isReason = isStart && !isTrace;
+  const code = codeElements(run, isTrace ? run.thrown : isStart && run.isBrokenByEvent ? run.breaking : selected, selected);
   /** @type {(isShown: boolean, part: (page: ShownPage) => HTMLElement[]) => HTMLElement[]} */
   const when = (isShown, part) => isShown ? part(page) : [];
   return [
-    changesPart(page), evidencePart(page),
+    changesPart(page), isReason ? details : [], evidencePart(page),
     eventPart(page), when(isStart, failurePart), isTrace ? [...code, ...details] : [],
     when(isStart, operationsPart), isTrace ? [] : code, logsPart(page),
     when(isStart, () => linksPart(page, 'Silent links: the last message of each', run.silent)),
     when(isStart || isClue, statesPart), when(isClue && !isStart, operationsPart), when(!isTimeout, causesPart), when(!isStart, statePart),
-    effectsPart(page), isTrace ? [] : details, isStart ? textPart('The submission printed', run.console) : [],
+    effectsPart(page), isStart ? [] : details, isStart ? textPart('The submission printed', run.console) : [],
     textPart('To repeat this run', run.replays.length ? [...run.replays, `trace ${run.hash}`].join('\n') : ''),
   ].flat();
 }
@@ -89,8 +91,10 @@ function operationsPart(page) {
 
 /** @param {ShownPage} page */
 function causesPart(page) {
-  return chainPart('Why: the causes, latest first', page.chain().slice(1, StepsMax)
-    .flatMap(({ event, points }) => [eventLink(page, event), ...points.map(point => eventLink(page, point, true))]));
+  const { causes, points } = page.past(StepsMax - 1);
+  const events = [...causes, ...points].sort((one, other) => other - one);
+  const title = `Why: the causes${points.length ? ', and indented the turning points of their nodes' : ''}, latest first`;
+  return chainPart(title, events.map(event => eventLink(page, event, points.includes(event))));
 }
 
 /** @param {ShownPage} page */

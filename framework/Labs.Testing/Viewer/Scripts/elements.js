@@ -33,6 +33,7 @@
  * @property {number} thrown The event that threw the failure's exception; -1 if there is none.
  * @property {boolean} hasFailed
  * @property {boolean} isBrokenByEvent
+ * @property {boolean} isBreakingCited Whether the failed check named the breaking event, which is otherwise a guess.
  * @property {Evidence[]} evidence The rows of the report, in the order of time.
  * @property {boolean} isStall
  * @property {{ title: string, steps: number[] }[]} accused
@@ -70,7 +71,7 @@
  * @property {ShownRun} run
  * @property {number} selected
  * @property {(event: number, isCentered?: boolean) => void} select
- * @property {() => { event: number, points: number[] }[]} chain
+ * @property {(causesMax: number) => { causes: number[], points: number[] }} past
  * @property {() => void} compareWithPassing
  * @property {FieldTree | null} tree Null if the run has no fields.
  * @property {HTMLElement} side The pane of the details.

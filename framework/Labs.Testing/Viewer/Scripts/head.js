@@ -12,6 +12,7 @@ function headElement(page) {
   const link = (text, event) => element('button', { click: () => page.select(event, true) }, text);
   /** @type {(event: number) => string} */
   const numberOf = event => `event ${run.idOf(event)} of ${run.idOf(run.count - 1)}`;
+  const relation = run.isBreakingCited ? 'broken by' : 'noticed after';
   // The run ends when a check notices the failure, which may be much later.
   const wrong = run.seconds[run.violation] < run.end ? `, went wrong at ${timeText(run.seconds[run.violation])} s` : '';
   return element('header', {},
@@ -22,8 +23,8 @@ function headElement(page) {
     element('p', {},
       element('span', { class: 'title', title: run.title }, run.title),
       element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,
-        run.isStall ? link(`last step at ${numberOf(run.opening)}`, run.opening)
-          : run.isBrokenByEvent ? link(`broken by ${numberOf(run.breaking)}, at ${run.nodeOf(run.breaking)}`, run.breaking)
+        run.isStall ? link(`start at ${numberOf(run.opening)}`, run.opening)
+          : run.isBrokenByEvent ? link(`${relation} ${numberOf(run.breaking)}, at ${run.nodeOf(run.breaking)}`, run.breaking)
             : `${run.count} events`,
         run.see ? element('span', {}, ' · read ', hintLink(run.see, run.hint)) : null)));
 }

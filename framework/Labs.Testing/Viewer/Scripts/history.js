@@ -1,8 +1,11 @@
 // The student's fields over time: look-ups in the columns that FieldData.cs writes. A path and a step are places in these columns.
 /* exported FieldHistory, listAt */
+/* global searchForm */
+
+const PreviewPartsMax = 6;
 
 /**
- * @typedef {{ step: number, path: number, before: string | null, after: string | null }} FieldChange
+ * @typedef {{ step: number, path: number, before: string | null, after: string | null, source: number }} FieldChange
  *
  * @typedef {object} FieldColumns
  * @property {number[]} parent For each path, the one that contains it; -1 for a main object.
@@ -13,10 +16,10 @@
  * @property {number[]} earlier The milliseconds by which a step came before its event; -1 if it belongs to the event.
  * @property {number[]} node
  * @property {number[]} method
- * @property {number[]} source
- * @property {number[]} count The number of a step's changes in the next two columns.
+ * @property {number[]} count The number of a step's changes in the next three columns.
  * @property {number[]} path
  * @property {number[]} value The new text; -1 if the path is gone.
+ * @property {number[]} source The line that made the change; 0 if it is unknown.
  * @property {number} member The text of each member of a set.
  * @property {number | null} fullAt The time after which only the end of the run was recorded.
  * @property {number} focus The node that the failure is about.
@@ -51,18 +54,21 @@ class FieldHistory {
     this.byPath = new Map();
     /** @type {Map<number, FieldChange[]>} */
     this.byEvent = new Map();
+    /** @type {{ event: number, path: number, text: string }[] | undefined} The first search lists them. */
+    this.previews = undefined;
     columns.parent.forEach((parent, path) => listAt(this.parts, parent).push(path));
     let next = 0;
     columns.count.forEach((count, step) => {
       this.eventOf.push((this.eventOf.at(-1) ?? 0) + columns.event[step]);
-      for (const end = next + count; next < end; next++) this.add(step, columns.path[next], texts[columns.value[next]] ?? null);
+      for (const end = next + count; next < end; next++) this.add(step, next);
     });
   }
 
-  /** @type {(step: number, path: number, after: string | null) => void} */
-  add(step, path, after) {
+  /** @type {(step: number, at: number) => void} */
+  add(step, at) {
+    const [path, after, source] = [this.columns.path[at], this.texts[this.columns.value[at]] ?? null, this.columns.source[at]];
     const earlier = listAt(this.byPath, `${this.columns.node[step]} ${path}`);
-    const change = { step, path, before: earlier.at(-1)?.after ?? null, after };
+    const change = { step, path, before: earlier.at(-1)?.after ?? null, after, source };
     earlier.push(change);
     listAt(this.byEvent, this.eventOf[step]).push(change);
   }
@@ -118,10 +124,57 @@ class FieldHistory {
   }
 
   /**
-   * Finds the paths whose name or value has ever matched a search, and the events that have changed them.
+   * Writes a closed value with its first parts, as it is after an event.
+   * @type {(node: number, path: number, event: number, candidates?: number[]) => string | null}
+   */
+  previewAt(node, path, event, candidates = this.partsOf(path)) {
+    const text = this.valueAt(node, path, event);
+    const parts = candidates.filter(part => this.valueAt(node, part, event) !== null);
+    if (!parts.length) return text;
+    const isSet = this.valueAt(node, parts[0], event) === this.texts[this.columns.member];
+    const shown = parts.slice(0, PreviewPartsMax)
+      .map(part => isSet ? this.nameOf(part).slice(1, -1) : `${this.nameOf(part)}=${this.valueAt(node, part, event)}`);
+    if (parts.length > PreviewPartsMax) shown.push('…');
+    if (isSet) return `{${shown.join(', ')}}`;
+    const isKind = text?.includes('.');
+    return isKind || this.nameOf(parts[0]).startsWith('[') ? `${text}: ${shown.join(', ')}` : shown.join(', ');
+  }
+
+  // Lists each new preview of a value with parts. A collection can have had thousands of items, so this keeps track of the present ones.
+  listPreviews() {
+    const { node, parent } = this.columns;
+    /** @type {Map<string, number[]>} For each node and path, its present parts in their order. */
+    const present = new Map();
+    /** @type {Map<string, string>} */
+    const latest = new Map();
+    const previews = [];
+    for (const [event, changes] of [...this.byEvent].sort(([one], [other]) => one - other)) {
+      for (const { step, path, before, after } of changes) {
+        const parts = listAt(present, `${node[step]} ${parent[path]}`);
+        if (before !== null && after === null) parts.splice(parts.indexOf(path), 1);
+        if (before !== null || after === null) continue;
+        let at = parts.length;
+        while (at > 0 && parts[at - 1] > path) at--;
+        parts.splice(at, 0, path);
+      }
+      const touched = new Map(changes.flatMap(({ step, path }) =>
+        [path, parent[path]].map(outer => [`${node[step]} ${outer}`, { owner: node[step], path: outer }])));
+      for (const [key, { owner, path }] of touched) {
+        const parts = present.get(key)?.slice(0, PreviewPartsMax + 1);
+        const text = path >= 0 && parts?.length ? searchForm(this.previewAt(owner, path, event, parts) ?? '') : '';
+        if (text && text !== latest.get(key)) previews.push({ event, path, text });
+        latest.set(key, text);
+      }
+    }
+    return previews;
+  }
+
+  /**
+   * Finds the paths whose name, value or preview has ever matched a search, and the events that have changed them.
+   * @param {string} wanted
    * @param {boolean[]} isHit For each text, whether it matches.
    */
-  search(isHit) {
+  search(wanted, isHit) {
     const hitTexts = new Set(this.texts.filter((_, text) => isHit[text]));
     const named = [...this.columns.name.keys()].filter(path => isHit[this.columns.name[path]]);
     const inside = new Set(named.flatMap(path => this.treeOf(path).filter(inner => inner === path || !this.columns.isTime[inner])));
@@ -130,11 +183,15 @@ class FieldHistory {
     const events = new Set();
     for (const [event, changes] of this.byEvent) {
       for (const { path, after } of changes) {
-        const hasValue = after !== null && hitTexts.has(after) && !this.columns.isTime[path];
+        const hasValue = after !== null && hitTexts.has(after);
         if (hasValue) paths.add(path);
         if (hasValue || inside.has(path)) events.add(event);
       }
     }
-    return { paths, events };
+    // A single name or value is the more exact find, so the previews that merely contain it don't count.
+    if (paths.size || !wanted) return { paths, events };
+    this.previews ??= this.listPreviews();
+    const found = this.previews.filter(({ text }) => text.includes(wanted));
+    return { paths: new Set(found.map(({ path }) => path)), events: new Set(found.map(({ event }) => event)) };
   }
 }

@@ -49,8 +49,16 @@ class Overview {
     this.canvas = canvas;
     this.run = run;
     this.nodes = run.nodes;
+    this.showWholeRun();
+  }
+
+  showWholeRun() {
     this.from = 0;
-    this.to = run.end || 1;
+    this.to = this.run.end || 1;
+  }
+
+  reveal(seconds) {
+    if (seconds < this.from || seconds > this.to) this.pan(seconds - (this.from + this.to) / 2);
   }
 
   get left() { return 76; }
@@ -92,11 +100,12 @@ class Overview {
     this.nodes.forEach((node, row) => this.drawNode(pen, colors, node, row, height));
     this.drawAxis(pen, colors, rows * height);
     pen.fillStyle = colors.ink;
-    for (const hit of view.hits) pen.fillRect(this.x(run.seconds[hit]), rows * height, 1, 5);
-    const [from, to] = [this.x(view.from), this.x(view.to)];
+    for (const hit of view.hits) if (run.seconds[hit] >= this.from) pen.fillRect(this.x(run.seconds[hit]), rows * height, 1, 5);
+    // The frame shows the part of the list's rows that lies in the zoomed period, if any.
+    const [from, to] = [this.x(Math.max(view.from, this.from)), this.x(Math.min(view.to, this.to))];
     pen.strokeStyle = colors.mark;
     pen.lineWidth = 1.5;
-    pen.strokeRect(Math.max(this.left, from) - 2, 0.75, Math.max(4, to - from + 4), rows * height - 0.5);
+    if (from <= to) pen.strokeRect(from - 2, 0.75, to - from + 4, rows * height - 0.5);
     const at = this.x(run.seconds[run.violation]);
     if (run.hasFailed && at >= this.left) {
       pen.fillStyle = colors.bad;

@@ -30,10 +30,15 @@ class Page {
     this.showLanes(run.firstLanes);
     this.fitList();
     this.listen();
-    // After a reload, the file may have another run.
-    const wanted = /^#e=(\d+)&run=(\w+)$/.exec(location.hash);
-    const event = wanted && wanted[2] === run.hash ? Number(wanted[1]) - run.first : run.opening;
-    this.select(event >= 0 && event < run.count ? event : run.opening, true);
+    this.select(this.addressedEvent() ?? run.opening, true);
+  }
+
+  // Returns null unless the address names an event of this run. After a reload, the file may have another run.
+  addressedEvent() {
+    const { run } = this;
+    const [, number, hash = run.hash] = /^#e=(\d+)(?:&run=(\w+))?$/.exec(location.hash) ?? [];
+    const event = Number(number) - run.first;
+    return hash === run.hash && event >= 0 && event < run.count ? event : null;
   }
 
   get hits() { return this.finder.hits; }
@@ -138,6 +143,7 @@ class Page {
     this.selected = i;
     if (this.list.hidden.node.has(this.run.node[i])) this.showLanes([...this.lanes.nodes, this.run.node[i]]);
     this.tree?.followSelection();
+    this.overview.reveal(this.run.seconds[i]);
     if (!this.list.only) this.list.setPath(i);
     // A clue may be one of thousands of similar events, which should stay folded.
     if (this.run.evidence.some(shown => shown.event === i)) this.list.build();
@@ -183,7 +189,7 @@ class Page {
     if (isOnly) {
       this.list.only = Uint8Array.from(this.list.path);
       for (const i of this.run.effectsOf(this.selected).slice(0, 200)) this.list.only[i] = 1;
-      for (const { points } of this.chain()) for (const i of points) this.list.only[i] = 1;
+      for (const i of this.past(Infinity).points) this.list.only[i] = 1;
     }
     this.why.setAttribute('aria-pressed', String(isOnly));
     this.rebuild();
@@ -274,21 +280,14 @@ class Page {
       ? `${this.hits.length} found` : `${list.rows.length} of ${run.count} events`;
   }
 
-  // Returns the selected event's chain of causes. The latest step on each server also has that server's earlier turning points.
-  chain() {
-    const { run } = this;
-    const known = new Set();
-    // While the list shows only related events, it keeps the chain of an earlier selection.
-    const events = [this.selected, ...run.causesOf(this.selected)];
-    const isInChain = new Uint8Array(run.count);
-    for (const event of events) isInChain[event] = 1;
-    return events.filter((event, at) => at === 0 || !run.hidden[event]).map(event => {
-      const node = run.node[event];
-      const isServer = run.stretches.has(node);
-      const points = isServer && !known.has(node) ? run.turningPoints(node, event, 5, isInChain) : [];
-      known.add(node);
-      return { event, points };
-    });
+  // Returns the selected event's latest causes, and the turning points of each node before its last step among these events.
+  past(causesMax) {
+    const { run, selected } = this;
+    const causes = run.causesOf(selected).filter(event => !run.hidden[event]).slice(0, causesMax);
+    const lastSteps = new Map([selected, ...causes].reverse().map(event => [run.node[event], event]));
+    const points = [...lastSteps].filter(([node]) => run.stretches.has(node))
+      .flatMap(([node, event]) => run.turningPoints(node, event, 5, new Set(causes)));
+    return { causes, points };
   }
 
   // ---- Keys and mouse ----------------------------------------------------------------------------------------------------------
@@ -305,6 +304,9 @@ class Page {
       });
     };
     box.addEventListener('scroll', drawSoon);
+    window.addEventListener('hashchange', () => {
+      if (this.addressedEvent() !== null) this.select(this.addressedEvent(), true);
+    });
     window.addEventListener('resize', () => {
       this.showLanes(this.lanes.nodes);
       this.fitList();
@@ -362,6 +364,7 @@ class Page {
       this.box.focus();
     } else {
       this.showAll();
+      this.overview.showWholeRun();
       this.rebuild();
     }
   }

@@ -129,10 +129,15 @@ class Run {
     return effects;
   }
 
-  // Returns a node's last turning points before i, except the known ones.
+  // Returns a node's last turning points before i, except the known ones. Its last crash and restart are included however old they are.
   turningPoints(node, i, max, known) {
     const points = [];
-    for (let at = i - 1; at >= 0 && points.length < max; at--) if (this.node[at] === node && this.turns[at] && !known[at]) points.push(at);
+    const wanted = new Set(['crash', 'start']);
+    for (let at = i - 1; at >= 0; at--) {
+      if (this.node[at] !== node || !this.turns[at]) continue;
+      const isWanted = wanted.delete(this.kindOf(at)) || points.length < max;
+      if (isWanted && !known.has(at)) points.push(at);
+    }
     return points;
   }
 

@@ -1,5 +1,5 @@
-// The search for events, by their numbers and by the text of their rows.
-/* exported EventSearch */
+// The search for events, by their numbers and by the text of their rows, of the timeline and of the fields.
+/* exported EventSearch, searchForm */
 /* global descriptionOf, timeText */
 
 /**
@@ -44,7 +44,7 @@ class EventSearch {
     const { run, list } = this;
     const wanted = searchForm(typed);
     const isHit = run.texts.map(text => wanted !== '' && searchForm(text).includes(wanted));
-    const found = this.tree?.search(isHit) ?? new Set();
+    const found = this.tree?.search(wanted, isHit) ?? new Set();
     const event = Number(/^(?:event |#)?(\d+)$/.exec(wanted)?.[1]) - run.idOf(0);
     this.numbered = event >= 0 && event < run.count ? event : -1;
     this.hits = [];
@@ -54,6 +54,8 @@ class EventSearch {
       if (i === this.numbered || isHit[run.kind[i]] || isHit[run.type[i]] || this.isInRow(i, wanted, pieces)) found.add(i);
     for (const fold of list.folds)
       if (!fold.events.some(i => found.has(i)) && searchForm(list.foldText(fold)).includes(wanted)) found.add(fold.events[0]);
+    for (const { at, node, text, details, event: shown } of run.evidence)
+      if (searchForm([this.numbered < 0 ? at : '', run.texts[node], text, ...details].join(' ')).includes(wanted)) found.add(shown);
     this.hits = [...found].sort((one, other) => one - other);
   }
 

@@ -6,7 +6,6 @@ const TreeColumnsMax = 5;
 const TreeRowsMax = 600;
 // A start or a snapshot changes nearly everything, and opening all of that would hide the rest.
 const OpenedChangesMax = 12;
-const PreviewPartsMax = 6;
 
 class FieldTree {
   /**
@@ -54,10 +53,11 @@ class FieldTree {
 
   /**
    * Marks and opens the paths that match a search, and returns the events that have changed them.
+   * @param {string} wanted
    * @param {boolean[]} isHit For each text, whether it matches.
    */
-  search(isHit) {
-    const { paths, events } = this.history.search(isHit);
+  search(wanted, isHit) {
+    const { paths, events } = this.history.search(wanted, isHit);
     this.found = paths;
     this.show(this.node);
     return events;
@@ -152,7 +152,7 @@ class FieldTree {
     if (history.columns.parent[path] < 0 && isOpen) return element('td');
     const now = history.valueAt(node, path, page.selected);
     const before = history.valueAt(node, path, page.selected - 1);
-    const text = isOpen ? now : this.preview(node, path);
+    const text = isOpen ? now : history.previewAt(node, path, page.selected);
     const pick = () => {
       this.picked = { node, path };
       page.showDetails();
@@ -169,23 +169,5 @@ class FieldTree {
     cell.classList.toggle('changed', differsFrom(node, page.selected - 1));
     cell.classList.toggle('unequal', node !== this.node && differsFrom(this.node, page.selected));
     return cell;
-  }
-
-  /**
-   * Writes a closed value with its first parts.
-   * @type {(node: number, path: number) => string | null}
-   */
-  preview(node, path) {
-    const { history, page: { selected } } = this;
-    const text = history.valueAt(node, path, selected);
-    const parts = history.partsOf(path).filter(part => history.valueAt(node, part, selected) !== null);
-    if (!parts.length) return text;
-    const isSet = history.valueAt(node, parts[0], selected) === history.texts[history.columns.member];
-    const shown = parts.slice(0, PreviewPartsMax)
-      .map(part => isSet ? history.nameOf(part).slice(1, -1) : `${history.nameOf(part)}=${history.valueAt(node, part, selected)}`);
-    if (parts.length > PreviewPartsMax) shown.push('…');
-    if (isSet) return `{${shown.join(', ')}}`;
-    const isKind = text?.includes('.');
-    return isKind || history.nameOf(parts[0]).startsWith('[') ? `${text}: ${shown.join(', ')}` : shown.join(', ');
   }
 }

@@ -169,6 +169,31 @@ public sealed class ControlTests
     }
 
     [Test]
+    public async Task A_zoomed_overview_frames_only_the_time_of_the_visible_rows_until_Escape_ends_the_zoom()
+    {
+        for (int i = 0; i < 3; i++)
+            await _page.Keyboard.PressAsync("+");
+
+        // For each of two periods of the list, the ends of its frame as shares of the zoomed period.
+        double[][] frames = await _page.EvaluateAsync<double[][]>("""
+            () => [[-1, -0.5], [-1, 0.5]].map(shares => {
+              const { overview } = page;
+              const length = overview.to - overview.from;
+              const [from, to] = shares.map(share => overview.from + share * length);
+              let ends = [];
+              overview.canvas.getContext('2d').strokeRect = (x, y, width) => ends = [x + 2, x + width - 2];
+              overview.draw({ hits: [], from, to });
+              return ends.map(x => (overview.secondsAt(x) - overview.from) / length);
+            })
+            """);
+        await _page.Keyboard.PressAsync("Escape");
+
+        Assert.That(frames[0], Is.Empty);
+        Assert.That(frames[1], Is.EqualTo(new[] { 0, 0.5 }).Within(0.001));
+        Assert.That(await _page.EvaluateAsync<bool>("page.overview.isZoomed"), Is.False);
+    }
+
+    [Test]
     public async Task Each_lane_has_the_number_of_its_term_wherever_the_list_is_scrolled()
     {
         string[] numbers = await _page.Locator(".lanes canvas").EvaluateAsync<string[]>("""

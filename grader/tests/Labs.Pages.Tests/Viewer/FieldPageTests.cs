@@ -133,7 +133,11 @@ public sealed class FieldPageTests
         [
             .. events[..30].Select(start => Step(start, new() { [0] = "Store", [1] = "empty", [3] = "0" })),
             Step(events[30], new() { [1] = "1 item", [2] = "1" }),
-            Step(events[31], new() { [2] = Hostile, [3] = "time 1.000 s" }) with { Source = new SourceLine("Store.cs", 12) },
+            Step(events[31], new() { [2] = Hostile, [3] = "time 1.000 s" }) with
+            {
+                Source = new SourceLine("Store.cs", 30),
+                Lines = new Dictionary<int, SourceLine> { [1] = new("Store.cs", 12) },
+            },
         ];
         var run = new RunResult(new Failure(FailureKind.Safety, "it is wrong", at), null, at, 0, 0, 0, 0, [], events);
         return new TrialResult(1, Verdict.Failed, run with { Fields = new FieldLog(paths, steps) });

@@ -77,9 +77,51 @@ public sealed partial class RunPageTests
         await Open(new SampleRun(20) { HasWrongAnswer = true });
 
         await Expect(Selected).ToContainTextAsync("is told nothing");
-        await Expect(_page.Locator(".side > .text").First).ToContainTextAsync("is told nothing");
+        await Expect(_page.Locator(".side > h2:has-text('Event ') + .text")).ToContainTextAsync("is told nothing");
         await Expect(_page.Locator("header").First).ToContainTextAsync("went wrong at");
         await Expect(_page.GetByRole(AriaRole.Heading, new() { Name = "From call to return: asks for news" })).ToBeVisibleAsync();
+    }
+
+    [Test]
+    public async Task An_operation_that_the_check_does_not_name_is_not_blamed()
+    {
+        await Open(new SampleRun(20) { HasLastAnswer = true });
+
+        await Expect(_page.Locator("header").First).Not.ToContainTextAsync("broken by");
+        await Expect(_page.GetByRole(AriaRole.Heading, new() { NameRegex = new Regex(": asks$") }))
+            .ToHaveTextAsync("Returned before the check failed: asks");
+        await _page.Locator("header button", new() { HasText = "noticed after" }).ClickAsync();
+        await Expect(Selected).ToContainTextAsync("is told the news");
+    }
+
+    [Test]
+    public async Task A_long_story_is_told_around_the_wrong_answer_and_counts_what_it_leaves_out()
+    {
+        var run = new SampleRun(200) { HasWrongAnswer = true, HasLongStory = true };
+        var trace = run.Run().Run.Trace;
+        int answer = trace.Single(one => one.Event == Simulation.EventKind.Return).Id;
+        var told = trace.Where(one => one.Event == Simulation.EventKind.Story).ToLookup(one => one.Id < answer);
+
+        await Open(run);
+
+        var story = _page.Locator(".story button");
+        await Expect(story.First).ToContainTextAsync($"({told[true].Count() - 180} earlier steps are left out)");
+        await Expect(story.Last).ToContainTextAsync($"({told[false].Count() - 20} later steps are left out)");
+        await story.Nth(180).ClickAsync();
+        await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{told[true].Last().Id}");
+    }
+
+    [Test]
+    public async Task An_address_that_is_pasted_into_the_open_page_selects_its_event()
+    {
+        await Open(new SampleRun(20));
+        await _page.Keyboard.PressAsync("k");
+        var (address, number) = (await _page.EvaluateAsync<string>("location.href"), await Selected.Locator(".number").InnerTextAsync());
+        await _page.Keyboard.PressAsync("v");
+
+        await _page.GotoAsync(address);
+
+        await Expect(Selected.Locator(".number")).ToHaveTextAsync(number);
     }
 
     [Test]

@@ -16,6 +16,12 @@ internal sealed class SampleRun(int rumors)
     /// <summary>Whether server 2 gets a wrong answer halfway, which the suite checks only at the end.</summary>
     public bool HasWrongAnswer { get; init; }
 
+    /// <summary>Whether an operation returns just before the failure, although the check doesn't name it.</summary>
+    public bool HasLastAnswer { get; init; }
+
+    /// <summary>Whether the story has a sentence for each rumor.</summary>
+    public bool HasLongStory { get; init; }
+
     /// <summary>Whether the three servers replace others, which were shut down.</summary>
     public bool HasPredecessors { get; init; }
 
@@ -70,6 +76,8 @@ internal sealed class SampleRun(int rumors)
                 return;
             if (IsUndecided)
                 throw new InconclusiveException(Reason);
+            if (HasLastAnswer)
+                world.NoteOperation(node, "return", "is told the news", "news", world.NoteOperation(node, "invoke", "asks", "news"));
             if (HasWrongAnswer)
                 world.NoteOperation(node, "conflict", "there was news", "news", began, ended);
             world.Fail(HasException ? FailureKind.Exception : IsStuck ? FailureKind.Liveness : FailureKind.Safety, Reason, Text);
@@ -103,6 +111,8 @@ internal sealed class SampleRun(int rumors)
         node.Handle((Rumor rumor) =>
         {
             node.Log($"heard {rumor.Number}: {Text}");
+            if (HasLongStory)
+                server.World.Tell($"rumor {rumor.Number} arrives");
             return new Heard(_heard[server]++);
         });
         var number = 0;

@@ -127,8 +127,8 @@ internal sealed class TransactionLog
             return;
         var (reader, key) = first.FindConflict();
         // The report focuses on the operation that is marked last, so mark the transaction with the offending read after all others.
-        foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction == reader))
-            MarkInTrace(transaction, key, anomaly.Summary);
+        foreach (var (index, transaction) in anomaly.Transactions.Index().OrderBy(entry => entry.Item == reader))
+            MarkInTrace(transaction, $"T{index + 1}", key, anomaly.Summary);
 
         // Fail and Rule.Check both fail an ordinary trial. They differ when a failed trial is rerun with fewer faults to simplify it: a
         // failed Rule.Check may then count as inconclusive. An anomaly proves a bug under any faults, so use Fail.
@@ -139,7 +139,7 @@ internal sealed class TransactionLog
     }
 
     // Tells the report, through a trace event, that this transaction is involved in the anomaly, and what it wrote to the key.
-    private void MarkInTrace(Transaction transaction, string key, string summary)
+    private void MarkInTrace(Transaction transaction, string name, string key, string summary)
     {
         if (!_eventsOfTransaction.TryGetValue(transaction, out var events))
             return;
@@ -149,6 +149,7 @@ internal sealed class TransactionLog
             Type = key, // TraceEvent's members are named for messages, and operations reuse them.
             Call = events.Began, // The report uses these two events to locate the operation.
             Cause = events.Ended,
+            Value = name, // The transaction's name in the failure's message.
             Operation = appended is { } value ? new OperationDetail { Value = _listTexts[value] } : null,
         });
     }
