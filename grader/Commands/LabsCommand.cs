@@ -15,7 +15,8 @@ namespace Labs.Grader.Commands;
 /// <para>To add a command, derive from this class, and list it in <see cref="Audience.All"/>. To add an option, list it in its command's
 /// <see cref="Symbols"/>. If a results folder should remember a new option of <c>batch</c>, also list it in <c>BatchCommand.Resume.cs</c>.
 /// Then regenerate the commands' reference page, as CONTRIBUTING.md describes under "Compatibility".</para>
-/// <para>Never remove or rename a released command or option, because instructors' scripts rely on it.</para>
+/// <para>Instructors' scripts may rely on any command or option in the last release's manual. So to retire one, take it out of the manual
+/// first, and delete it in the release after that.</para>
 /// </remarks>
 internal abstract class LabsCommand(CommandContext context, string name, string description)
 {
