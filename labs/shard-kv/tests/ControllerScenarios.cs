@@ -18,7 +18,7 @@ public sealed class ControllerScenarios
     /// <summary>A change or a recovery waits while a group that must give or take shards is down, and completes once it is back.</summary>
     /// <remarks>6.5840: TestJoinLeave5B. Usual bugs: the controller gives up, but stores the new configuration anyway; a recovery returns
     /// or drops the plan after a timeout.</remarks>
-    [Scenario(Part = "B", ChangedIn = "1.12.0")]
+    [Scenario(Part = "B", ChangedIn = "1.20.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(groups: 2, clients: 3);
@@ -49,7 +49,7 @@ public sealed class ControllerScenarios
 
         // Crashes a controller while it moves a shard to this group, which is down, and demands that a recovery completes the move.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
-        cluster.World.Announce("a controller crashes during a change; while another one recovers, groups are down for minutes");
+        cluster.World.Announce("a controller crashes during a change; another one recovers, despite long outages of the store and the groups");
         await LongRecovery.RunAsync(cluster, cluster.RandomFor(round: 4)); // The loop has used the random numbers of rounds 0 to 3.
         await cluster.ConcludeAsync(); // Ends all faults, crashes each group's leader, reads all keys, and checks linearizability.
     }

@@ -90,8 +90,9 @@ public sealed class MoveScenarios
     }
 
     /// <summary>A group that has left and was shut down can return with its old disks, and join again.</summary>
-    /// <remarks>6.5840: TestJoinLeaveBasic5A. Usual bug: the group keeps its stale data instead of the data that is installed.</remarks>
-    [Scenario(Part = "A")]
+    /// <remarks>6.5840: TestJoinLeaveBasic5A. Usual bugs: the group keeps its stale data instead of the data that is installed; a
+    /// controller or a clerk that has missed the change answers from its memory if the store is slow.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.20.0")]
     public async Task A_group_that_left_can_come_back(ShardCluster cluster)
     {
         var controller = await cluster.StartAsync(groups: 2, clients: 3);
@@ -108,6 +109,7 @@ public sealed class MoveScenarios
             await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), staying);
         }
 
+        await SlowStore.MissChangesAsync(cluster, controller);
         await cluster.ConcludeAsync();
     }
 
@@ -295,9 +297,9 @@ public sealed class MoveScenarios
     }
 
     /// <summary>Shards keep their data when leaders crash at any step of a move, and when all servers restart from snapshots.</summary>
-    /// <remarks>6.5840: TestShutdown5A. Usual bugs: the snapshot lacks the configuration numbers of the orders; a server replies before its
-    /// group has committed the command.</remarks>
-    [Scenario(Part = "A")]
+    /// <remarks>6.5840: TestShutdown5A. Usual bugs: the snapshot lacks the configuration numbers of the orders, if only for shards that
+    /// have moved away; a server replies before its group has committed the command.</remarks>
+    [Scenario(Part = "A", ChangedIn = "1.20.0")]
     public async Task Shards_survive_the_crashes_of_their_groups(ShardCluster cluster)
     {
         cluster.LogLimit = 500; // Servers take a snapshot every few commands.
@@ -329,7 +331,9 @@ public sealed class MoveScenarios
             await cluster.FinishAsync($"{controller}", change);
         }
 
-        await cluster.ConcludeAsync(load.StopAsync());
+        await cluster.FinishAsync("all clients", load.StopAsync());
+        await OrdersAfterRestart.RunAsync(cluster, controller);
+        await cluster.ConcludeAsync();
     }
 
     /// <summary>Operations and moves have no long delays while one server of each group, usually the leader, is cut off.</summary>

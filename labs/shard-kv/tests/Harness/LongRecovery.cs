@@ -1,6 +1,6 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Checks that a recovery doesn't give up, even if a group stays down for minutes.</summary>
+/// <summary>Checks that a recovery doesn't give up, even if the store is unreachable, or a group stays down for minutes.</summary>
 /// <remarks>A controller changes the configuration (which group owns which shard) by moving shards. Each move takes three steps: a freeze
 /// at the old owner, an install at the new owner, and a delete at the old owner. Here, a controller crashes during a change. Another
 /// controller's <c>RecoverAsync</c> must complete the change by repeating the steps, and meets a long outage at each of them.</remarks>
@@ -31,9 +31,14 @@ internal static class LongRecovery
         TimeSpan[] outages = [.. Outages];
         random.Shuffle(outages);
 
-        // The freeze waits for the source. Then the install waits for the target, which has been down since the interruption.
+        // At first, the recovery can't reach the store. It must not rely on the controller's last query, which found no change under way.
         source.CrashAll();
+        cluster.Network.Cut(controller.Node, cluster.Store);
         var recovery = controller.RecoverAsync();
+        await cluster.PassAsync(SlowStore.Outage);
+        cluster.Network.Join(controller.Node, cluster.Store);
+
+        // The freeze waits for the source. Then the install waits for the target, which has been down since the interruption.
         await cluster.PassAsync(outages[0]);
         source.RestartAll();
         await cluster.PassAsync(outages[1]);
