@@ -22,6 +22,13 @@ public sealed partial class EditedPlanTests
     [TestCase("eventual", "Search_in_sets_and_totals", 3, "server/0 adds \"\\ud800\"")]
     [TestCase("kv-server", "Search_in_gets_and_puts", 1, "client/0 puts \"x\" in \"h0\" with version 0", Healthy)]
     [TestCase("kv-server", "Search_in_locks", 1, "holder 0 of client/0 acquires the lock \"greeting\"")]
+    [TestCase("kv-server", "Search_in_locks", 1, "holder 0 of client/0 acquires the lock \"busy\"", Healthy)]
+    [TestCase(
+        "kv-server",
+        "Search_in_locks",
+        1,
+        "holder 0 of client/0 acquires the lock \"race\"",
+        "after the repair, all clients race for a new lock")]
     [TestCase(
         "kv-server",
         "Search_in_locks",
