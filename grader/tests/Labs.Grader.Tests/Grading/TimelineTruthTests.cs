@@ -53,8 +53,21 @@ public sealed class TimelineTruthTests
         Assert.That(Check(FailureOf(lab, name)), Has.Member(claim));
 
     [Test]
-    public void An_exception_after_the_failure_has_no_row() =>
-        Assert.That(Check(FailureOf("raft", "proposal-applied-at-once")), Has.No.Member("caught"));
+    public void An_exception_after_the_failure_has_no_row()
+    {
+        const string Return = "return new Proposal(_log.LastIndex, _currentTerm);";
+        var bug = new Edit("raft", "Raft.Replication.cs", Return, "CommitUpTo(_log.LastIndex); throw new InvalidOperationException();");
+
+        var run = FailureOf(bug, "A_minority_agrees_on_nothing", seed: 1);
+
+        Assert.That(run.Trace.Select(one => one.Event), Has.Member(EventKind.Throw));
+        Assert.That(Check(run), Has.No.Member("caught"));
+    }
+
+    // A check fails inside Propose, which still returns. The suite then checks that result, too.
+    [Test]
+    public void The_suite_throws_no_exception_of_its_own_after_a_failed_check() =>
+        Assert.That(FailureOf("raft", "proposal-applied-at-once").Trace.Select(one => one.Event), Has.No.Member(EventKind.Throw));
 
     [Test]
     public void A_budget_of_bytes_leaves_out_the_small_messages()

@@ -175,7 +175,9 @@ internal sealed class CommittedLog
         CheckWasProposed(server, command, index, term);
         CopyWatch?.Check(server, command, index);
         var stateBefore = Count == 0 ? 0 : this[Count].State;
+        // Record the index only together with its entry. Even after a failed check, the server's Propose may return, and Answer then runs.
         _entries.Add(new Entry(term, command, server, ServiceState.After(stateBefore, term, command)));
+        _histories[command].AppliedAt.Add(index);
     }
 
     /// <summary>Checks that a snapshot ends with an applied entry.</summary>
@@ -209,7 +211,6 @@ internal sealed class CommittedLog
         Rules.OnlyProposed.Check(
             history.AppliedAt.Count < history.Proposals,
             $"{Commands.Show(command)} was applied more often than it was proposed: at index {string.Join(", ", history.AppliedAt)}, and by {server} at index {index}");
-        history.AppliedAt.Add(index);
         Rules.OnlyProposed.Check(
             !_promised.TryGetValue((index, term), out var promised) || string.Equals(promised, command, StringComparison.Ordinal),
             $"index {index} of term {term} was promised to {Commands.ShowDifference(promised!, command)}, but {server} applied {Commands.ShowDifference(command, promised!)} there");
