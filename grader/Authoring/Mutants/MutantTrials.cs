@@ -16,7 +16,9 @@ namespace Labs.Grader.Authoring;
 /// <item>A mutant's file may demand a <i>minimum rate</i>, such as "4% of this scenario's trials fail". Neither shortcut stops that
 /// scenario before the rate is reached. A mutant that falls short may get extra trials.</item>
 /// <item>A <i>stub</i>, a solution that omits a feature, runs only what <see cref="IsNeededForStub"/> selects. It ignores
-/// <c>StopsAtDeath</c>. It is not exempt from <c>Best</c>, which can drop a scenario that the stub must fail.</item>
+/// <c>StopsAtDeath</c>.</item>
+/// <item>A stub and a <i>vacuous</i> solution ignore <c>Best</c>. They must fail particular scenarios, and a dropped scenario would count
+/// as passed.</item>
 /// </list>
 /// <para>The scenarios are split into shards, each of which runs on one thread. There are no locks: only a shard's own thread may touch the
 /// <see cref="ScenarioTrials"/> of its scenarios, until the last shard to finish combines them all. <c>Best</c> compares all scenarios
@@ -35,6 +37,8 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     // the threads decides how many more trials the other shards run, but not whether the mutant is caught.
     private volatile bool _isDead;
 
+    private bool MayDropScenarios => !_hasChosenBest && mutant.Demands is null && !mutant.Mutant.IsVacuous;
+
     /// <summary>Runs the scenarios of one shard. Call it exactly once for each shard.</summary>
     /// <param name="run">Runs one trial on the compiled solution.</param>
     /// <param name="tried">Called for each trial of the original plan, even if the trial is skipped, so that a progress bar reaches its
@@ -45,7 +49,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         ScenarioTrials[] ofShard = [.. _scenarios.Where((progress, index) => ShardOf(progress, index) == shard)];
         foreach (var (progress, number) in InRunOrder(ofShard))
         {
-            if (number >= MutantPlan.FirstTrials && plan.Best is { } keepCount && !_hasChosenBest) KeepOnlyBest(keepCount);
+            if (number >= MutantPlan.FirstTrials && plan.Best is { } keepCount && MayDropScenarios) KeepOnlyBest(keepCount);
             if (IsNeeded(progress, number)) RunTrial(progress, number, run);
             tried();
         }

@@ -78,6 +78,26 @@ public sealed class MutantsTests
         Assert.That(results.Select(result => result.ReferenceFailures.Count), Is.All.EqualTo(1));
     }
 
+    [TestCase("mutant", false)]
+    [TestCase("stub", true)]
+    [TestCase("vacuous", true)]
+    public void Only_the_best_scenarios_go_on_unless_a_solution_must_fail_the_others(string kind, bool goesOn)
+    {
+        var catalog = new LabCatalog(Path.Combine(BuiltLab.RootFolder, "grader", "tests"));
+        var suite = catalog.LoadSuite("echo");
+        var wrong = MutantBank.Open(catalog, suite.Suite.Lab).Find("deaf-second-server") with { IsVacuous = kind == "vacuous" };
+        var solution = new MutantCompiler(suite, catalog, checksBans: false).CompileAll([wrong], "mutant", CancellationToken.None)[0];
+        var all = suite.Suite.Scenarios.Select(scenario => scenario.Name).ToHashSet();
+        if (kind == "stub") solution = solution with { Demands = new StubDemands(all, new HashSet<string>(), new HashSet<string>(), []) };
+        var plan = new MutantPlan(suite.Suite.Scenarios, BaseSeed: 1, Trials: MutantPlan.FirstTrials + 1, StopsAtDeath: false, Best: 1);
+        var executor = new TrialExecutor(solution.Submission.Job);
+
+        var result = new MutantTrials(plan, solution, shards: 1).Run(shard: 0, (_, trial) => executor.Answer(trial).Result!, () => { })!;
+
+        // The solution fails only the second scenario, so the first one is never the best.
+        Assert.That(result.Tests[0].Passed, Is.EqualTo(MutantPlan.FirstTrials + (goesOn ? 1 : 0)));
+    }
+
     [Test]
     public void A_sample_runs_each_mutant_only_until_it_dies()
     {
