@@ -1,6 +1,9 @@
 using System.CommandLine;
+using System.Text;
+using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
 using Labs.Reporting;
@@ -8,28 +11,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Implements <c>labs copies LAB DIR --out DIR</c>, a plagiarism check that writes HTML pages about the most similar pairs of
-/// submissions.</summary>
-/// <remarks>
-/// <para>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and reformatting.
-/// Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each other, with any
-/// outside work from <c>--against</c>, and with the course's own solutions.</para>
-/// <para>DIR is the folder or archive with the whole class's work, usually downloaded from a learning platform such as Canvas. It is
-/// imported by the same code as for <c>labs batch</c>, which grades a class. That code expects a <see cref="ResultsFolder"/>, so the output
-/// folder is treated as one, although it holds no grades.</para>
-/// </remarks>
-internal sealed class CopiesCommand(CommandContext context)
+/// <summary>Implements <c>labs copies RESULTS --out DIR</c> and <c>labs copies LAB DIR --out DIR</c>, a plagiarism check that writes HTML
+/// pages about the most similar pairs of submissions.</summary>
+/// <remarks>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
+/// reformatting. Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each
+/// other, with any outside work from <c>--against</c>, and with the course's own solutions.</remarks>
+internal sealed partial class CopiesCommand(CommandContext context)
     : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and layout differ.")
 {
-    // A pair gets a page of its own only if it is among the PagesMax most similar, and shares at least PercentMin percent of its code.
-    private const int PagesMax = 50;
-    private const int PercentMin = 20;
+    private const string IndexName = "index.html";
 
-    private readonly Argument<string> _download = new("DIR") { Description = "The submissions of the class, as for 'labs batch'" };
-    private readonly Option<string> _out = new("--out") { HelpName = "DIR", Description = "The folder for the pages", Required = true };
+    private readonly Argument<string?> _download = new("DIR")
+    {
+        Arity = ArgumentArity.ZeroOrOne,
+        Description = "The submissions of the class, as for 'labs batch'. To compare the work that was graded, give only the results folder, in place of LAB and DIR",
+    };
+
+    private readonly Option<string> _out = new("--out")
+    {
+        HelpName = "DIR",
+        Description = "The folder for the pages; it must be new, empty, or from an earlier run of this command",
+        Required = true,
+    };
+
     private readonly ClassOptions _classOptions = new();
     private readonly Option<string[]> _against = Inputs.Values(
-        "--against", "DIR", "Also compare with these submissions, such as last year's; can be repeated");
+        "--against", "DIR", "Also compare with these submissions or results, such as last year's; can be repeated");
 
     private readonly Option<string?> _sources = Inputs.Value(
         "--sources", "DIR", "Also write the lab's files of each submission to this folder, for other tools such as JPlag");
@@ -38,96 +45,112 @@ internal sealed class CopiesCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        string labName = parsed.GetRequiredValue(LabArgument);
-        Catalog.Require(labName);
-        var lab = Catalog.LabOf(labName);
-        var results = new ResultsFolder(Context.PathOf(parsed.GetRequiredValue(_out)));
-        // A batch keeps its own pages and copies of submissions in its folder, and this command could overwrite them.
-        if (results.HasBatch)
-            throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
+        var (lab, input) = LabAndClassOf(parsed);
+        var output = Context.PathOf(parsed.GetRequiredValue(_out));
+        var pagesFolder = new OwnedFolder(output, _out.Name, PagesOfEarlierRelease);
+        var sourcesFolder = PathOf(parsed, _sources) is { } path ? new OwnedFolder(path, _sources.Name) : null;
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
         var skeletonHashes = Fingerprints.HashAllPieces(skeleton);
-        // The settings say how to import the class: its roster (the list of students), its platform, and so on. The import would require
-        // each submission to contain the earlier labs that this lab builds on. Only this lab's files are compared, so withReference waives
-        // that requirement.
-        var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(labName, Catalog.Labs()))
-            .WithLab(Catalog, lab, withReference: lab.BuildsOn);
-        ComparedSubmission[] submissions =
+        var compared = ReadClasses(parsed, lab, input, output, skeletonHashes);
+        var solutions = ReadSolutions(lab, skeletonHashes, compared.Unread);
+        var pairs = SimilarPair.RankPairs(compared.Submissions, solutions);
+        var listed = SimilarPair.ChooseToList(pairs);
+        string[] notes = [.. compared.Notes, .. NoteOnTeams(compared.Submissions), NoteOnSolutions(solutions.Count)];
+        SourceFile[] pages =
         [
-            .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_download)), results, settings, skeletonHashes),
-            // Students may have copied from outside work, but that work is not itself under suspicion. This class's roster and platform
-            // don't apply to it. Name appears on the pages, and Folder is the subfolder for --sources. The prefix separates both from the
-            // class's names.
-            .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
-               let prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
-               from other in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
-               select other with { Name = $"{prefix}/{other.Name}", Folder = $"{prefix}-{other.Folder}", IsFromOutsideClass = true },
+            .. listed.Select((pair, i) => new SourceFile(CopyPages.NameOf(i), Encoding.UTF8.GetBytes(CopyPages.Pair(pair)))),
+            new(IndexName, Encoding.UTF8.GetBytes(CopyPages.List(lab.Title, pairs, listed, notes, [.. compared.Unread]))),
         ];
-        var solutions = ReadSolutions(lab, skeletonHashes);
-        var pairs = SimilarPair.RankPairs(submissions, solutions);
-        // The most similar pairs come first, so the first pageCount pairs are those that get a page.
-        int pageCount = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
-        OutputFile.CreateFolder(results.Folder);
-        for (int i = 0; i < pageCount; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
-        results.Write("index.html", CopyPages.List(lab.Title, pairs, pageCount));
-        if (PathOf(parsed, _sources) is { } sources) Write(sources, skeleton, submissions);
-        var indexPage = results.Folder.Combine("index.html");
-        Context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {pageCount:N0}, in {indexPage}.");
-        Context.Print(solutions.Count switch
-        {
-            0 => "This repository has no reference solution of the lab, so submissions were not compared with it.",
-            1 => "Each submission was also compared with the reference solution.",
-            _ => $"Each submission was also compared with the reference solution and {Quantity.Count(solutions.Count - 1, "variant")}.",
-        });
+        SourceFile[] sources =
+            [.. compared.Submissions.SelectMany(one => In($"submissions/{one.Folder}", one.Files)), .. In("skeleton", skeleton)];
+
+        pagesFolder.CheckRoomFor(pages);
+        sourcesFolder?.CheckRoomFor(sources);
+        pagesFolder.Replace(pages);
+        sourcesFolder?.Replace(sources);
+        foreach (string unread in compared.Unread) Context.Error.WriteLine($"labs: not compared: {unread}");
+        Context.Print($"Submissions compared: {compared.Submissions.Count:N0}. Pairs to look at: {listed.Count:N0}, in {output.Combine(IndexName)}.");
+        foreach (string note in notes) Context.Print(note);
         return ExitStatus.Passed;
     }
 
-    // Imports and fingerprints the submissions in a folder or archive. A submission that can't be read is reported and skipped.
-    private IEnumerable<ComparedSubmission> Read(
-        Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> skeletonHashes)
-    {
-        var (_, listing, authorship) = ClassImport.Read(folder, results.Layout, settings);
-        // Some submissions can't be read in place, such as those inside an archive. Their paths point to copies in the output folder, which
-        // exist only after this call.
-        listing.Unpacker.WriteCopies();
-        foreach (var submission in listing.Submissions)
-        {
-            // A student may have handed in several versions, and Candidates lists them, the latest first. Take the first that is readable
-            // (has no Refusal) and differs from the skeleton.
-            var version = submission.Candidates
-                .FirstOrDefault(candidate => candidate is { Refusal: null, IsUnchanged: false }, submission.DefaultVersion);
-            IReadOnlyList<SourceFile> files;
-            try
-            {
-                if (version.Refusal is { } refusal) throw new InputException(refusal);
-                // This reads only this lab's files, so no earlier lab needs a replacement.
-                files = new SubmissionChoice(Catalog, version.Path, WithReference: []).Read(lab).Files;
-            }
-            catch (InputException error)
-            {
-                Context.Error.WriteLine($"labs: {submission.Name} is left out: {PlainText.Line(error.Message)}");
-                continue;
-            }
+    private static IEnumerable<SourceFile> In(string folder, IEnumerable<SourceFile> files) =>
+        files.Select(file => file with { Path = SafeName.OfPath($"{folder}/{file.Path}") });
 
-            var authors = authorship.StudentsOf(submission);
-            string names = authors.Count == 0 ? "" : $" ({string.Join("; ", authors.Select(author => author.Name))})";
-            // The roster's group is the student's team. Submissions of the same group are not compared, because a team may share code.
-            // The Monday and Tuesday sections of a course may each have a 'Team 1', so an ambiguous name is qualified with its section.
-            string? group = authors.Where(author => author.Group.Length > 0)
-                .Select(author => authorship.Roster.TeamsCalled(author.Group).Count > 1 ? $"{author.Section}/{author.Group}" : author.Group)
-                .FirstOrDefault();
-            // A submission without a team gets a group of its own.
-            yield return new ComparedSubmission(
-                submission.Name + names, Group: group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, skeletonHashes))
+    private static IEnumerable<string> NoteOnTeams(List<ComparedSubmission> submissions) =>
+        submissions.CountBy(one => one.Group).Any(team => team.Value > 1) ? ["Teammates were not compared with each other."] : [];
+
+    private static string NoteOnSolutions(int count) => count switch
+    {
+        0 => "This repository has no reference solution of the lab, so submissions were not compared with it.",
+        1 => "Each submission was also compared with the reference solution.",
+        _ => $"Each submission was also compared with the reference solution and {Quantity.Count(count - 1, "variant")}.",
+    };
+
+    // Releases before 1.20.0 kept no list of their files, so only the title of the index shows that they wrote the folder's pages.
+    private static IEnumerable<string> PagesOfEarlierRelease(UserPath folder) =>
+        folder.Combine(IndexName) is var index && File.Exists(index)
+            && File.ReadAllText(index).Contains(": similar submissions</title>", StringComparison.Ordinal)
+            ? new DirectoryInfo(folder).EnumerateFiles().Select(file => file.Name).Where(name => PairName().IsMatch(name)).Append(IndexName)
+            : [];
+
+    // Those releases wrote at most 50 such pages.
+    [GeneratedRegex(@"\Apair-([1-4]?[0-9]|50)\.html\z", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex PairName();
+
+    private (Lab Lab, UserPath Class) LabAndClassOf(ParseResult parsed)
+    {
+        string? download = parsed.GetValue(_download);
+        // Without DIR, the results folder is in the position of LAB, whose parser may have turned the path into a lab's name.
+        var input = Context.PathOf(download ?? parsed.GetResult(LabArgument)!.Tokens[0].Value);
+        bool isResults = ComparedClass.IsResults(input);
+        if (download is null && !isResults)
+            throw new InputException($"'{input}' is not a results folder; write labs copies RESULTS --out DIR, or labs copies LAB DIR --out DIR");
+
+        var aboutStudents = _classOptions.All.Where(option => option.Name != Inputs.EncodingName);
+        if (isResults && Inputs.FirstGiven(parsed, aboutStudents) is { } needless)
+            throw new InputException($"{needless.Name} is for a download, but the gradebook in {input} already names the students and teams; remove it");
+
+        string name = download is null ? ComparedClass.LabOf(input) : parsed.GetRequiredValue(LabArgument);
+        Catalog.Require(name);
+        return (Catalog.LabOf(name), input);
+    }
+
+    private ComparedClass ReadClasses(ParseResult parsed, Lab lab, UserPath input, UserPath output, IReadOnlySet<ulong> skeletonHashes)
+    {
+        // Only this lab's files are compared, so a submission needn't contain the labs that this lab builds on.
+        var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(lab.Name, Catalog.Labs()))
+            .WithLab(Catalog, lab, withReference: lab.BuildsOn);
+        var compared = Read(input, settings);
+        foreach (var folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given)))
+        {
+            // This class's roster and platform don't apply to outside work. The prefix separates its names from those of the class.
+            var outside = Read(folder, settings with { Roster = Roster.None, Platform = null });
+            string prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)));
+            compared.Unread.AddRange(outside.Unread.Select(unread => $"{prefix}/{unread}"));
+            compared.Submissions.AddRange(outside.Submissions.Select(other => other with
             {
-                Folder = submission.Name,
-            };
+                Name = $"{prefix}/{other.Name}",
+                Group = $"outside {folder}/{other.Folder}",
+                Folder = $"{prefix}-{other.Folder}",
+                IsFromOutsideClass = true,
+            }));
+        }
+
+        return compared;
+
+        ComparedClass Read(UserPath folder, ImportSettings import)
+        {
+            var read = new ComparedClass(lab, skeletonHashes);
+            if (ComparedClass.IsResults(folder)) read.ReadResults(folder);
+            else read.ReadDownload(folder, output, import);
+            return read;
         }
     }
 
     // Reads the reference solution and its variants, the other correct solutions with which the lab's author checks the tests. Students
     // could copy these, because anyone who can read the repository of Labs has them.
-    private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> skeletonHashes)
+    private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> skeletonHashes, List<string> unread)
     {
         List<ComparedSubmission> solutions = [];
         if (!Directory.Exists(Path.Combine(Catalog.SolutionsFolder, lab.Name))) return solutions;
@@ -139,18 +162,12 @@ internal sealed class CopiesCommand(CommandContext context)
         }
         catch (InputException error)
         {
-            Context.Error.WriteLine($"labs: some solutions are left out: {PlainText.Line(error.Message)}");
+            unread.Add($"some of the course's solutions: {PlainText.Line(error.Message)}");
         }
 
         return solutions;
 
         void Add(string name, IReadOnlyList<SourceFile> files) =>
             solutions.Add(new(name, Group: name, files, new Fingerprints(files, skeletonHashes)));
-    }
-
-    private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)
-    {
-        foreach (var submission in submissions) OutputFile.WriteAll(folder.Combine("submissions", submission.Folder), submission.Files);
-        OutputFile.WriteAll(folder.Combine("skeleton"), skeleton);
     }
 }

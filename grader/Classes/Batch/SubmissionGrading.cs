@@ -42,6 +42,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var (outcome, origin) = cache.GetOrGrade(chosen);
         wasReused = origin == ResultOrigin.CountedInLastRun;
         if (chosen.IsCommitNotCheckedOut) WriteSourcesOfCommit(chosen);
+        // The next pull may replace the checkout, but 'labs copies' must still find the sources that got the points.
+        else if (chosen is { Git: not null, Hash.Length: > 0 })
+            AttemptCopies.Write(results.Layout.CopiesFolder, $"{submission.Name}~checkout", chosen);
         if (!wasReused) WriteFiles(submission, chosen, outcome, cancel);
 
         File.Delete(journal);

@@ -9,56 +9,40 @@ namespace Labs.Grader.Classes;
 internal static class CopyPages
 {
     /// <summary>Returns the page that lists the most similar pairs, with the median similarity of all pairs for comparison.</summary>
-    /// <param name="lab">The lab's title.</param>
     /// <param name="pairs">All pairs, the most similar first.</param>
-    /// <param name="shown">The number of pairs to list, each of which must get a page of its own.</param>
-    public static string List(string lab, IReadOnlyList<SimilarPair> pairs, int shown) =>
+    /// <param name="listed">The pairs to list, each of which must get a page of its own.</param>
+    /// <param name="unread">What could not be compared.</param>
+    public static string List(string lab, IReadOnlyList<SimilarPair> pairs, List<SimilarPair> listed, string[] notes, string[] unread) =>
         HtmlPage.RenderPage($"{lab}: similar submissions", template: "copies", new
         {
+            Notes = notes,
+            Unread = unread,
             Count = $"{pairs.Count:N0}",
             Median = pairs.Count == 0 ? "" : $"{pairs[pairs.Count / 2].Percent}",
-            Pairs = pairs.Take(shown)
-                .Select((pair, i) => new { pair.Percent, Link = NameOf(i), First = pair.First.Name, Second = pair.Second.Name }),
+            Least = SimilarPair.PercentMin,
+            LeftOut = pairs.Count(pair => pair.Percent >= SimilarPair.PercentMin) - listed.Count,
+            Pairs = listed.Select((pair, i) => new { pair.Percent, Link = NameOf(i), First = pair.First.Name, Second = pair.Second.Name }),
         });
 
-    /// <summary>Returns the file name of a pair's page.</summary>
-    /// <param name="index">The pair's index in the list.</param>
+    /// <summary>Returns the file name of the page for the pair with this index in the list.</summary>
     public static string NameOf(int index) => $"pair-{index + 1}.html";
 
-    /// <summary>Returns the page that shows the sources of a pair side by side.</summary>
-    /// <remarks>Each shared line links to the same code on the other side.</remarks>
-    public static string Pair(SimilarPair pair)
-    {
-        var (first, second) = (pair.First, pair.Second);
-        // Prints are a submission's fingerprints: hashes of short runs of tokens, each with the places (ranges of lines) where it occurs.
-        ulong[] shared = [.. first.Prints.SharedWith(second.Prints)];
-        object[] sides = [Side("a", first, "b", second, shared), Side("b", second, "a", first, shared)];
-        return HtmlPage.RenderPage($"{first.Name} and {second.Name}: {pair.Percent} %", template: "pair", new { Sides = sides });
-    }
+    /// <summary>Returns the page that shows the sources of a pair side by side, with the shared lines marked.</summary>
+    public static string Pair(SimilarPair pair) => HtmlPage.RenderPage(
+        $"{pair.First.Name} and {pair.Second.Name}: {pair.Percent} %",
+        template: "pair",
+        new { Sides = new[] { Side(pair.First, pair.Second), Side(pair.Second, pair.First) } });
 
-    // Builds the data for one half of the page. A line's anchor consists of the side, the file's index and the line number, as in "a0-17".
-    // Its Twin is the anchor of the matching code on the other side, or empty if the line isn't shared. "shared" has the fingerprints that
-    // both submissions contain.
-    private static object Side(string side, ComparedSubmission own, string otherSide, ComparedSubmission other, ulong[] shared)
+    private static object Side(ComparedSubmission own, ComparedSubmission other)
     {
-        // A line may be covered by several fingerprints, and each may occur several times on the other side. The first match is used.
-        var twins = new Dictionary<(int File, int Line), SourceLines>();
-        foreach (ulong hash in shared)
-        {
-            foreach (var place in own.Prints.PlacesOf(hash))
-                for (int line = place.First; line <= place.Last; line++) twins.TryAdd((place.File, line), other.Prints.PlacesOf(hash)[0]);
-        }
-
+        var shared = own.Prints.SharedWith(other.Prints).SelectMany(own.Prints.PlacesOf)
+            .SelectMany(place => Enumerable.Range(place.First, place.Last - place.First + 1), (place, line) => (place.File, line))
+            .ToHashSet();
         var files = own.Files.Select((file, index) => new
         {
             file.Path,
-            Lines = RoslynCompiler.TextOf(file).Lines.Select(line => new
-            {
-                Code = line.ToString(),
-                IsBlank = string.IsNullOrWhiteSpace(line.ToString()),
-                Anchor = $"{side}{index}-{line.LineNumber}",
-                Twin = twins.TryGetValue((index, line.LineNumber), out var twin) ? $"{otherSide}{twin.File}-{twin.First}" : "",
-            }),
+            Lines = RoslynCompiler.TextOf(file).Lines
+                .Select(line => new { Code = line.ToString(), IsShared = shared.Contains((index, line.LineNumber)) }),
         });
         return new { own.Name, Files = files };
     }

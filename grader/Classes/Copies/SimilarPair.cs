@@ -1,13 +1,16 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Two submissions and how much code they share, for the plagiarism check <c>labs copies</c>.</summary>
-/// <remarks>Code is compared by its <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
-/// reformatting.</remarks>
-/// <param name="Shared">The number of fingerprints that both submissions have.</param>
+/// <param name="Shared">The number of <see cref="Fingerprints"/> that both submissions have.</param>
 internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission Second, int Shared)
 {
+    /// <summary>The least <see cref="Percent"/> at which a pair is worth a look.</summary>
+    public const int PercentMin = 20;
+
     // The smallest denominator of Percent. In a submission with fewer fingerprints, a few chance matches would give a high percentage.
     private const int FingerprintsMin = 20;
+
+    private const int AlwaysListed = 50;
 
     /// <summary>The percentage of the smaller submission's fingerprints that also occur in the other submission.</summary>
     public int Percent => Shared * 100 / Math.Max(FingerprintsMin, Math.Min(First.Prints.Count, Second.Prints.Count));
@@ -32,6 +35,15 @@ internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission 
             .ThenBy(pair => pair.First.Name, StringComparer.Ordinal)
             .ThenBy(pair => pair.Second.Name, StringComparer.Ordinal),
     ];
+
+    /// <summary>Chooses the first of the ranked pairs, and the first pair of each submission that is in none of those.</summary>
+    /// <remarks>Twelve copies of one solution already make 66 pairs, which must not crowd out the copies of other students.</remarks>
+    public static List<SimilarPair> ChooseToList(IEnumerable<SimilarPair> ranked)
+    {
+        var named = new HashSet<ComparedSubmission>(ReferenceEqualityComparer.Instance);
+        return [.. ranked.TakeWhile(pair => pair.Percent >= PercentMin)
+            .Where((pair, i) => named.Add(pair.First) | named.Add(pair.Second) | i < AlwaysListed)];
+    }
 
     private static SimilarPair Of(ComparedSubmission first, ComparedSubmission second) =>
         new(first, second, first.Prints.SharedWith(second.Prints).Count());

@@ -33,21 +33,17 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void Write(IEnumerable<(string Submission, InspectedSources Sources)> current, CancellationToken cancel)
     {
-        foreach (var (submission, sources) in current) Write(submission, sources, cancel);
-        foreach (var ((submission, hash), sources) in _readAttempts)
-            if (sources?.Hash == hash) Write(submission, sources, cancel);
+        var found = _readAttempts.Where(read => read.Value?.Hash == read.Key.Hash).Select(read => (read.Key.Submission, read.Value!));
+        foreach (var (submission, sources) in current.Concat(found))
+        {
+            cancel.ThrowIfCancellationRequested();
+            Write(folder, SubmittedVersion.NameWithHash(submission, sources.Hash), sources);
+        }
     }
 
-    private static string HashOfAllFilesIn(UserPath copy) => InputException.WrapFileErrors($"{copy} can't be read", () =>
+    /// <summary>Writes sources into the subfolder with this name.</summary>
+    public static void Write(UserPath folder, string name, InspectedSources sources)
     {
-        using var files = HandedInFiles.Open(copy);
-        return SourceHash.Of(files.Sources.Select(file => new SourceFile(file.Path, file.Read(SubmissionSources.FileBytesMax) ?? [])));
-    });
-
-    private void Write(string submission, InspectedSources sources, CancellationToken cancel)
-    {
-        cancel.ThrowIfCancellationRequested();
-        string name = SubmittedVersion.NameWithHash(submission, sources.Hash);
         // Files from an archive may have names that no file system accepts. Skip the copy, so that one student doesn't stop the whole run.
         if (Unpacker.RefusalOf(name, sources.Files) is not null) return;
 
@@ -56,6 +52,13 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
         unpacker.PlanCopy(name, sources.Files);
         unpacker.WriteCopies();
     }
+
+    /// <summary>Reads all files of a copy. If nobody has edited them, their hash is that of the sources.</summary>
+    public static SourceFile[] FilesIn(UserPath copy) => InputException.WrapFileErrors($"{copy} can't be read", () =>
+    {
+        using var files = HandedInFiles.Open(copy);
+        return files.Sources.Select(file => new SourceFile(file.Path, file.Read(SubmissionSources.FileBytesMax) ?? [])).ToArray();
+    });
 
     private SourceVersion? Find(string submission, string hash)
     {
@@ -66,7 +69,7 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
 
         // No version has the hash. Either the copy was edited, or the instructor has changed the options after a dry run, so that the
         // inspector picks other files from it. The copy is unedited if all its files together still have the requested hash.
-        bool isIntact = Directory.Exists(copy) && HashOfAllFilesIn(copy) == hash;
+        bool isIntact = Directory.Exists(copy) && SourceHash.Of(FilesIn(copy)) == hash;
         // A Refusal says why a version can't be read. An empty version has a Refusal too, but is a valid result.
         return isIntact ? Inspect(copy).FirstOrDefault(version => version.Refusal is null || version.IsEmpty) : null;
 

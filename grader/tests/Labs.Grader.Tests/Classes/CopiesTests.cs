@@ -61,20 +61,53 @@ public sealed class CopiesTests
             Does.StartWith("Submissions compared: 3. Pairs to look at: 1, in copies/index.html.\n"),
             outcome.Error);
         Assert.That(course.Read("copies/index.html"), Does.Contain(">alice and bob</a>"));
-        Assert.That(course.Read("copies/pair-1.html"), Does.Contain("href=\"#b0-").And.Contains("href=\"#a0-"));
         Assert.That(course.Read("sources/submissions/bob/echo/src/Theirs.cs"), Does.Contain("words"));
     }
 
-    [Test]
-    public void Teams_of_one_name_in_two_sections_are_compared()
+    [TestCase("ana,A,1 bo,A,1 cy,B,1 di,B,1", "yes", 1, TestName = "Teams_of_one_name_in_two_sections_are_compared")]
+    [TestCase("ana,A,Team_1 cy,A,team-1", "yes", 0, TestName = "Teammates_are_not_compared")]
+    [TestCase("ana,A,1 cy,A,1", "no", 1, TestName = "Students_of_a_group_that_is_no_team_are_compared")]
+    [TestCase("ana,A,1 cy,A,1", null, 1, TestName = "A_group_is_not_assumed_to_be_a_team")]
+    [TestCase("ana,A,Tutorial cy,A,Tutorial", "yes", 1, TestName = "A_tutorial_among_the_teams_is_compared")]
+    public void Only_teams_may_share_code(string students, string? teams, int pairs)
     {
         using var course = new EchoClass();
         foreach (string name in (string[])["ana", "cy"]) course.Add(name, Loop);
-        File.WriteAllText(course.PathOf("roster.csv"), "login,section,team\nana,A,1\nbo,A,1\ncy,B,1\ndi,B,1\n");
+        File.WriteAllLines(course.PathOf("roster.csv"), students.Split(' ').Prepend("login,section,team"));
 
-        var outcome = LabsProcess.RunIn(course.Folder, "copies", "echo", "class", "--out", "copies", "--roster", "roster.csv");
+        var outcome = Copies(course, ["echo", "class", "--roster", "roster.csv", .. teams is null ? [] : new[] { "--teams", teams }]);
 
-        Assert.That(outcome.Output, Does.Contain("Pairs to look at: 1,"), outcome.Error);
+        Assert.That(outcome.Output, Does.Contain($"Pairs to look at: {pairs},"), outcome.Error);
+        Assert.That(course.Read("copies/index.html").Contains("Teammates were not compared"), Is.EqualTo(pairs == 0));
+    }
+
+    [Test]
+    public void A_large_group_hides_no_other_pair_and_the_list_says_what_it_leaves_out()
+    {
+        const string Other = "int sum = 0; do { sum ^= text.Length << 2; } while (sum % 5 != 0 && sum < 9); switch (sum) { case 0: sum++; break; default: throw new Exception(); } return text;";
+        using var course = new EchoClass();
+        for (int i = 10; i < 22; i++) course.Add($"s{i}", Loop + Loop);
+        course.Add("yan", Other);
+        course.Add("zed", Other + "while (true) { text += text; }");
+
+        Copies(course, "echo", "class");
+
+        Assert.That(course.Read("copies/index.html"), Does.Contain(">yan and zed</a>").And.Match("leaves out [0-9]+ more pairs"));
+    }
+
+    [Test]
+    public void The_page_names_the_work_that_was_not_compared()
+    {
+        using var course = new EchoClass();
+        course.Add("ana", Loop);
+        File.WriteAllText(course.PathOf("class/bo.zip"), "not an archive");
+        File.WriteAllText(course.PathOf("class/cy.cs"), "");
+
+        Copies(course, "echo", "class");
+
+        Assert.That(
+            course.Read("copies/index.html"),
+            Does.Contain("<li>bo: bo.zip is damaged").And.Contain("<li>cy.cs: ").And.Contain("No pair shares 20 % or more."));
     }
 
     [Test]
@@ -104,18 +137,74 @@ public sealed class CopiesTests
         Assert.That(course.Read("copies/index.html"), Does.Contain(">alice and class/alice</a>"));
     }
 
-    [Test]
-    public void The_results_of_a_class_are_not_replaced()
+    [TestCase("--out")]
+    [TestCase("--sources")]
+    public void A_folder_with_other_files_is_refused_before_anything_is_written(string option)
     {
         using var course = new EchoClass();
-        course.Add("alice", "return text;");
-        Directory.CreateDirectory(course.PathOf("out"));
-        File.WriteAllText(course.PathOf("out/batch.txt"), "");
+        course.Add("alice", Loop);
+        File.WriteAllText(course.PathOf("index.html"), "<title>Lab 1</title>");
+        var before = course.Files("");
 
-        var outcome = LabsProcess.RunIn(course.Folder, "copies", "echo", "class", "--out", "out");
+        var outcome = LabsProcess.RunIn(
+            course.Folder, "copies", "echo", "class", option, ".", option == "--out" ? "--sources" : "--out", "new");
 
-        Assert.That(outcome, Is.EqualTo(new LabsProcess.Outcome(
-            2, "", "labs: out contains the results of 'labs batch'; choose another folder with --out\n")));
+        Assert.That(outcome.Error, Does.StartWith($"labs: . contains other files; name a new or empty folder with {option}"));
+        Assert.That(course.Files(""), Is.EqualTo(before));
+    }
+
+    [TestCase("sources")]
+    [TestCase("copies")]
+    public void A_second_run_replaces_its_own_files_and_keeps_those_of_the_user(string sources)
+    {
+        using var course = new EchoClass();
+        foreach (string name in (string[])["ana", "bo"]) course.Add(name, "text = $\"{text}\";" + Loop);
+        Copies(course, "echo", "class", "--sources", sources);
+        string[] added = ["copies/pair-7.html", $"{sources}/submissions/ana/echo/src/Mine.cs"];
+        foreach (string file in added) File.WriteAllText(course.PathOf(file), "mine");
+        // The manual has this step for JPlag.
+        string exported = $"{sources}/submissions/ana/echo/src/Theirs.cs";
+        File.WriteAllText(course.PathOf(exported), course.Read(exported).Replace("$", ""));
+        Folders.Delete(course.PathOf("class/bo"));
+
+        var outcome = Copies(course, "echo", "class", "--sources", sources);
+
+        Assert.That(outcome.Status, Is.Zero, outcome.Error);
+        Assert.That(added.Select(course.Read), Is.All.EqualTo("mine"));
+        Assert.That(new[] { "copies/pair-1.html", $"{sources}/submissions/bo" }.Select(course.PathOf), Has.None.Exist);
+    }
+
+    [Test]
+    public void A_page_that_the_user_has_edited_is_not_overwritten()
+    {
+        using var course = new EchoClass();
+        foreach (string name in (string[])["ana", "bo"]) course.Add(name, Loop);
+        Copies(course, "echo", "class");
+        File.AppendAllText(course.PathOf("copies/pair-1.html"), "Spoke to both on Monday.");
+        var before = course.Files("copies");
+
+        var outcome = Copies(course, "echo", "class");
+
+        Assert.That(outcome.Error.WithSlashes(), Does.StartWith("labs: copies/pair-1.html would be overwritten, but you have added or edited it"));
+        Assert.That(course.Files("copies"), Is.EqualTo(before));
+    }
+
+    [Test]
+    public void Only_the_pages_are_replaced_in_the_folder_of_an_earlier_release()
+    {
+        using var course = new EchoClass();
+        course.Add("ana", Loop);
+        Directory.CreateDirectory(course.PathOf("copies/submissions/ana"));
+        File.WriteAllText(course.PathOf("copies/index.html"), "<title>Echo: similar submissions</title>");
+        foreach (string file in (string[])["pair-1.html", "pair-of-ana.html", "submissions/ana/Old.cs"])
+            File.WriteAllText(course.PathOf($"copies/{file}"), "old");
+
+        var outcome = Copies(course, "echo", "class");
+
+        Assert.That(
+            course.Files("copies").Keys.Select(file => file.WithSlashes()),
+            Is.EqualTo([".labs-out", "index.html", "pair-of-ana.html", "submissions/ana/Old.cs"]),
+            outcome.Error);
     }
 
     [Test]
@@ -130,6 +219,9 @@ public sealed class CopiesTests
         Assert.That((outcome.Status, outcome.Output), Is.EqualTo((2, "")));
         Assert.That(outcome.Error, Does.Match("^labs: notes.txt can't be created: [^\n]+\n$"));
     }
+
+    private static LabsProcess.Outcome Copies(EchoClass course, params string[] arguments) =>
+        LabsProcess.RunIn(course.Folder, ["copies", .. arguments, "--out", "copies"]);
 
     private static ComparedSubmission Compared(string name, IReadOnlyList<SourceFile> files) =>
         new(name, name, files, new Fingerprints(files, NoFingerprints));
