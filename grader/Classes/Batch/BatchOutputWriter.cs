@@ -250,6 +250,6 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     {
         results.FolderOf(row.Submission).Write(report);
         results.Write(Path.Combine(row.Submission.Name, FailuresPage.Name),
-            FailuresPage.Render(report, pictures, request.ReplayCommandsFor(row)));
+            FailuresPage.Render(report.Result, pictures, request.ReplayCommandsFor(row)));
     }
 }

@@ -67,7 +67,7 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
         foreach (var (file, page) in pages) Write(file, page);
     }
 
-    /// <summary>Maps the names of failed scenarios to the paths of their pictures. Failures with the same cause share a picture.</summary>
+    /// <summary>Maps the names of the failed scenarios that were drawn to the paths of their pictures.</summary>
     public IReadOnlyDictionary<string, string> PicturesOf(LabResult result) => FailurePictures.Find(result, Folder);
 
     private static string ResultFileNameOf(SubmittedVersion version) => $"candidate-{version.Hash[..16]}.json";

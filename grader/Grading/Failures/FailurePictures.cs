@@ -1,4 +1,5 @@
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
@@ -15,29 +16,14 @@ internal static class FailurePictures
     /// <param name="scenario">The scenario's index in the result.</param>
     public static string NameOf(int scenario) => $"picture-{scenario + 1}.html";
 
-    /// <summary>Maps the name of each scenario with failures to the path of its bug's picture, if the folder has one.</summary>
-    /// <remarks>The picture may show another scenario that fails because of the same bug.</remarks>
-    public static IReadOnlyDictionary<string, string> Find(LabResult result, string folder)
-    {
-        // First find out which bug each file shows. FailureToTrace repeats the choice of the failure that Make has drawn.
-        Dictionary<(bool IsHidden, object Cause), string> fileOfBug = [];
-        foreach (var (index, drawn) in result.Tests.Index())
-        {
-            string file = Path.Combine(folder, NameOf(index));
-            if (BugOrder.FailureToTrace(drawn) is { } failure && File.Exists(file))
-                fileOfBug.TryAdd(BugOrder.BugKeyOf(drawn, failure), file);
-        }
-
-        // Then look up each scenario's bug. FailureOf is the failed trial that represents the scenario in reports.
-        Dictionary<string, string> fileOfScenario = [];
-        foreach (var test in result.Tests.Where(test => test.Failures.Count > 0))
-        {
-            var bug = BugOrder.BugKeyOf(test, BugOrder.FailureOf(test));
-            if (fileOfBug.TryGetValue(bug, out string? file)) fileOfScenario[test.Name] = file;
-        }
-
-        return fileOfScenario;
-    }
+    /// <summary>Maps the name of each scenario that was drawn to the path of its picture, which shows the scenario's
+    /// <see cref="BugOrder.FailureOf"/>.</summary>
+    public static IReadOnlyDictionary<string, string> Find(LabResult result, string folder) => result.Tests
+        .Select((test, index) => (Test: test, File: Path.Combine(folder, NameOf(index))))
+        .Where(one => BugOrder.FailureToTrace(one.Test) is { } failure && File.Exists(one.File)
+            // An earlier release may have drawn another trial. Only the stored evidence then shows which trial it chose.
+            && (result.Framework == Release.Current || failure.Evidence is not null))
+        .ToDictionary(one => one.Test.Name, one => one.File);
 
     /// <summary>Replays the failures of the first bugs, and returns the contents of their pictures by file name.</summary>
     public static IReadOnlyDictionary<string, byte[]> Make(LabResult result, FailureExplainer failures)

@@ -12,18 +12,16 @@ internal static class FailuresPage
     /// <summary>The page's file name in the submission's folder.</summary>
     public const string Name = "failures.html";
 
-    /// <summary>Returns the page's HTML, which shows each scenario's first failure of each kind, such as 'safety'.</summary>
-    /// <param name="report">The student's report, which supplies the result and the final points.</param>
+    /// <summary>Returns the page's HTML, which shows one failure of each scenario for each rule that it found broken.</summary>
     /// <param name="pictures">The paths of the pictures of failed trials, by scenario name.</param>
     /// <param name="replay">Builds the replay commands; null if the results folder no longer has the submission's sources.</param>
-    public static string Render(StudentReport report, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
+    public static string Render(LabResult result, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
     {
-        var result = report.Result;
         // Maps a failure's text (its Reason) to the index of the first scenario that shows it. Tests has one entry for each scenario.
         var firstScenarioByReason = result.Tests.Index()
             .SelectMany(test => ShownFailures(test.Item), (test, failure) => (test.Index, failure.Reason))
             .DistinctBy(failure => failure.Reason).ToDictionary(failure => failure.Reason, failure => failure.Index);
-        return HtmlPage.RenderPage(title: $"{result.Submission}: {report.FinalPoints}", template: "failures", new
+        return HtmlPage.RenderPage(title: $"{result.Submission}: failures, for instructors only", template: "failures", new
         {
             // The release of Labs that graded the submission.
             Release = result.Framework,
@@ -37,17 +35,15 @@ internal static class FailuresPage
                 Anchor = Anchor(test.Index),
                 Title = ScenarioColumn.TitleOf(test.Item.Name, [result]),
                 Test = test.Item,
-                Picture = Path.GetFileName(pictures.GetValueOrDefault(test.Item.Name, "")),
-                Failures = ShownFailures(test.Item).Select(failure => new
+                Failures = ShownFailures(test.Item).Select((failure, i) => new
                 {
+                    Picture = i == 0 ? Path.GetFileName(pictures.GetValueOrDefault(test.Item.Name, "")) : "",
                     failure.Kind,
                     failure.Reason,
                     Replay = replay?.ReplayTrial(test.Item.Name, failure.Seed)
                         ?? $"The seed was {Hex.Format(failure.Seed)}, but the results folder lacks the sources of this attempt.",
                     // If an earlier scenario failed with the same text, the page links there instead of repeating the text.
-                    Earlier = firstScenarioByReason[failure.Reason] == test.Index
-                        ? ""
-                        : Anchor(firstScenarioByReason[failure.Reason]),
+                    Earlier = firstScenarioByReason[failure.Reason] is var first && first < test.Index ? Anchor(first) : "",
                 }),
             }),
         });
@@ -58,7 +54,9 @@ internal static class FailuresPage
     /// <param name="index">The scenario's index in the result.</param>
     public static string Link(string student, int index) => $"{HtmlPage.Link(student, Name)}#{Anchor(index)}";
 
-    private static IEnumerable<TrialFailure> ShownFailures(TestResult test) => test.Failures.DistinctBy(failure => failure.Kind);
+    // The first is the failure that a picture shows. The overview's similar failures link here, and are grouped by the same mark.
+    private static IEnumerable<TrialFailure> ShownFailures(TestResult test) =>
+        test.Failures.Count == 0 ? [] : test.Failures.Prepend(BugOrder.FailureOf(test)).DistinctBy(FailureCause.MarkOf);
 
     private static string Anchor(int index) => $"s{index + 1}";
 }
