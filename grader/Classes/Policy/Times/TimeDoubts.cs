@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// time. <see cref="Lateness.FindQuestion"/> calls <see cref="WithoutTime"/> if the list is empty. Otherwise it reports the first problem
 /// that these checks find, of which 1 to 3 are <see cref="AboutTime"/> and 4 is <see cref="AboutExtensions"/>:</para>
 /// <list type="number">
-/// <item>The time is stale: the sources have changed since an earlier run read it.</item>
+/// <item>The time may be stale, because an earlier run saw it with other sources.</item>
 /// <item>Other evidence gives another score, or the time looks like a typo.</item>
 /// <item>The learning platform (Canvas or Moodle) disagrees about whether the work is late.</item>
 /// <item>An extension can't be read, or looks like a typo.</item>
@@ -71,8 +71,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     /// <summary>Returns the question about the time that counts (<paramref name="at"/>), or null if nothing speaks against it.</summary>
     public OpenQuestion? AboutTime(DateTimeOffset at)
     {
-        // An earlier run saw this time with different sources, so the student has changed the work, and the time is probably stale. The fix
-        // depends on where the time came from:
+        // The student may have changed the work, or the instructor may have assigned other work to the student. The fix depends on where
+        // the time came from:
         // - an override: enter a new time, or delete the earlier run's record to confirm the old time;
         // - the roster: the same, or export a newer roster;
         // - an override for a whole Git clone, which doesn't say which commit it is for: move it to that commit's row.
@@ -83,7 +83,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
                 fix = $"use a roster that is as new as the download, or {fix}";
             if (times.Override.CommitWithCloneOverride is not null)
                 fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Override.RowToAsk}";
-            return Ask($"has changed since its time {old.ClockText} was read from the {old.Origin}", fix);
+            return Ask($"has the time {old.ClockText} from the {old.Origin}, but an earlier run saw that time with other files", fix);
         }
 
         if (DescribeContradiction(at) is { } problem)

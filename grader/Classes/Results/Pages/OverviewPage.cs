@@ -13,7 +13,6 @@ namespace Labs.Grader.Classes;
 /// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, CourseRules rules)
 {
-    // Limits on the length of the page.
     private const int SimilarFailuresMax = 50;
     private const int NamesPerFailureMax = 80;
 
@@ -50,11 +49,13 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         var questions = rules.Questions(rows);
         var model = new
         {
-            Unresolved = questions.GroupBy(open => open.Fix).SelectMany(DescribeQuestions).Concat(Problems).ToArray(),
+            Unresolved = questions.Count + Problems.Count,
+            Questions = questions.GroupBy(open => open.Fix, (fix, same) => new { Fix = fix, Cases = same.ToArray() }),
+            Problems,
             // Suggests '--attempts best' (count each student's best attempt) if that would settle any question; otherwise empty.
             Shortcuts = OpenQuestion.SuggestAttemptsBest(questions).ToArray(),
-            // The unusual scores, for the instructor to review.
             Checklist = new Checklist(rows, others) { Notes = Checks },
+            OpenReason = ReviewReasons.Open,
             Notices,
             Submissions = rows.Count,
             Run = _resultsThatRan.Length,
@@ -64,7 +65,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Parts = Parts(scenarios).ToArray(),
             Histogram = Histogram(),
             Scenarios = scenarios,
-            Students = new StudentTable(rows, others, scenarios).Model(),
+            Students = new StudentTable(rows, others, scenarios, rules.Authorship).Model(),
             Alike = similarFailures.Take(SimilarFailuresMax).ToArray(),
             // Negative if all fit. The template shows only a positive number.
             AlikeLeftOut = similarFailures.Count - SimilarFailuresMax,
@@ -73,14 +74,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
                 .Select(same => same.Select(result => _authorsBySubmission[result.Submission]).ToArray()).ToArray(),
         };
         return HtmlPage.RenderPage(lab.Title, template: "overview", model, script: "class.js");
-    }
-
-    // Returns a list item for each open question. The advice that they share appears only once, in the last item.
-    private static IEnumerable<string> DescribeQuestions(IGrouping<string, OpenQuestion> withSameFix)
-    {
-        string cases = withSameFix.Count() > 1 ? $" these {withSameFix.Count():N0} cases" : "";
-        return withSameFix.SkipLast(1).Select(open => $"{open.Problem}.")
-            .Append($"{withSameFix.Last().Problem}. To decide{cases}, {withSameFix.Key}.");
     }
 
     // Returns a row of statistics for each part of the lab (A, B, ...), and one for the final scores. A part's row counts each submission

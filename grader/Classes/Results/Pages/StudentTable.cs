@@ -4,15 +4,15 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Computes the table of students on the instructor's <see cref="OverviewPage"/>.</summary>
 /// <remarks>
-/// <para>There is one line for each submission, which a team shares, and one for each student without a submission. Besides the points, a
-/// line has a strip of colored cells, one for each scenario. The cell of a failed scenario links to the <see cref="FailuresPage"/>.</para>
+/// <para>The lines are those of the <see cref="Gradebook"/>: one for each student, and one for each submission whose authors are unclear.
+/// A line has a colored cell for each scenario. The cell of a failed scenario links to the <see cref="FailuresPage"/>.</para>
 /// <para><c>overview.liquid</c> reads the properties of the anonymous objects below by name, so the compiler won't notice if a renamed
 /// property breaks the page. The template also compares the strings of a cell's <c>Outcome</c>. In the browser, <c>class.js</c> filters the
 /// lines by <c>Section</c>, <c>State</c>, <c>Share</c> and <c>Fails</c>.</para>
 /// </remarks>
 /// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class StudentTable(
-    IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, IReadOnlyList<ScenarioColumn> scenarios)
+    IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, IReadOnlyList<ScenarioColumn> scenarios, Authorship authors)
 {
     /// <summary>The number of equal ranges in the overview's histogram of scores, which has one more bar for full points.</summary>
     public const int Shares = 10;
@@ -28,41 +28,45 @@ internal sealed class StudentTable(
     /// <summary>Returns the data for the template.</summary>
     public object Model()
     {
-        Line[] lines = [.. rows.Select(row => new Line(row, row.Grades)).Concat(others.Select(grade => new Line(Work: null, [grade])))
-            .OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
+        Line[] lines = [.. rows.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade, TeamOf(row.Submission)))
+            .Concat(others.Select(grade => new Line(Work: null, grade, Team: "")))
+            .OrderBy(line => PersonNames.Spellings(line.Name)[0], StringComparer.OrdinalIgnoreCase)];
         return new
         {
             Rows = lines.Select(RowOf),
             Parts = _parts,
-            Sections = lines.SelectMany(line => line.Sections).Where(section => section.Length > 0).Distinct().Order().ToArray(),
+            Sections = lines.Select(line => line.Section).Except([""]).Order().ToArray(),
             // The most common states, such as "not started", get a filter button each.
             States = lines.CountBy(line => line.State).Where(state => state.Key.Length > 0)
                 .OrderByDescending(state => state.Value).Take(StateFiltersMax)
                 .Select(state => new { Name = state.Key, Count = state.Value }),
-            // Whether to show the columns for days late, and for the release of Labs (Framework) that graded each submission.
+            HasLogins = lines.Any(line => line.Login.Length > 0 && line.Login != line.Name),
+            HasTeams = lines.Any(line => line.Team.Length > 0),
             HasDays = rows.Any(row => row.Lateness.Days > 0),
             HasReleases = rows.Select(row => row.Result?.Framework ?? "").Except([""]).Count() > 1,
         };
     }
 
+    // Names the students who share some work after their group, or after the submission if no group has exactly these students.
+    private string TeamOf(ClassSubmission submission)
+    {
+        var copies = authors.CopiesOf(submission).ToList();
+        if (copies.SelectMany(authors.StudentsOf).ToList() is not [var first, _, ..] team) return "";
+        bool isGroup = authors.Roster.TeamsCalled(first.Group).Any(group => group.Count == team.Count && group.All(team.Contains));
+        return isGroup ? first.Group : copies.Select(copy => copy.Name).Min(StringComparer.Ordinal)!;
+    }
+
     private object RowOf(Line line)
     {
-        var (work, result, folder) = (line.Work, line.Work?.Result, line.Work?.Submission.Name ?? "");
-        StudentGrade[] scoredGrades = [.. line.Grades.Where(grade => grade.Score is not null)];
-        // For each grade that the instructor should check, the calculation, such as "24 = 30 - 6 (2 days late)".
-        var calculationsToCheck = scoredGrades.Where(grade => grade.ReviewReason is not null).Select(grade => grade.Arithmetic).Distinct();
+        var (work, grade, result, folder) = (line.Work, line.Grade, line.Work?.Result, line.Work?.Submission.Name ?? "");
         // A 'test' is the submission's result of one scenario. Its index identifies the scenario on the page of failures.
         var testsByName = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
         return new
         {
-            line.Name,
-            line.State,
-            Section = line.Sections.FirstOrDefault(""),
-            // Members of a team can have different scores, and the line shows the highest.
-            Points = scoredGrades.Max(grade => grade.Score) is { } score ? PointsText.Format(score) : "",
+            Student = line,
+            Points = grade?.Score is { } score ? PointsText.Format(score) : grade?.State ?? GradeState.Unresolved,
             Parts = _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}"),
-            // The histogram bar of each member. A click on any of these bars selects the line.
-            Share = string.Join(' ', scoredGrades.Select(ShareOf).Distinct()),
+            Share = grade?.Score is null ? "" : $"{ShareOf(grade)}",
             DaysLate = work?.Lateness.Days ?? 0,
             Release = result?.Framework ?? "",
             Report = result is null ? "" : HtmlPage.Link(folder, "report.txt"),
@@ -71,13 +75,18 @@ internal sealed class StudentTable(
             Fails = scenarios.Index()
                 .Where(column => result?.Refusal is null && testsByName[column.Item.Test.Name].Any(test => test.Item.NeedsWork))
                 .Select(column => column.Index).ToArray(),
-            Cells = scenarios.Select(scenario => CellOf(folder, scenario, testsByName[scenario.Test.Name].FirstOrDefault())),
+            Cells = work is null ? [] : scenarios.Select(column => CellOf(folder, column, testsByName[column.Test.Name].FirstOrDefault())),
             // A state that explains the whole result, such as "not started". Unless it is empty, it is shown instead of the cells.
-            Words = work is null ? StatusNotes.Describe(line.Grades[0]) : StatusNotes.StateOf(work).Words,
-            // Describe joins the calculations with any open question and the grader's notes. The state is left out, because Words has it.
-            Notes = work is null ? string.Concat(calculationsToCheck) : StatusNotes.Describe(work, state: "", calculationsToCheck),
+            Words = work is not null ? StatusNotes.StateOf(work).Words
+                : grade!.State == GradeState.Unresolved ? grade.Recipient.Question?.Problem ?? grade.Explanation
+                : grade.Score is null ? "" : GradeState.NoSubmission,
+            Notes = work is null ? SumOrReason(grade) : StatusNotes.Describe(work, state: "", [SumOrReason(grade)]),
         };
     }
+
+    // The checklist at the top explains each unusual score, so a line repeats only the sum, or else the checklist's heading.
+    private static string SumOrReason(StudentGrade? grade) => grade?.Score is not { } score ? ""
+        : grade.Sum != PointsText.Format(score) ? grade.Sum : grade.ReviewReason ?? "";
 
     // 'found' is the scenario's result with its index in the submission's result. Its Test is null if that result lacks the scenario.
     private static object CellOf(string folder, ScenarioColumn scenario, (int Index, TestResult? Test) found) => new
@@ -93,20 +102,18 @@ internal sealed class StudentTable(
         },
     };
 
-    // A submission with the grades of its authors. For a student without a submission, Work is null and there is exactly one grade.
-    private sealed record Line(GradedSubmission? Work, IReadOnlyList<StudentGrade> Grades)
+    // Work is null for a student without a submission. Grade is null for a submission whose authors are unclear.
+    private sealed record Line(GradedSubmission? Work, StudentGrade? Grade, string Team)
     {
-        public string Name => Work?.Names ?? Grades[0].Recipient.Name;
+        public string Name => Grade?.Recipient.Name ?? Work!.Submission.Name;
 
-        public IEnumerable<string> Sections => Grades.Select(grade => grade.Recipient.Member?.Section ?? "");
+        public string Login => Grade?.Recipient.Member?.Login ?? Grade?.Recipient.Person.IdOf(IdKind.Login) ?? "";
 
-        // The name by which the line can be filtered:
-        // - For a submission, "unresolved" if a question for the instructor is open. Otherwise a short name for an unusual result, such as
-        //   "not started", or empty for an ordinary one.
-        // - For a student without a submission, the grade's state, such as "excused". If such a student has a score anyway (Graded), for
-        //   example one that the instructor has set, the name is still "no submission".
-        public string State => Work is not null ? Work.Question is null ? StatusNotes.StateOf(Work).Name : GradeState.Unresolved
-            : Grades[0].State == GradeState.Graded ? GradeState.NoSubmission : Grades[0].State;
+        public string Section => Grade?.Recipient.Member?.Section ?? "";
+
+        // The name by which the line can be filtered: why there is no score, or else what is unusual about the work, such as "not started".
+        public string State => Grade?.Score is null ? Grade?.State ?? GradeState.Unresolved
+            : Work is null ? GradeState.NoSubmission : StatusNotes.StateOf(Work).Name;
     }
 }
 

@@ -195,7 +195,7 @@ public sealed class UnresolvedTests
         File.Delete(echo.PathOf("class/ana.zip"));
         Add(echo, "lab2-ana.zip", "class Later;");
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("lab2-ana has changed since its time 2026-10-15 08:00 was read from the roster."));
+        Assert.That(Run(echo, "--dry-run").Output, Does.Contain("lab2-ana has the time 2026-10-15 08:00 from the roster, but an earlier run saw that time with other files."));
     }
 
     [Test]
@@ -274,7 +274,7 @@ public sealed class UnresolvedTests
         Assert.That(
             asked.Output, Does.Contain("ana/labs/echo is the unchanged skeleton; ana/my solution/lab.zip gets 5 points"), asked.Error);
         Assert.That(before, Is.EqualTo("unresolved , unresolved "));
-        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("No final score yet (2)").And.Contain("my solution/lab.zip gets 5"));
+        Assert.That(page[..page.IndexOf("<h2>Points", StringComparison.Ordinal)], Does.Contain("No final score yet\n").And.Contain("my solution/lab.zip gets 5"));
         Assert.That(Scores(echo), Is.EqualTo("graded 5, unresolved "));
     }
 

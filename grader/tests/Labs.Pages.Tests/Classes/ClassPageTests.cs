@@ -1,121 +1,265 @@
 using System.Text.RegularExpressions;
 using Deque.AxeCore.Playwright;
+using Labs.Reporting;
 using Microsoft.Playwright;
 using NUnit.Framework;
 using static Microsoft.Playwright.Assertions;
 
 namespace Labs.Pages.Tests;
 
-/// <summary>Tests the page of a large class in the form that an instructor gets: a file that is opened in a browser.</summary>
-public sealed class ClassPageTests
+/// <summary>Uses the pages of a <see cref="GradedClass"/> in a browser, and compares each link's target with the text beside it.</summary>
+public sealed partial class ClassPageTests
 {
-    private const int Students = 300;
-
-    private readonly string _folder = Directory.CreateTempSubdirectory("labs-pages-").FullName;
+    private GradedClass _class = null!;
     private IPage _page = null!;
 
-    private ILocator Rows => _page.Locator("#students tbody tr:visible");
+    private ILocator Names => _page.Locator("#students tbody tr:visible td:first-child");
 
     [OneTimeSetUp]
-    public async Task OpenWindow() => _page = await Browser.NewPageAsync();
+    public async Task GradeClass()
+    {
+        _class = new GradedClass();
+        _page = await Browser.NewPageAsync();
+    }
 
     [OneTimeTearDown]
     public async Task Close()
     {
         await _page.CloseAsync();
-        Directory.Delete(_folder, recursive: true);
+        _class.Dispose();
     }
 
-    // Each scenario adds a cell to each row, and the browser's work grows with the cells.
     [SetUp]
-    public Task OpenNarrowPage() => Open(scenarios: 8);
-
-    [Test]
-    [Category("Long")]
-    public async Task Students_can_be_filtered_by_text_section_state_and_scenario()
+    public async Task OpenOverview()
     {
-        await _page.Locator("#text").FillAsync("anna barson");
-        await Expect(_page.Locator("#count")).ToContainTextAsync($" of {Students} shown");
-        await _page.Locator("#text").FillAsync("anna barson ");
-        await Expect(_page.Locator("#count")).ToContainTextAsync($" of {Students} shown");
-        await _page.Locator("#text").FillAsync("");
-        await _page.Locator("#section").SelectOptionAsync("Monday");
-        await Expect(Rows).ToHaveCountAsync(Students / 2);
-        await _page.GetByRole(AriaRole.Button, new() { Name = "no submission: 3" }).ClickAsync();
-        await Expect(Rows).ToHaveCountAsync(1);
-        await _page.GetByRole(AriaRole.Button, new() { Name = "no submission: 3" }).ClickAsync();
-
-        var last = _page.Locator("th.map button").Last;
-        await last.ClickAsync();
-
-        int shown = await Rows.CountAsync();
-        Assert.That(shown, Is.InRange(1, (Students / 2) - 1));
-        // Students who fail every scenario have words instead of cells.
-        await Expect(Rows.Locator("td.map > :last-child:is(a, em)")).ToHaveCountAsync(shown);
+        // Opening the current address again would only reload the page.
+        await _page.GotoAsync("about:blank");
+        await _page.GotoAsync(_class.UrlOf("results/index.html"));
     }
 
     [Test]
-    [Category("Long")]
-    public async Task A_click_on_the_points_column_sorts_numerically()
+    public async Task Each_row_has_the_score_or_the_state_of_the_gradebook()
     {
-        await _page.Locator("#students th", new() { HasText = "Points" }).ClickAsync();
+        string[] rows = await Columns("Student", "Login", "Section", "Points", "A", "B");
 
-        string[] points = [.. await _page.Locator("#students tbody tr td:nth-child(3)").AllInnerTextsAsync()];
-        Assert.That(points.Where(text => text.Length > 0).Select(int.Parse), Is.Ordered.Descending);
+        Assert.That(rows, Is.EquivalentTo(_class.Gradebook().Select(cell => string.Join('|',
+            cell("name"), cell("login"), cell("section"), cell("final_score") is [_, ..] score ? score : cell("state"), cell("part_A"),
+            cell("part_B")))));
+        Assert.That(await Columns("Login", "Team", "Points", "Notes"), Is.SupersetOf([
+            "bberg||1|1 = 3 - 2", "cchen|Team 10|2|", "ddesai|Team 10|1.5|1.5 = 2 - 0.5", "gito||excused|"]));
+        Assert.That(await Columns("Login", "Team"), Is.SupersetOf(["aroth|Team 2", "lwozniak|Team 2"]));
+        await Expect(_page.Locator("img")).ToHaveCountAsync(0);
     }
 
     [Test]
-    public async Task A_red_cell_links_to_the_failure_and_names_its_scenario()
+    public async Task Each_link_of_the_overview_leads_to_what_stands_beside_it()
     {
-        var cell = _page.Locator("td.map a:not(.n)").First;
+        string[] kinds = ["#students td:first-child a", "#students td.n a", "td.map > a", "td.map em a", "#similar + table a", "p > a"];
+        var links = await Task.WhenAll(kinds.Select(Links));
+        Assert.That(links, Has.None.Empty);
+        await Expect(_page.Locator("a")).ToHaveCountAsync(links.Sum(ofKind => ofKind.Length));
+
+        foreach (var link in links[5].Where(link => !link.Url.Contains('#')))
+            Assert.That(new Uri(link.Url).LocalPath, Does.Exist.And.EqualTo(Path.GetFullPath(_class.PathOf($"results/{link.Text}"))));
+        foreach (var link in links[5].Where(link => link.Url.Contains('#')))
+            await Expect(_page.Locator(new Uri(link.Url).Fragment)).ToHaveCountAsync(1);
+        foreach (var link in links[0])
+            Assert.That(await File.ReadAllTextAsync(new Uri(link.Url).LocalPath), Does.Match($"counts for .*{Regex.Escape(link.Text)}"));
+        foreach (var link in links[1])
+        {
+            await OpenFailuresOf(link, link.Beside[0]);
+            await Expect(_page.Locator("h2")).ToHaveCountAsync(int.Parse(link.Text));
+        }
+
+        foreach (var link in links[2])
+        {
+            await OpenFailuresOf(link, link.Beside[0]);
+            Assert.That(link.Text, Is.EqualTo($"{await _page.Locator("h2:target").TextContentAsync()}: failed"));
+        }
+
+        foreach (var link in links[3])
+        {
+            await OpenFailuresOf(link, link.Beside[0]);
+            await Expect(_page.Locator("pre").First).ToContainTextAsync(link.Text.Replace("fails in every scenario: ", ""));
+        }
+
+        foreach (var link in links[4])
+        {
+            await OpenFailuresOf(link, link.Text.Split("; ")[0]);
+            string failure = (await _page.Locator("h2:target + p + pre").TextContentAsync())!.Split('\n')[0];
+            Assert.That(WithoutNumbers(link.Beside[1]), Does.StartWith(WithoutNumbers(failure)));
+        }
+    }
+
+    [Test]
+    public async Task Each_link_of_a_page_of_failures_opens_the_run_beside_it()
+    {
+        List<Link> pictures = [];
+        foreach (string submission in _class.Gradebook().Select(cell => cell("student")).Except([""]))
+        {
+            await _page.GotoAsync(_class.UrlOf($"results/{submission}/failures.html"));
+            await Expect(_page.Locator("h1")).ToHaveTextAsync($"{submission}: failures, for instructors only");
+            Assert.That(
+                (await Links("p > a")).Select(link => link.Url),
+                Is.EqualTo([_class.UrlOf("results/index.html"), _class.UrlOf($"results/{submission}/report.txt")]));
+            pictures.AddRange(await Links("pre > a:not([href^='#'])"));
+            var result = ResultReader.Read(await File.ReadAllBytesAsync(_class.PathOf($"results/{submission}/result.json")));
+            foreach (var link in await Links("pre > a[href^='#']"))
+            {
+                var failure = result.Tests.SelectMany(test => test.Failures).First(one => link.Beside[0].Contains(Hex.Format(one.Seed)));
+                await Expect(_page.Locator($"{new Uri(link.Url).Fragment} + p + pre")).ToContainTextAsync(failure.Reason);
+            }
+        }
+
+        Assert.That(pictures, Has.Count.AtLeast(5));
+        foreach (var link in pictures)
+        {
+            await _page.GotoAsync(link.Url);
+            Assert.That(link.Beside[0], Does.Match($"{Trial()}"));
+            await Expect(_page.Locator("body")).ToContainTextAsync(Trial().Match(link.Beside[0]).Value);
+        }
+    }
+
+    [TestCase("efaure", "Émile Faure")]
+    [TestCase("EMILE ", "Émile Faure")]
+    [TestCase("Jiri Nova\u0301k", "Jiří Novák")]
+    [TestCase("lucja woz", "Łucja Woźniak")]
+    [TestCase("team 10", "Cy Chen", "Dev Desai")]
+    [TestCase("excused", "Gen Ito")]
+    public async Task A_search_finds_students_in_any_case_and_without_accents(string text, params string[] names)
+    {
+        await _page.Locator("#text").FillAsync(text);
+
+        await Expect(Names).ToHaveTextAsync(names);
+    }
+
+    [Test]
+    public async Task The_filters_select_single_students()
+    {
+        await _page.Locator("#section").SelectOptionAsync("Tuesday");
+        await Expect(_page.Locator("#count")).ToHaveTextAsync("6 of 11 shown");
+        await ExpectAfterClick(_page.Locator("th.map button").First, "Dev Desai", "Émile Faure");
+        await ExpectAfterClick(_page.Locator(".bars button", new() { HasText = "30 %" }), "Dev Desai");
+        await ExpectAfterClick(_page.GetByRole(AriaRole.Button, new() { Name = "excused: 1" }), "Gen Ito");
+        await ExpectAfterClick(_page.GetByRole(AriaRole.Button, new() { Name = "unresolved", Exact = true }), "Zoë Young");
+
+        async Task ExpectAfterClick(ILocator button, params string[] names)
+        {
+            await button.ClickAsync();
+            await Expect(Names).ToHaveTextAsync(names);
+            await button.ClickAsync();
+        }
+    }
+
+    [Test]
+    public async Task Names_are_sorted_from_A_to_Z_and_points_from_the_top()
+    {
+        const string Initials = "ABCDÉGHJŁMZ";
+        Assert.That(string.Concat((await Columns("Student")).Select(name => name[0])), Is.EqualTo(Initials));
+
+        await SortBy("Points");
+        Assert.That((await Columns("Points"))[..7], Is.EqualTo(["5", "5", "2", "2", "1.5", "1", "0"]));
+        await SortBy("Team");
+        Assert.That((await Columns("Team"))[..4], Is.EqualTo(["Team 2", "Team 2", "Team 10", "Team 10"]));
+        await SortBy("Student");
+        Assert.That(string.Concat((await Columns("Student")).Select(name => name[0])), Is.EqualTo(Initials));
+        await SortBy("Student");
+        await Expect(Names.First).ToHaveTextAsync("Zoë Young");
+    }
+
+    [Test]
+    public async Task Back_returns_to_the_same_filters_and_order()
+    {
+        await _page.Locator("#text").FillAsync("team");
+        await _page.Locator("#section").SelectOptionAsync("Tuesday");
+        await SortBy("Points");
+
+        await _page.Locator("#students td.n a:visible").ClickAsync();
+        await _page.WaitForURLAsync("**/failures.html");
+        await _page.GoBackAsync();
+
+        await Expect(Names).ToHaveTextAsync(["Łucja Woźniak", "Dev Desai"]);
+        await Expect(_page.Locator("#text")).ToHaveValueAsync("team");
+        await Expect(_page.Locator("#section")).ToHaveValueAsync("Tuesday");
+    }
+
+    [Test]
+    public async Task The_open_questions_come_first_and_are_counted_once()
+    {
+        await Expect(_page.Locator("#check > h2 + #unresolved h3")).ToHaveTextAsync("Unresolved: 2");
+        await Expect(_page.Locator("#unresolved li > p")).ToHaveTextAsync([new Regex("^To decide, "), new Regex("^To decide, ")]);
+        await Expect(_page.Locator("#check th").First).ToHaveTextAsync("No final score yet");
+    }
+
+    [Test]
+    public async Task A_cell_names_its_scenario_and_the_filters_are_accessible()
+    {
+        var cell = _page.Locator("td.map > a").First;
 
         await cell.HoverAsync();
 
-        await Expect(cell).ToHaveAttributeAsync("title", new Regex("^Servers agree in case [0-9]+$"));
-        await Expect(cell).ToHaveAccessibleNameAsync(new Regex("^Servers agree in case [0-9]+: (failed|inconclusive)$"));
-        Assert.That(await cell.GetAttributeAsync("href"), Does.Match("^s[0-9]+/failures.html#s[0-9]+$"));
+        await Expect(cell).ToHaveAttributeAsync("title", "It comes back within a second");
+        Assert.That((await _page.Locator("#tools").RunAxe()).Violations.Select(violation => violation.Id), Is.Empty);
     }
 
     [Test]
-    [Category("Long")]
-    public async Task The_filters_are_accessible()
+    public async Task Each_similar_pair_opens_its_own_page_with_the_lines_of_the_files()
     {
-        var result = await _page.Locator("#tools").RunAxe();
+        await _page.GotoAsync(_class.UrlOf("copies/index.html"));
+        await Expect(_page.Locator("#unread li")).ToHaveTextAsync([new Regex(@"^jnovak \(Jiří Novák\): .*damaged")]);
+        var links = await Links("a");
+        Assert.That(links.Select(link => link.Text), Does.Contain("aroth (Ana Roth) and gito (Gen Ito)").And.None.Match("aroth.*lwozniak"));
 
-        Assert.That(result.Violations.Select(violation => $"{violation.Impact}: {violation.Help}: {violation.Nodes[0].Html}"), Is.Empty);
+        foreach (var link in links)
+        {
+            await _page.GotoAsync(link.Url);
+            await Expect(_page.Locator("h1")).ToHaveTextAsync($"{link.Text}: {link.Beside[0]}");
+            Assert.That((await Links("a")).Select(back => back.Url), Is.EqualTo([_class.UrlOf("copies/index.html")]));
+            string[] lines = await File.ReadAllLinesAsync(_class.PathOf($"class/{link.Text.Split(' ')[0]}/echo/src/Theirs.cs"));
+            Assert.That(
+                await _page.Locator(".pair > :first-child span").AllTextContentsAsync(),
+                Is.EqualTo(lines.Select((line, i) => $"{i + 1}{line}")));
+        }
+
+        await _page.GotoAsync(links[0].Url);
+        await Expect(_page.Locator(".same", new() { HasText = "foreach" })).ToHaveCountAsync(2);
+        Assert.That((await _page.Locator(".pair").RunAxe()).Violations.Select(violation => violation.Id), Is.Empty);
     }
 
-    [Test]
-    public async Task A_similar_failure_links_to_the_report_of_each_student()
-    {
-        var student = _page.Locator("#similar + table a").First;
+    [GeneratedRegex(@"--scenario \w+ --seed 0x[0-9a-f]+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Trial();
 
-        Assert.That(await student.GetAttributeAsync("href"), Does.Match("^s[0-9]+/failures.html#s[0-9]+$"));
+    private static string WithoutNumbers(string text) => string.Concat(text.Where(letter => !char.IsDigit(letter)));
+
+    private Task SortBy(string heading) => _page.Locator("#students th").GetByText(heading, new() { Exact = true }).ClickAsync();
+
+    // Returns the cells under some headings for each row, joined by '|'.
+    private Task<string[]> Columns(params string[] headings) => _page.Locator("#students").EvaluateAsync<string[]>(
+        """
+        (table, headings) => {
+          const all = [...table.tHead.rows[0].cells].map(head => head.textContent.trim());
+          return [...table.tBodies[0].rows].map(row => headings.map(one => row.cells[all.indexOf(one)].textContent.trim()).join('|'));
+        }
+        """,
+        headings);
+
+    private async Task<Link[]> Links(string selector)
+    {
+        string[][] links = await _page.Locator(selector).EvaluateAllAsync<string[][]>("""
+            links => links.map(link => [link.href, link.ariaLabel ?? link.textContent,
+              ...[...link.closest('tr')?.cells ?? [link.parentElement]].map(cell => cell.textContent)])
+            """);
+        return [.. links.Select(link => new Link(link[0], link[1], link[2..]))];
     }
 
-    [Test]
-    [Category("Long")]
-    public async Task The_page_of_a_large_class_opens_within_ten_seconds()
+    // Follows a link, which must lead to the failures of the submission that the gradebook has for a student.
+    private async Task OpenFailuresOf(Link link, string student)
     {
-        await Open(scenarios: 70);
-
-        double ready = await _page.EvaluateAsync<double>("performance.getEntriesByType('navigation')[0].domComplete");
-
-        TestContext.Out.WriteLine($"{new FileInfo(Path.Combine(_folder, "index.html")).Length:N0} bytes, ready after {ready:N0} ms");
-        Assert.That(ready, Is.LessThan(10_000), "on a busy machine");
+        await _page.GotoAsync(link.Url);
+        string submission = _class.Gradebook().Single(cell => cell("name") == student)("student");
+        Assert.That(await _page.TitleAsync(), Does.StartWith($"{submission}: "));
     }
 
-    [Test]
-    public async Task Text_from_a_student_never_becomes_markup()
-    {
-        await Expect(_page.Locator("img")).ToHaveCountAsync(0);
-        await Expect(_page).ToHaveTitleAsync("Agreement among servers");
-    }
-
-    private async Task Open(int scenarios)
-    {
-        string file = Path.Combine(_folder, "index.html");
-        await File.WriteAllTextAsync(file, SampleClass.Page(Students, scenarios));
-        await _page.GotoAsync(new Uri(file).AbsoluteUri);
-    }
+    // Beside has the cells of the link's row, or else the text of its paragraph.
+    private sealed record Link(string Url, string Text, string[] Beside);
 }

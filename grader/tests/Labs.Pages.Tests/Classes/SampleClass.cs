@@ -4,11 +4,9 @@ using Labs.Testing;
 
 namespace Labs.Pages.Tests;
 
-/// <summary>A class with invented results, for tests of the pages.</summary>
+/// <summary>A class with invented results, which is too large to be graded in a test.</summary>
 internal static class SampleClass
 {
-    private const string Hostile = "<img src=x onerror=document.title='pwned'>";
-
     /// <summary>Writes the page of a class.</summary>
     /// <param name="students">The number of students.</param>
     /// <param name="scenarios">The number of scenarios, in four parts.</param>
@@ -35,7 +33,7 @@ internal static class SampleClass
     private static SubmittedVersion VersionOf(string name, int i) =>
         new(name, "") { IsUnchanged = i % 37 == 9, At = Moment.Parse(i % 17 == 0 ? "2026-10-17 02:00" : "2026-10-15 20:00") };
 
-    private static string NameOf(int i) => i == 1 ? Hostile : $"{(char)('A' + (i * 7 % 26))}nna {(char)('A' + (i * 11 % 26))}arson {i}";
+    private static string NameOf(int i) => $"{(char)('A' + (i * 7 % 26))}nna {(char)('A' + (i * 11 % 26))}arson {i}";
 
     private static LabResult Result(string student, int index, (string Name, string Part)[] scenarios, Random random)
     {
@@ -77,7 +75,7 @@ internal static class SampleClass
         Trial = 0,
         Seed = 5,
         Kind = "safety",
-        Reason = student == 2 ? Hostile : $"two servers applied different commands at index {student}, which {(student % 3 == 0 ? "no" : "some")} leader had committed",
+        Reason = $"two servers applied different commands at index {student}, which {(student % 3 == 0 ? "no" : "some")} leader had committed",
         IsUnwritten = student % 11 == 4,
         Replay = $"./lab replay agreement --scenario {scenario} --seed 0x5",
     };
