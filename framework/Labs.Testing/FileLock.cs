@@ -35,9 +35,8 @@ internal static class FileLock
             {
                 return Take(path, isShared: isShared);
             }
-            catch (IOException) when (File.Exists(path))
+            catch (IOException error) when (MeansHeld(error))
             {
-                // The lock file exists, so assume that someone holds it. Without the file, the error has another cause, and propagates.
                 if (waited == TimeSpan.Zero) waiting?.Invoke();
                 Thread.Sleep(Pause);
             }
@@ -45,4 +44,9 @@ internal static class FileLock
 
         return null;
     }
+
+    // Other errors, such as a read-only disk, don't go away by waiting. Windows reports a sharing or lock violation. Elsewhere, the code is
+    // EWOULDBLOCK, whose number differs between Linux and macOS.
+    private static bool MeansHeld(IOException error) =>
+        OperatingSystem.IsWindows() ? (error.HResult & 0xFFFF) is 32 or 33 : error.HResult == (OperatingSystem.IsLinux() ? 11 : 35);
 }

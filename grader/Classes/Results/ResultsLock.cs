@@ -30,13 +30,19 @@ internal sealed class ResultsLock : IDisposable
         if (File.Exists(FilePath)) _fileLock = Take();
     }
 
-    private string FilePath => _folder.Combine(".lock");
+    private string FilePath => _folder.Combine(".labs-lock");
 
     /// <summary>Creates the lock file and takes the lock, unless it is already held. This must be called before the first write.</summary>
     /// <remarks>If the file has appeared since the constructor ran, what this command has read may be stale. An exclusive lock then fails,
     /// even if the other command has finished.</remarks>
     /// <exception cref="InputException">Another command is using the folder, or has written to it since this command began.</exception>
-    public void BeginWriting() => _fileLock ??= !_isShared && File.Exists(FilePath) ? throw InUse() : Take();
+    public void BeginWriting()
+    {
+        if (_fileLock is not null) return;
+        _fileLock = !_isShared && File.Exists(FilePath) ? throw InUse() : Take();
+        // Release 1.19.0 left a lock file with this name, which OneDrive refuses.
+        ResultsLayout.RunFileChange($"{_folder} can't be written", () => File.Delete(_folder.Combine(".lock")));
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _fileLock?.Dispose();

@@ -44,11 +44,24 @@ public sealed class ResultsLockTests
         Assert.That(error, Does.StartWith(Refusal));
     }
 
+    // Root may write any file, but nobody may open a running program for writing. Like a read-only disk, that gives an IOException.
+    [Test]
+    [Platform("Linux")]
+    public void A_lock_that_cannot_be_opened_is_not_said_to_be_in_use()
+    {
+        using var folder = new ScratchFolder();
+        File.CreateSymbolicLink($"{folder.Path}/.labs-lock", Environment.ProcessPath!);
+
+        Assert.That(
+            () => new Classes.ResultsLock(folder.Path, isShared: false),
+            Throws.TypeOf<InputException>().With.Message.Contains("can't be written"));
+    }
+
     [Test]
     public void A_folder_without_the_locks_file_is_not_written_if_another_command_was_faster()
     {
         using var folder = Graded();
-        File.Delete($"{folder.Path}/out/.lock");
+        File.Delete($"{folder.Path}/out/.labs-lock");
 
         var error = Assert.Throws<InputException>(() => Interrupt(
             folder, ["batch", "out"], at: "Kept", () => TermRun.Run(folder, ["batch", "out", "--deadline", Corrected], graded: [])));
