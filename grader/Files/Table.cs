@@ -19,6 +19,12 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The limit on the number of cells, including empty ones.</summary>
     public const int CellsMax = 3_000_000;
 
+    /// <summary>The text of a workbook's cell that has a formula, but no stored value.</summary>
+    public const string Uncalculated = "#FORMULA WITHOUT A VALUE";
+
+    /// <summary>The name of the workbook's file, for messages; empty for a text file.</summary>
+    public string Name { get; init; } = "";
+
     /// <summary>The file's text and encoding; null for a workbook.</summary>
     public DecodedText? Source { get; init; }
 
@@ -41,6 +47,16 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>Like <see cref="Read"/>, for content that is already in memory. The name is used only in error messages.</summary>
     public static Table Parse(string name, byte[] content, Encoding? encoding = null, string? sheet = null) =>
         Workbook.IsWorkbook(content) ? Workbook.Read(name, content, sheet) : TextTable.Read(name, content, encoding);
+
+    /// <summary>Checks that the cells which are about to be used have their values.</summary>
+    /// <exception cref="InputException">One of the cells is a formula without a stored value.</exception>
+    public void RequireValues(IEnumerable<TableRow> rows, IReadOnlyCollection<int> columns)
+    {
+        if (rows.FirstOrDefault(row => columns.Any(column => row[column] == Uncalculated)) is not { } found) return;
+        throw new InputException(
+            $"{Name}, line {found.Line}: the formula in column {columns.First(column => found[column] == Uncalculated) + 1} has no stored "
+            + "value, as when a script has saved the file; open the file in a spreadsheet, recalculate it, and save it again");
+    }
 
     /// <summary>Enforces the limits on rows and cells. Call it before building the rows, so that a huge table can't exhaust
     /// memory.</summary>

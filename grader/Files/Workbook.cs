@@ -27,8 +27,7 @@ internal static class Workbook
         Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
         try
         {
-            if (IsZip(content)) CheckArchive(name, content);
-            using var reader = ExcelReaderFactory.CreateReader(new MemoryStream(content));
+            using var reader = ExcelReaderFactory.CreateReader(IsZip(content) ? OpenArchive(name, content) : new MemoryStream(content));
             return Read(name, reader, sheet);
         }
         catch (InvalidPasswordException)
@@ -44,7 +43,7 @@ internal static class Workbook
 
     private static bool IsZip(byte[] content) => content is [(byte)'P', (byte)'K', 3, 4, ..];
 
-    private static void CheckArchive(string name, byte[] content)
+    private static MemoryStream OpenArchive(string name, byte[] content)
     {
         using var zip = new ZipArchive(new MemoryStream(content), ZipArchiveMode.Read);
         if (zip.GetEntry("content.xml") is not null) throw new InputException($"{name} is an OpenDocument file; {Fix}");
@@ -63,6 +62,8 @@ internal static class Workbook
             using var part = new CheckedStream(entry.Open(), entry.FullName, entry.Length, entry.Crc32);
             part.CopyTo(Stream.Null);
         }
+
+        return SheetRewriter.Rewrite(zip);
     }
 
     // The reader is a cursor: NextResult moves to the next sheet, Read moves to that sheet's next row, and FieldCount is its number of
@@ -85,6 +86,7 @@ internal static class Workbook
             throw new InputException(others.Count == 0 ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {otherNames}");
         return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {otherNames})")}")
         {
+            Name = name,
             Sheet = title,
             OtherSheets = others,
         };
@@ -96,6 +98,7 @@ internal static class Workbook
     {
         var rows = new List<TableRow>();
         int width = reader.FieldCount;
+        var merged = new MergedCells(reader.MergeCells ?? []);
         for (int line = 1; (long)line * width <= 10L * Table.CellsMax; line++)
         {
             if (!reader.Read()) return rows;
@@ -104,11 +107,32 @@ internal static class Workbook
             Table.CheckSize(name, rows: line, cells: (long)line * width);
             // This row has a value, so the blank rows that were skipped before it belong to the table after all.
             while (rows.Count < line - 1) rows.Add(new TableRow(rows.Count + 1, []));
-            rows.Add(new TableRow(line, [.. Enumerable.Range(0, width).Select(column => WorkbookCell.Text(reader, column))]));
+            string[] cells = [.. Enumerable.Range(0, width).Select(column => WorkbookCell.Text(reader, column))];
+            merged.FillIn(cells, row: line - 1);
+            rows.Add(new TableRow(line, cells));
         }
 
         // The loop gave up. This check includes the blank rows, so it throws and reports the sheet as too large.
         Table.CheckSize(name, rows: reader.RowCount, cells: (long)reader.RowCount * width);
         return rows;
+    }
+}
+
+/// <summary>Repeats the value of a cell that is merged over several rows, such as a team's name, in each of those rows.</summary>
+/// <remarks>A value is not repeated sideways, because a title across all columns would then look like a header.</remarks>
+internal sealed class MergedCells(IEnumerable<CellRange> ranges)
+{
+    private readonly ILookup<int, CellRange> _byFirstRow = ranges.ToLookup(range => range.FromRow);
+    private readonly Dictionary<int, (int LastRow, string Text)> _latestByColumn = [];
+
+    /// <summary>Completes a row, whose number begins at 0. The rows must be passed from top to bottom.</summary>
+    public void FillIn(string[] cells, int row)
+    {
+        foreach (var range in _byFirstRow[row].Where(range => range.FromColumn < cells.Length))
+            _latestByColumn[range.FromColumn] = (range.ToRow, cells[range.FromColumn]);
+        foreach (var (column, merge) in _latestByColumn)
+        {
+            if (row <= merge.LastRow) cells[column] = merge.Text;
+        }
     }
 }

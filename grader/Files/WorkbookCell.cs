@@ -22,6 +22,8 @@ internal static partial class WorkbookCell
             null => reader.GetCellError(column) is { } error ? ErrorText(error) : "",
             bool truth => truth ? "TRUE" : "FALSE",
             DateTime time => Time(time, format),
+            // This is a date in Excel's Strict format. It has no zone, so its offset is merely the machine's.
+            DateTimeOffset time => Time(time.DateTime, format),
             // The library doesn't recognize Excel's built-in formats for Chinese, Japanese and Korean dates, which have these indexes. It
             // returns the raw number of days instead. The range check keeps FromOADate from throwing.
             double days when reader.GetNumberFormatIndex(column) is (>= 27 and <= 36) or (>= 50 and <= 58) && days is > 0 and < 1e6 =>
@@ -42,6 +44,7 @@ internal static partial class WorkbookCell
         CellError.NAME => "#NAME?",
         CellError.NUM => "#NUM!",
         CellError.NA => "#N/A",
+        CellError.GETTING_DATA => Table.Uncalculated,
         _ => "#VALUE!",
     };
 

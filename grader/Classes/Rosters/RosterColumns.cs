@@ -62,6 +62,9 @@ internal sealed class RosterColumns
     /// <summary>The columns that are assigned to a field, from left to right.</summary>
     public IReadOnlyList<int> Used { get; }
 
+    /// <summary>All columns whose cells are read.</summary>
+    public IEnumerable<int> Read => Used.Union(MoodlesExtensionColumns()).Union(Assignment is { } scores ? [scores] : []);
+
     /// <summary>The column for this lab's scores in a grade file; null if there is none, or if it is not certain which it is.</summary>
     public int? Assignment { get; }
 
@@ -132,8 +135,9 @@ internal sealed class RosterColumns
     public IEnumerable<int> MoodlesExtensionColumns() =>
         Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];
 
-    /// <summary>Whether a row repeats the header.</summary>
-    public bool IsHeader(TableRow row) => Used.All(column => NameText.LettersAndDigits(row[column]) == _headingLetters[column]);
+    /// <summary>Whether a row repeats the headings of the ids, as the lower row of a header with merged cells does.</summary>
+    public bool IsHeader(TableRow row) =>
+        Ids.SelectMany(id => this[id]).All(column => NameText.LettersAndDigits(row[column]) == _headingLetters[column]);
 
     /// <summary>Tells the instructor which columns are used for what, and which are ignored.</summary>
     public string Describe()

@@ -26,6 +26,7 @@ internal static class RosterFile
         // This also decides which column holds which field, and throws if no column identifies the students.
         var columns = RosterHeader.Find(path, nonBlankRows, options, GradeSheetOf(table, options));
 
+        table.RequireValues(nonBlankRows.Where(row => row.Line > columns.Header.Line), [.. columns.Read]);
         RosterRow[] allRows = [.. nonBlankRows.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
         // Check the ids before any rows are left out, because a row with a damaged id may not look like a student's.
         CheckForDamagedIds(path, allRows.Where(row => row.Line > columns.Header.Line));

@@ -26,7 +26,15 @@ internal sealed record NamedColumns(Table Table, TableRow HeaderRow)
         names.Select(name => (int?)Array.IndexOf(_normalizedHeadings, NameText.LettersAndDigits(name))).FirstOrDefault(index => index >= 0);
 
     /// <summary>Returns a cell without the spaces around it; empty if the table has no such column.</summary>
-    public string Cell(TableRow row, params string[] names) => IndexOf(names) is { } column ? row[column].Trim() : "";
+    public string Cell(TableRow row, params string[] names) => IndexOf(names) is { } column ? Cell(row, column) : "";
+
+    /// <summary>Returns a cell without the spaces around it.</summary>
+    /// <exception cref="InputException">The cell is a formula without a stored value.</exception>
+    public string Cell(TableRow row, int column)
+    {
+        Table.RequireValues([row], [column]);
+        return row[column].Trim();
+    }
 
     /// <summary>Returns a cell of a table that the grader wrote itself, with the escaping undone.</summary>
     /// <remarks>The grader puts an apostrophe before any text that a spreadsheet would take for a formula.</remarks>
