@@ -47,19 +47,17 @@ internal sealed class ClassOptions
     /// <summary>Returns the path of the roster; null if <c>--roster</c> is not given.</summary>
     public UserPath? RosterOf(ParseResult parsed, CommandContext context) => context.PathOf(parsed.GetValue(_roster));
 
-    /// <summary>Returns the values of <c>--roster-column</c>.</summary>
-    public string[] RosterColumnsOf(ParseResult parsed) => parsed.GetValue(_columns) ?? [];
-
     /// <summary>Checks the options, reads the roster, and returns the settings for importing the download.</summary>
     /// <param name="gradeFile">The path of the grade file; null if there is none.</param>
     /// <param name="labs">The names of this lab and of the course's other labs. A roster may have a column for each lab, such as "Extension
     /// (raft)".</param>
-    /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null to look for the lab's name.</param>
+    /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null if it isn't given.</param>
     /// <param name="deadline">When the lab is due, which helps to tell day from month in the roster's dates; null for no deadline.</param>
     public ImportSettings Read(
         ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null, Moment? deadline = null)
     {
-        var options = RosterOptions.Parse(RosterColumnsOf(parsed)) with
+        string[] columns = parsed.GetValue(_columns) ?? [];
+        var options = RosterOptions.Parse(columns) with
         {
             Sheet = parsed.GetValue(_sheet),
             Labs = labs,
@@ -68,8 +66,8 @@ internal sealed class ClassOptions
         };
         var rosterFile = RosterOf(parsed, context);
         if (rosterFile is null && options.Sheet is not null) throw NeedsRoster(_sheet);
-        // "Written" holds the values of --roster-column. They also apply to a grade file that serves as the roster.
-        if (rosterFile is null && gradeFile is null && options.Written.Count > 0) throw NeedsRoster(_columns);
+        // The values of --roster-column also apply to a grade file that serves as the roster.
+        if (rosterFile is null && gradeFile is null && columns.Length > 0) throw NeedsRoster(_columns);
 
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         var roster = RosterFiles.Read(rosterFile, gradeFile, options);

@@ -22,9 +22,6 @@ internal sealed class CourseCommand(CommandContext context)
 {
     private const string TotalsName = "totals.csv";
 
-    // The default name of the assignment in the grade file that gets the totals.
-    private const string TotalAssignment = "labs";
-
     private const int LateDaysMax = 365;
 
     private readonly Argument<string> _course = new("FILE")
@@ -45,7 +42,7 @@ internal sealed class CourseCommand(CommandContext context)
         "A grade file from Canvas, Moodle, Blackboard or Brightspace; a copy with the totals is written to the output folder, ready to import");
 
     private readonly Option<string?> _gradeColumn = Inputs.Value(
-        "--grade-column", "NAME", "The name or number of the assignment in the grade file (default: the one named Labs)");
+        "--grade-column", "NAME", "The name or number of the grade file's assignment for the totals; only Moodle's worksheet needs none");
 
     private readonly Option<string?> _encoding = Inputs.Encoding();
     private readonly Option<string[]> _forget = RememberedOptions.CreateForgetOption();
@@ -87,7 +84,7 @@ internal sealed class CourseCommand(CommandContext context)
 
         OutputFile.CreateFolder(folder);
         var path = folder.Combine(TotalsName);
-        string? previousTable = File.Exists(path) ? InputFile.ReadText(path) : null;
+        string? previousTable = ClassChanges.ReadPrevious(path);
         string table = totals.Gradebook.ToCsv();
         OutputFile.Write(path, Encoding.UTF8.GetBytes(table));
         if (totals.GradeFile is { } filled) OutputFile.Write(folder.Combine(filled.Name), filled.Content);
@@ -105,8 +102,7 @@ internal sealed class CourseCommand(CommandContext context)
 
         // Collect the errors in the input, so that the instructor sees them all at once. Try records an error and returns null.
         var problems = new CourseProblems();
-        var gradeFile = problems.Try(
-            () => GradeFile.Read(gradePath, new LabNames(TotalAssignment, Catalog.Labs()), parsed.GetValue(_gradeColumn)));
+        var gradeFile = problems.Try(() => GradeFile.Read(gradePath, work: "for the totals", parsed.GetValue(_gradeColumn)));
         var labs = CourseFile.Read(course, problems);
         // Reports a problem if the labs' cutoffs leave students no way to spend their late days.
         UnspendableDays.Check(labs, lateDays, problems);

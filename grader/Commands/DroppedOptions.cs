@@ -60,7 +60,7 @@ internal sealed class DroppedOptions
         else ResultsLayout.RunFileChange(problem: $"{file} can't be deleted", () => File.Delete(file));
     }
 
-    /// <summary>Returns the lines of the warning, with commands that fix or silence it; empty if no option was dropped.</summary>
+    /// <summary>Returns the lines of the warning, with the command that restores the options; empty if no option was dropped.</summary>
     /// <param name="download">The path of the submissions, as the user would type it.</param>
     /// <param name="hasResults">Whether the folder has results after this run.</param>
     public IReadOnlyList<string> Warning(string lab, string download, bool hasResults)
@@ -83,7 +83,7 @@ internal sealed class DroppedOptions
         [
             $"Warning: the class is graded without {string.Join(" and ", names.Select(name => $"--{name}"))}, which an earlier run had.",
             repair,
-            $"To end this warning instead: {resume} {string.Join(' ', names.Select(name => $"--forget {name}"))}",
+            "If you left an option out on purpose, resume once with --forget and the option's name.",
         ];
     }
 

@@ -64,7 +64,8 @@ internal sealed class RememberedOptions(CommandContext context, UserPath folder,
     /// <summary>Adds the remembered options that the user has neither given again nor switched off (the <i>kept</i> options) to a command
     /// line, and prints which options were kept and which were not.</summary>
     /// <remarks>For example, a folder remembers <c>--roster</c> and <c>--deadline</c>. A command line with a new deadline keeps the roster,
-    /// and one with <c>--forget roster</c> keeps the deadline. Giving a repeatable option replaces all of its remembered values.</remarks>
+    /// and one with <c>--forget roster</c> keeps the deadline. Giving a repeatable option replaces all of its remembered values, except
+    /// that the values of <c>--roster-column</c> add up.</remarks>
     /// <param name="parsed">The command line as the user typed it.</param>
     /// <param name="arguments">The words that follow the command's name in the new command line. Neither typed nor remembered arguments are
     /// added automatically.</param>
@@ -76,12 +77,12 @@ internal sealed class RememberedOptions(CommandContext context, UserPath folder,
         string[] forgotten = ValidateNamesToForget(forget);
         // Take all typed options, including those that are never remembered, because the command line is rebuilt from them.
         StoredOption[] given = [.. ValuesIn(parsed, parsed.CommandResult.Command.Options)];
-        StoredOption[] kept = [.. Remembered.Where(option => IsKept(option.Name, given, forgotten))];
+        StoredOption[] kept = [.. Remembered.Where(option => IsKept(option, given, forgotten))];
         if (kept.FirstOrDefault(IsFileGone) is { } missing)
-            throw new InputException($"{folder} remembers {Format([missing])}, but that file is gone; name it with --{missing.Name} FILE, or add --forget {missing.Name}");
+            throw new InputException($"{folder} remembers {Format([missing])}, but that file is gone; put it back, or name its new place with --{missing.Name} FILE");
 
         var completed = ParseAgain(parsed, arguments, [.. given, .. kept]);
-        PrintIfAny(kept, shown => $"Kept from the last run: {shown} (--forget OPTION switches one off).");
+        PrintIfAny(kept, shown => $"Kept from the last run: {shown}.");
         PrintIfAny(
             RememberedButNotIn(given).Except(kept),
             shown => $"These options of the last run were changed or switched off: {shown}.");
@@ -118,10 +119,12 @@ internal sealed class RememberedOptions(CommandContext context, UserPath folder,
 
     private static string NameOf(Symbol symbol) => symbol.Name.TrimStart('-');
 
-    private static bool IsKept(string name, StoredOption[] given, string[] forgotten)
+    private static bool IsKept(StoredOption old, StoredOption[] given, string[] forgotten)
     {
-        bool isForgotten = forgotten.Contains(name) || forgotten.Contains(PrerequisiteOf(name));
-        return !isForgotten && !given.Any(option => option.Name == name);
+        bool isForgotten = forgotten.Contains(old.Name) || forgotten.Contains(PrerequisiteOf(old.Name));
+        // The answer about one column of the roster must not undo the earlier answers about other columns.
+        return !isForgotten && !given.Any(option =>
+            option.Name == old.Name && (old.Name != "roster-column" || RosterOptions.Replaces(option.Value, old.Value)));
     }
 
     private static IEnumerable<string> ValuesToStore(SymbolResult result)

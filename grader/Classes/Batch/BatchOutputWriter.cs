@@ -46,8 +46,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
-        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : [])
-            .Concat(GradeFile?.Warnings ?? []);
+        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : []);
 
     /// <summary>Refuses an input file that the batch would overwrite, such as an export saved as <c>canvas.csv</c> in the results
     /// folder.</summary>
@@ -73,7 +72,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     /// <summary>Builds the list of scores that the instructor should check, as far as it is known without running trials.</summary>
     public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) =>
-        new(rows, GradesWithoutSubmission(rows)) { Notes = ChecklistNotes(filledFile: null) };
+        new(rows, GradesWithoutSubmission(rows)) { Notes = ChecklistNotes(rows, filledFile: null) };
 
     /// <summary>Returns one message about the grades that are or will be incomplete, or nothing if all are complete.</summary>
     public IEnumerable<string> IncompleteWarning(IReadOnlyList<GradedSubmission> rows)
@@ -108,7 +107,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         var filledFile = GradeFile?.Fill(ScoresForGradeFile(rows, withoutSubmission), Teams(rows));
         var consoleLines = new Checklist(rows, withoutSubmission)
         {
-            Notes = [.. ChecklistNotes(filledFile), .. filledFile?.Problems ?? []]
+            Notes = [.. ChecklistNotes(rows, filledFile), .. filledFile?.Problems ?? []]
         }.Lines().ToList();
 
         // 2. Tell the instructor what has changed since the last run, whose gradebook is still in the folder.
@@ -186,8 +185,11 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     }
 
     // The general remarks at the end of the checklist. "filledFile" is null if there is no grade file, and in a dry run or a preview.
-    private string[] ChecklistNotes(FilledGradeFile? filledFile) =>
-        [.. IneffectiveDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filledFile), AboutLateness()];
+    private string[] ChecklistNotes(IReadOnlyList<GradedSubmission> rows, FilledGradeFile? filledFile) =>
+    [
+        .. Checklist.QuoteIgnoredCells(rows, request.Rules), .. IneffectiveDecisions, .. FewerTrials(), .. Coverage(),
+        .. Disclosures(), .. WhereScoresGo(filledFile), AboutLateness(),
+    ];
 
     private IEnumerable<string> FewerTrials()
     {
@@ -240,7 +242,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         new OverviewPage(request.Suite.Suite.Lab, rows, withoutSubmission, request.Rules)
         {
             Notices = [.. Warnings, .. notices, .. IncompleteWarning(rows), .. new ReleaseNotices(request, results).AfterGrading(rows)],
-            Checks = ChecklistNotes(filledFile),
+            Checks = ChecklistNotes(rows, filledFile),
             Problems = filledFile?.Problems ?? [],
         }.Render();
 

@@ -17,8 +17,13 @@ namespace Labs.Grader.Classes;
 /// <param name="rows">All submissions, with their times and authors. They are computed only if there is unknown input to judge.</param>
 internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
 {
+    private const int TimeLengthMax = 500;
+
     // A date that is more than this after the deadline, such as that of a graduation, is not taken for a submission time.
     private static readonly TimeSpan TermLength = TimeSpan.FromDays(180);
+
+    /// <summary>Whether there is a late penalty, but no submission has a known time. Anyone may then be late.</summary>
+    public bool LacksTimes => DeadlineWithPenalty is not null && !rules.HasAnyTime;
 
     // Null if lateness costs nothing, in which case neither times nor extensions matter.
     private Deadline? DeadlineWithPenalty => rules.Deadline is { HasPenalty: true } deadline ? deadline : null;
@@ -43,36 +48,48 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
            select student.Login,
     ];
 
-    /// <summary>Returns the first unknown column that contains a date or time with a year; null if there is none.</summary>
-    public UnknownColumn? FindColumnOfTimes() =>
-        UnknownCells.Where(cell => TimesIn(cell.Text).Any()).Select(cell => cell.Column).FirstOrDefault();
+    // The authors of work that has a time, or that Canvas has marked as on time or late.
+    private HashSet<string> TimedLogins => field ??=
+    [
+        .. rows.Value.Where(row => row.Lateness.At is not null || row.Lateness.Version.IsLate is not null)
+            .SelectMany(row => row.Authors).Select(student => student.Login),
+    ];
 
-    /// <summary>Lists the unknown columns that could change a score, each with its first such cell as an example.</summary>
-    /// <param name="mayAnyoneBeLate">True if the submission times are not known yet, so that any student's extension could matter.</param>
-    public IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> ColumnsThatMatter(bool mayAnyoneBeLate)
+    /// <summary>Lists the filled cells of an unknown column.</summary>
+    public IEnumerable<UnknownCell> CellsOf(UnknownColumn column) =>
+        from cell in UnknownCells
+        where cell.Column == column
+        let login = cell.Student.Login
+        select new UnknownCell(login, cell.Text,
+            LateLogins.Contains(login) || MayBeLateTime(cell.Text, column.Zone) ? WorkTiming.Late
+            : DeadlineWithPenalty is null || TimedLogins.Contains(login) ? WorkTiming.OnTime
+            : WorkTiming.Unknown);
+
+    /// <summary>Lists the unknown columns that could change a score.</summary>
+    public IEnumerable<UnknownColumn> ColumnsThatMatter()
     {
+        bool lacksTimes = LacksTimes;
         var relevant =
             from cell in UnknownCells
-            let zone = cell.Column.Columns.ZoneOf(cell.Column.Index)
             // A gradebook's column for an assignment may record extensions, but not times or teams.
-            let mayBeTimeOrTeam = !cell.Column.IsAssignment && (MayHaveTeams(cell.Column.Heading) || MayBeLateTime(cell.Text, zone))
-            where mayAnyoneBeLate || mayBeTimeOrTeam || LateLogins.Contains(cell.Student.Login)
-            select cell;
-        return relevant.DistinctBy(cell => cell.Column).OrderBy(cell => cell.Column.Index);
+            let mayBeTimeOrTeam = !cell.Column.IsAssignment
+                && (MayHaveTeams(cell.Column.Heading) || MayBeLateTime(cell.Text, cell.Column.Zone))
+            where lacksTimes || mayBeTimeOrTeam || LateLogins.Contains(cell.Student.Login)
+            select cell.Column;
+        return relevant.Distinct().OrderBy(column => column.Index);
     }
 
     /// <summary>Whether the unread sheets of a workbook could change a score. Their rows can't be tied to students, so any late student is
     /// enough.</summary>
-    /// <inheritdoc cref="ColumnsThatMatter"/>
-    public bool SheetsMatter(RosterSource source, bool mayAnyoneBeLate)
+    public bool SheetsMatter(RosterSource source)
     {
         var cells = source.UnreadSheets.SelectMany(sheet => Table.Read(source.File, sheet).Rows).SelectMany(row => row.Cells);
         return source.UnreadSheets.Count > 0
-            && (mayAnyoneBeLate || LateLogins.Count > 0 || cells.Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
+            && (LacksTimes || LateLogins.Count > 0 || cells.Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
     }
 
     // Parses a cell as a time in both orders of day and month, since 10/11/2026 could mean either.
-    private static IEnumerable<Moment> TimesIn(string text) => RosterCell.HasYear(text)
+    private static IEnumerable<Moment> TimesIn(string text) => text.Length <= TimeLengthMax && RosterCell.HasYear(text)
         ? new[] { Moment.TryParse(text, DateOrder.DayFirst), Moment.TryParse(text, DateOrder.MonthFirst) }.OfType<Moment>()
         : [];
 
@@ -92,9 +109,25 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
             : times.Exists(at => CostsPoints(at) && at - deadline.End <= TermLength);
     }
 
-    // If the evidence about a time disagrees, take the latest time, because nobody is asked about the disagreement while an extension
-    // covers all the times. Canvas gives no times, but marks late uploads (IsLate).
+    // The sources of a time may disagree, and an extension in an unknown column could hide that, so the latest time counts. Canvas gives no
+    // times, but marks late uploads.
     private bool MayBeLate(Lateness work) => work.LatestPossibleAt is { } at ? CostsPoints(at) : work.Version.IsLate == true;
 
-    private bool CostsPoints(DateTimeOffset at) => DeadlineWithPenalty?.ScoreAfterPenalty(rules.MaxScore, at) < rules.MaxScore;
+    // If the deadline's zone is still to be asked for, assume the zone in which it ends first, which is 14 hours ahead of UTC.
+    private bool CostsPoints(DateTimeOffset at) => DeadlineWithPenalty is { } deadline && rules.MaxScore > deadline.ScoreAfterPenalty(
+        rules.MaxScore, deadline.Due.Zone is null ? at + TimeSpan.FromHours(14) - deadline.End.Offset : at);
+}
+
+/// <summary>A student's filled cell in a column that Labs doesn't know.</summary>
+internal sealed record UnknownCell(string Login, string Text, WorkTiming Timing);
+
+/// <summary>Whether a student could need an extension, the likeliest case first.</summary>
+internal enum WorkTiming
+{
+    Late,
+
+    /// <summary>The student has no work yet, or its time is not known.</summary>
+    Unknown,
+
+    OnTime,
 }

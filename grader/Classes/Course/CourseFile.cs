@@ -103,6 +103,7 @@ internal sealed class CourseFile
         // The default name is that of the graded lab, such as 'raft', which the batch has recorded in its settings.
         return LabGradebook.Read(results, name.Length > 0 ? name : results.SettingsHistory[0].Lab, weight, _problems) with
         {
+            IsNamed = name.Length > 0,
             LineNumber = row.Line,
             IsRepeatMeant = _columns.Cell(row, RepeatedParts.Column).Equals("yes", StringComparison.OrdinalIgnoreCase),
         };

@@ -27,6 +27,9 @@ internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabS
     /// column.</summary>
     public GradeColumn? Column { get; init; }
 
+    /// <summary>Whether the instructor has written the <see cref="Name"/> in the course file.</summary>
+    public bool IsNamed { get; init; }
+
     /// <summary>The lab's line in the course file, for messages.</summary>
     public int LineNumber { get; init; }
 

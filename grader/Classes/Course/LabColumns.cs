@@ -7,9 +7,9 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Staff may have changed a score or excused a student on the platform, so <c>labs course</c> checks these columns before it adds up
 /// the totals (see <see cref="LmsEntries"/>).</para>
-/// <para>A lab's column is the one that <c>labs batch</c> filled with the lab's scores, or else the one that has the lab's name from the
-/// instructor's <see cref="CourseFile"/>. A similar name is not enough, because 'Raft homework' may be other work, and an excuse there must
-/// not excuse a student from the lab.</para>
+/// <para>A lab's column is the one that <c>labs batch</c> filled with the lab's scores, or else the one that the instructor has named in
+/// the <see cref="CourseFile"/>. Even the lab's own name is not enough, because 'Raft' may be a reading, and an excuse there must not
+/// excuse a student from the lab.</para>
 /// </remarks>
 internal static class LabColumns
 {
@@ -34,7 +34,7 @@ internal static class LabColumns
         if (unmatchedLabs.Length > 0 && headings.Length > 0)
         {
             problems.Add(
-                $"{gradeFile} excuses students in {headings}, and has no column named like {unmatchedLabs}; in the course file, write the name of each "
+                $"{gradeFile} excuses students in {headings}, and it is not stated which column belongs to {unmatchedLabs}; in the course file, write the name of each "
                 + $"lab's assignment in a column 'name', or, if a lab has no assignment, delete those columns from {gradeFile}");
         }
 
@@ -42,7 +42,7 @@ internal static class LabColumns
         return [.. assigned.Select(lab => lab.Column is null ? lab with { Notes = [.. lab.Notes, NoteOn(lab) + fix] } : lab)];
 
         string NoteOn(CourseLab lab) =>
-            $"The column of {lab.Name} (line {lab.LineNumber}) was not found in {gradeFile}, so its scores and excuses in {sheet.Platform} were not checked.";
+            $"The column of {lab.Name} (line {lab.LineNumber}) in {gradeFile} is not known, so its scores and excuses in {sheet.Platform} were not checked.";
     }
 
     private static GradeColumn? ColumnOf(CourseLab lab, IReadOnlyList<GradeColumn> columns)
@@ -50,6 +50,8 @@ internal static class LabColumns
         string? filledHeading = lab.Results is null ? null : BatchInputs.FilledColumnIn(lab.Results.Folder);
         // The batch has recorded the heading that it filled. FindByOldHeading allows for later edits of the assignment on the platform.
         if (filledHeading is not null && GradeColumn.FindByOldHeading(columns, filledHeading) is { } same) return same;
+
+        if (!lab.IsNamed) return null;
 
         // Otherwise match the name, ignoring case, spaces and punctuation. A column with the Heading 'Raft (4711)' has the Name 'Raft'.
         string name = NameText.LettersAndDigits(lab.Name);

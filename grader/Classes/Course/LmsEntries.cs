@@ -59,7 +59,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
         LabScore Compare(CourseLab lab, LabScore score)
         {
             if (lab.Column is not { } column) return score;
-            string[] cells = [.. rows.Select(row => PlainText.Line(row[column.Index]).Trim())];
+            string[] cells = [.. rows.Select(row => PlainText.Line(file.Sheet.Columns.Cell(row, column.Index)))];
 
             // 1. Apply an excuse. This comes first, so an excused student's other cells are not compared.
             if (isCertain && cells.Any(cell => IsExcuseFor(cell, score))) return ApplyExcuse(lab, score, name);
@@ -125,19 +125,26 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     // The score must be final. It then has a Note or a first score, one of which the message quotes.
     private LabScore Withhold(CourseLab lab, LabScore score, string cell, string name)
     {
-        string max = PointsText.Format(MaxOf(lab, score));
-        string lmsSide = PointsText.TryParse(cell) is { } entered
-            ? $"{cell} in {Lms} is {PointsText.Format(PointsText.Round(entered / ScaleOf(lab, score)))} of {max} points"
+        decimal? entered = PointsText.TryParse(cell) is { } number ? PointsText.Round(number / ScaleOf(lab, score)) : null;
+        string lmsSide = entered is { } points
+            ? $"{cell} in {Lms} is {PointsText.Format(points)} of {PointsText.Format(MaxOf(lab, score))} points"
             : $"{Lms} has '{cell}'";
         string contradiction =
             $"{lmsSide}, but Labs has {(score.Note.Length > 0 ? $"'{score.Note}'" : PointsText.Format(score.Scores[0]))}";
+        if (score is { DaysLate: > 0, IsSet: false }) contradiction += " for late work";
+        if (score.Note.Length == 0 && entered - score.Scores[0] is { } difference)
+            contradiction += $"; the difference is {PointsText.Format(difference)}";
         _findings.Add(($"No total, because the column '{HeadingOf(lab)}' contradicts the gradebook of {lab.Name}", $"{name} ({contradiction})"));
         _contradicted.Add(lab);
         return score with { Scores = [], Note = contradiction };
     }
 
+    // The right entry depends on the reason, which only the instructor knows. A set score would cancel the student's late days, and added
+    // points would waive a penalty again that late days already waive.
     private string HowToSettle(CourseLab lab) =>
-        $"If {Lms} is right about {lab.Name}, write the student's points in the column 'set' of "
-        + $"{lab.Results?.Folder.Combine(ResultsLayout.Adjustments)}, and run: {lab.ResumeCommand}\n"
+        $"If {Lms} is right about {lab.Name}, enter the change according to its reason, and then run: {lab.ResumeCommand}\n"
+        + "  - If a late penalty was waived, give the student an extension in the roster.\n"
+        + $"  - If the work was regraded, write the difference under 'add' in {lab.Results?.Folder.Combine(ResultsLayout.Adjustments)}.\n"
+        + $"  - If Labs has no score, or {Lms} excuses the student, write the points or 'excused' under 'set' in that file.\n"
         + $"If Labs is right, correct or clear the entry in {Lms}, and export the grade file again.";
 }

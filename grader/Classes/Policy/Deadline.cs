@@ -52,10 +52,8 @@ internal sealed record Deadline(Moment Due)
     /// <exception cref="InputException">The text is not a deadline.</exception>
     public static Deadline Read(UserPath given) =>
         InputException.WrapFormatErrors(
-            $"{(File.Exists(given) ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(TextOf(given)));
-
-    /// <summary>Returns the content of the file if the argument names one, and otherwise the argument itself.</summary>
-    public static string TextOf(UserPath given) => File.Exists(given) ? InputFile.ReadText(given) : given.Shown;
+            $"{(File.Exists(given) ? given.Shown : "--deadline")}: ",
+            () => DeadlineParser.Parse(File.Exists(given) ? InputFile.ReadText(given) : given.Shown));
 
     /// <summary>Applies whichever of the extensions ends last. Extensions don't add up, and never make the deadline earlier.</summary>
     public Deadline WithExtensions(IEnumerable<Extension> extensions) =>

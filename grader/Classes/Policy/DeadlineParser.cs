@@ -76,14 +76,6 @@ internal static partial class DeadlineParser
             throw new FormatException($"'{free}' can never be spent, because no late day has a penalty; add one, such as '10% a day', or, {fix}");
     }
 
-    /// <summary>Rewrites a valid deadline on one line, with a time zone added to its due time, for a suggested command.</summary>
-    public static string WithZone(string text, string zone)
-    {
-        // terms[true] are the rules, and terms[false] are the pieces of the due time.
-        var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Pattern.IsMatch(term)));
-        return string.Join(", ", terms[true].Prepend($"{string.Join(", ", terms[false])} {zone}"));
-    }
-
     // Drops comment lines, turns decimal commas into points, and splits the rest. Normalize replaces typographic dashes, special spaces and
     // full-width characters with ASCII. '、' is the ideographic comma of Chinese and Japanese.
     private static string[] TermsOf(string text)

@@ -55,6 +55,10 @@ internal static class ClassChanges
         return current.Better > previous.Better ? "has work that would get more points" : null;
     }
 
+    /// <summary>Reads the table of the last run; null if there is none. It is about to be replaced, so any encoding is accepted.</summary>
+    public static string? ReadPrevious(UserPath file) =>
+        File.Exists(file) ? TextDecoder.Decode(InputFile.Read(file), file.Encoding).Text : null;
+
     private static IEnumerable<StudentRow> Read(string gradebook, string scores)
     {
         NamedColumns? columns = null;

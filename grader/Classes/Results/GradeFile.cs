@@ -60,9 +60,6 @@ internal sealed partial class GradeFile
     /// <summary>The file's content.</summary>
     public GradeSheet Sheet { get; }
 
-    /// <summary>A warning if only some parts of the lab are graded, and the column may be meant for other parts; otherwise empty.</summary>
-    public IReadOnlyList<string> Warnings { get; private init; } = [];
-
     // Finds students by id or name. A match IsCertain if exactly one student fits without a doubt, and that student is Candidates[0].
     private PersonIndex<Enrolled> Index => field ??= new(_students, student => student.Person);
 
@@ -71,26 +68,21 @@ internal sealed partial class GradeFile
 
     /// <summary>Reads a grade file of any platform, and chooses the column to fill.</summary>
     /// <param name="path">The file. If it is null, because the instructor has named none, so is the result.</param>
-    /// <param name="labs">The names of the graded lab and its parts, and of the course's other labs.</param>
-    /// <param name="column">The assignment's name or number from <c>--grade-column</c>; null to look for exactly the lab's name.</param>
+    /// <param name="work">What the scores are for, such as "part A of raft", for a message.</param>
+    /// <param name="column">The assignment's name or number from <c>--grade-column</c>; null if it isn't given.</param>
     /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
-    public static GradeFile? Read(UserPath? path, LabNames labs, string? column)
+    public static GradeFile? Read(UserPath? path, string work, string? column)
     {
         if (path is null) return null;
         var table = Table.Read(path);
         var sheet = GradeSheet.Recognize(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
-        var scoreColumn = ChooseColumn(path, sheet, labs, column);
+        var scoreColumn = ChooseColumn(path, sheet, work, column);
         // Throws if the column takes some other kind of grade than points.
         sheet.Check(path.Shown, scoreColumn);
-        // A course may grade the lab's parts (A, B, ...) separately, so a column that was found by the lab's name may be for other parts.
-        // That can't happen with Moodle, where the instructor exports a worksheet for one particular assignment.
-        bool mayBeForOtherParts = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet;
-        string warning =
-            $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(scoreColumn.Heading)}', which may be for "
-            + "other work. Confirm it or choose another with --grade-column.";
-        return new GradeFile(path.Shown, sheet, scoreColumn) { Warnings = mayBeForOtherParts ? [warning] : [] };
+        table.RequireValues(sheet.Columns.Rows, [.. sheet.ColumnsToImport(scoreColumn)]);
+        return new GradeFile(path.Shown, sheet, scoreColumn);
     }
 
     /// <summary>Finds the rows that may be a student's, and says whether they certainly are.</summary>
@@ -157,18 +149,16 @@ internal sealed partial class GradeFile
         return new FilledGradeFile(Name, Write(entered), notes, problems);
     }
 
-    private static GradeColumn ChooseColumn(UserPath path, GradeSheet sheet, LabNames labs, string? requested)
+    private static GradeColumn ChooseColumn(UserPath path, GradeSheet sheet, string work, string? requested)
     {
         if (sheet.Assignments.Count == 0) throw new InputException($"{path} has no column for points; create the assignment, then export the file again");
-        // The candidates are the assignments that --grade-column names, or else those with exactly the lab's name.
-        var found = sheet.AssignmentsFor(labs, requested);
+        var found = sheet.AssignmentsFor(requested);
         if (found is [var only]) return only;
 
-        string listed = string.Join(", ", sheet.Assignments.Select(column => $"'{PlainText.Line(column.Heading)}'"));
-        string problem = $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment";
-        throw new InputException(requested is null
-            ? $"{problem} for {labs.Title}; choose one with --grade-column: {listed}"
-            : $"{problem} '{requested.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
+        string problem = requested is null
+            ? $"which assignment of {path} is {work}?"
+            : $"{path} has {(found.Length == 0 ? "no" : "more than one")} assignment '{PlainText.Line(requested.Trim())}'.";
+        throw new InputException($"{problem} {sheet.HowToChooseColumn()}");
     }
 
     // In a group assignment, Canvas gives an imported score to the whole group. So warn about each team whose cells in the copy differ. If

@@ -107,9 +107,7 @@ internal sealed class ResultsFolder(UserPath path)
     }
 
     /// <summary>Reads the gradebook of the last complete run; returns null if there is none.</summary>
-    public string? LastGradebook() => path.Combine(ResultsLayout.GradebookName) is var file && File.Exists(file)
-        ? TextDecoder.Decode(InputFile.Read(file), file.Encoding).Text
-        : null;
+    public string? LastGradebook() => ClassChanges.ReadPrevious(path.Combine(ResultsLayout.GradebookName));
 
     /// <summary>Returns a warning for each grade file (a table to upload to the learning platform) that is left from an earlier
     /// run.</summary>

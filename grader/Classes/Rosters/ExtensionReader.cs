@@ -48,7 +48,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         {
             // The cell is in a more general column, which may contain remarks. They matter only if the student is late. Forms is the advice
             // on how to write an extension.
-            string fix = $"{Extension.Forms}; or write 0 in the column {columns.Heading(columns[RosterField.ExtraDays][0])}";
+            string fix = $"{Extension.Forms}; or, if it grants none, write 0 in the column {columns.Heading(columns[RosterField.ExtraDays][0])}";
             return new(Granted: [], Unread: [new(Value: null, row.Describe(first), fix)]);
         }
     }

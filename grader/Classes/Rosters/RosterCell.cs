@@ -13,13 +13,16 @@ internal static partial class RosterCell
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     /// <summary>Returns a cell's text, trimmed and with single spaces; empty for a placeholder such as a dash or 'N/A'.</summary>
-    public static string Text(string cell)
+    public static string Text(string cell) => PlainText.Line(WholeText(cell));
+
+    /// <summary>Like <see cref="Text"/>, but neither shortened nor made safe to print.</summary>
+    public static string WholeText(string cell)
     {
         // Persian names and text copied from web pages contain zero-width characters, which the names of submitted files may lack.
         string visible = string.Concat(cell.Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format));
-        // A null separator splits at any white space. PlainText.Line then makes the text safe to print in a message.
+        // A null separator splits at any white space.
         string text = string.Join(' ', visible.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries));
-        return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "#N/A" or "n/a" or "NULL" ? "" : PlainText.Line(text);
+        return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "#N/A" or "n/a" or "NULL" ? "" : text;
     }
 
     /// <summary>Returns the id in a cell, such as 007 for <c>="007"</c>; empty if no letter or digit is left.</summary>

@@ -189,11 +189,11 @@ internal sealed class RosterColumns
         _columnsByField[RosterField.Name] = [];
     }
 
-    // AssignmentsFor lists the assignments that --grade-column selects, or else those with exactly the lab's name. There must be only one.
+    // AssignmentsFor lists the assignments that --grade-column selects. There must be only one.
     // Moodle's worksheet is an exception: it covers a single assignment, but doesn't name it. A worksheet that serves only as the roster
     // may be from another lab. So its assignment counts only if this lab's scores will be entered into the file (TakesScores).
     private int? FindAssignment() =>
-        (Sheet is not MoodleSheet || Options.TakesScores) && Sheet?.AssignmentsFor(Options.Labs, Options.GradeColumn) is [var only]
+        (Sheet is not MoodleSheet || Options.TakesScores) && Sheet?.AssignmentsFor(Options.GradeColumn) is [var only]
             ? only.Index
             : null;
 

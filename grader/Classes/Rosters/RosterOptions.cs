@@ -1,5 +1,3 @@
-using Labs.Testing;
-
 namespace Labs.Grader.Classes;
 
 /// <summary>Says how to read a roster or a learning platform's grade file.</summary>
@@ -32,16 +30,13 @@ internal sealed record RosterOptions
     /// <summary>Whether this is the grade file, a copy of which is filled with the lab's scores for import into the platform.</summary>
     public bool TakesScores { get; init; }
 
-    /// <summary>The name or number of the platform's assignment that stands for the lab (<c>--grade-column</c>); null to look for an
-    /// assignment with exactly the lab's name.</summary>
+    /// <summary>The name or number of the platform's assignment that stands for the lab (<c>--grade-column</c>); null if it isn't
+    /// given.</summary>
     public string? GradeColumn { get; init; }
 
     /// <summary>The fields whose heading in <see cref="Columns"/> need not exist in this file. When there is both a roster and a grade
     /// file, the column may be in the other file.</summary>
     public IReadOnlyList<RosterField> MayLack { get; init; } = [];
-
-    /// <summary>The values of <c>--roster-column</c>, as the instructor wrote them.</summary>
-    public IReadOnlyList<string> Written { get; private init; } = [];
 
     /// <summary>Parses the values of <c>--roster-column</c>, such as <c>login=Account</c> and <c>ignore=Major</c>.</summary>
     /// <exception cref="InputException">A value has no equals sign, or names an unknown field.</exception>
@@ -61,7 +56,7 @@ internal sealed record RosterOptions
             else throw new InputException($"a roster has no field '{name}'; {DidYouMean.Hint(name, fieldNames)}");
         }
 
-        return new RosterOptions { Columns = columns, Ignored = ignored, Written = values };
+        return new RosterOptions { Columns = columns, Ignored = ignored };
     }
 
     /// <summary>Whether the instructor has asked to ignore the column with this heading. Case, spaces and punctuation don't
@@ -72,11 +67,15 @@ internal sealed record RosterOptions
     /// <remarks>The prefix is needed because ignoring a sheet 'Extensions' must not also switch off a column of that name.</remarks>
     public static string HeadingOfSheet(string name) => $"sheet {name}";
 
-    /// <summary>Returns the command-line arguments to suggest to an instructor who wants to ignore a column.</summary>
-    /// <remarks>They repeat the current <c>--roster-column</c> values, because passing the option when resuming replaces all of its earlier
-    /// values.</remarks>
-    public string ArgumentsToIgnore(string heading) => string.Join(
-        ' ', Written.Append($"{Ignore}={RosterCell.Text(heading)}").Select(value => $"--roster-column {ShellWord.Quote(value)}"));
+    /// <summary>Whether a new value of <c>--roster-column</c> replaces an old one, because both name the same field or column.</summary>
+    public static bool Replaces(string value, string old)
+    {
+        var (first, second) = (Parse([value]), Parse([old]));
+        return first.Columns.Keys.Intersect(second.Columns.Keys).Any() || Headings(first).Intersect(Headings(second)).Any();
+
+        // The empty heading in 'group=' names no column, but the one in 'ignore=' does.
+        static IEnumerable<string> Headings(RosterOptions one) => one.Columns.Values.Except([""]).Concat(one.Ignored).Select(KeyOf);
+    }
 
     // Headings are compared by their letters and digits. A heading that has none, such as '#', is compared by its whole text.
     private static string KeyOf(string heading) =>

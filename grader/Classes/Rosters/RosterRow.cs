@@ -1,4 +1,5 @@
 using Labs.Grader.Files;
+using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
@@ -48,6 +49,10 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     /// <summary>Returns the same as <see cref="TextIn"/>, but keeps a question mark, which may be an extension of unknown length.</summary>
     public string TextOrQuestionMarkIn(int column) => row[column].Trim() == "?" ? "?" : TextIn(column);
 
+    /// <summary>Returns a cell's text for a quotation, however long it is, because an extension may be anywhere in a remark.</summary>
+    public string WholeTextIn(int column) =>
+        PlainText.Line(RosterCell.WholeText(row[column]) is [_, ..] text ? text : row[column].Trim(), most: int.MaxValue);
+
     /// <summary>Whether a cell says anything but 'none', which may be written as a blank, a word or a zero. A question mark counts as a
     /// value.</summary>
     public bool HasValue(int column) => !RosterWords.IsNone(TextOrQuestionMarkIn(column));
@@ -88,7 +93,7 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     };
 
     /// <summary>Describes a cell's location and text, as a clause for a message.</summary>
-    public string Describe(int column) => $"{Place} has '{TextOrQuestionMarkIn(column)}' in the column {columns.Heading(column)}";
+    public string Describe(int column) => $"{Place} has '{WholeTextIn(column)}' in the column {columns.Heading(column)}";
 
     /// <summary>Creates the exception for a problem in this row, with the file and line in its message.</summary>
     public InputException CreateError(string problem) => new($"{path}, line {Line}: {problem}");

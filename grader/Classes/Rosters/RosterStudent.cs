@@ -50,6 +50,9 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>The student's filled cells in the columns whose meaning is unknown.</summary>
     public IReadOnlyList<(UnknownColumn Column, string Text)> UnknownCells { get; init; } = [];
 
+    /// <summary>Describes the student's filled cells in the columns that the instructor has ignored. Students must not see them.</summary>
+    public IReadOnlyList<string> IgnoredCells { get; init; } = [];
+
     /// <summary>Whether this is Canvas's 'Test Student', the account with which instructors try out a course.</summary>
     public bool IsTest { get; init; }
 

@@ -16,12 +16,14 @@ internal sealed class StudentReader
     private readonly RosterColumns _columns;
     private readonly DateOrder _dateOrder;
     private readonly ExtensionReader _extensions;
+    private readonly int[] _ignoredColumns;
 
     /// <summary>Prepares to read a table's rows. It needs all of them up front, because one unambiguous date such as 15/10/2026 settles the
     /// order of day and month for the whole table.</summary>
     public StudentReader(RosterColumns columns, RosterRow[] rows)
     {
         _columns = columns;
+        _ignoredColumns = [.. columns.All.Except(columns.Read).Where(column => columns.Options.Ignores(columns.Header[column]))];
         var dates = rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]);
         _dateOrder = Moment.InferDateOrder(dates, columns.Options.Deadline);
         _extensions = new ExtensionReader(columns, _dateOrder);
@@ -61,7 +63,8 @@ internal sealed class StudentReader
                 .Select(column => PossibleExcuseIn(row, column))],
             // Cells in unrecognized columns are kept, since they may hide an extension. A unit such as 'hours' is accounted for.
             UnknownCells = [.. _columns.Unknown.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
-                .Select(column => (column, row.TextIn(column.Index)))],
+                .Select(column => (column, row.WholeTextIn(column.Index)))],
+            IgnoredCells = [.. _ignoredColumns.Where(row.HasValue).Select(row.Describe)],
             IsTest = isTest,
             IsEnrolled = !isTest,
             Place = row.Place,
@@ -86,7 +89,7 @@ internal sealed class StudentReader
         Value: row.Raw[column.Index],
         Problem: row.Describe(column.Index),
         Fix: $"add --grade-column {ShellWord.Quote(column.NameAmong(_columns.Sheet!.Assignments))} if that is the lab's assignment, "
-            + $"or else {_columns.Options.ArgumentsToIgnore(column.Heading)}");
+            + $"or else --roster-column {ShellWord.Quote($"{RosterOptions.Ignore}={RosterCell.Text(column.Heading)}")}");
 
     // Text beyond the last heading suggests that a cell contains an unquoted separator, which shifts all later cells into the wrong
     // columns.

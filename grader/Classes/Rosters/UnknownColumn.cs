@@ -1,3 +1,5 @@
+using Labs.Reporting;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>A column of a roster or a grade file that the grader doesn't understand, and that could therefore hide extensions, submission
@@ -21,6 +23,12 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
 
     /// <summary>The heading, in one line; empty if the column has none.</summary>
     public string Heading => RosterCell.Text(Columns.Header[Index]);
+
+    /// <summary>What a message calls the column.</summary>
+    public string Title => Heading is "" ? $"Column {Index + 1}, which has no heading," : $"'{PlainText.Line(Heading)}'";
+
+    /// <summary>The time zone that the heading mentions; empty if there is none.</summary>
+    public string Zone => Columns.ZoneOf(Index);
 
     /// <summary>Lists the unknown columns of a table.</summary>
     public static IEnumerable<UnknownColumn> FindIn(RosterColumns columns)

@@ -33,13 +33,6 @@ internal static partial class Zones
     /// <summary>The zone of this machine.</summary>
     public static DateTimeZone OfMachine => BclDateTimeZone.ForSystemDefault();
 
-    /// <summary>Describes this machine's zone in a form that <see cref="Find"/> accepts: by a name such as Europe/Berlin, or else by its
-    /// offset from UTC at the time <paramref name="clock"/>.</summary>
-    public static string NameOfMachineZone(LocalDateTime clock) =>
-        TzdbDateTimeZoneSource.Default.GetSystemDefaultId() is { } id && id.Split('/') is [not "Etc", _, ..]
-            ? id
-            : "UTC" + clock.InZoneLeniently(OfMachine).Offset.ToString("+HH:mm", CultureInfo.InvariantCulture);
-
     /// <summary>Whether a word is the abbreviation of a zone, or of several.</summary>
     public static bool IsAbbreviation(string word) => Ambiguous.Concat(Abbreviations.SelectMany(zone => zone.Names)).Contains(word);
 

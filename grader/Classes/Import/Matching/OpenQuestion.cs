@@ -28,7 +28,7 @@ internal sealed record OpenQuestion(
     {
         int settled = questions.Count(question => question.IsSettledByBest);
         if (settled > 0)
-            yield return $"--attempts best should settle {Count(settled, "case")}: the version with the most points then counts.";
+            yield return $"If your course counts each student's best version, say so with --attempts best, which should settle {Count(settled, "case")}. Otherwise decide each case.";
     }
 }
 

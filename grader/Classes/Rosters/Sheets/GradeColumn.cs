@@ -1,4 +1,5 @@
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -25,6 +26,11 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
     /// name is ambiguous.</summary>
     public string NameAmong(IEnumerable<GradeColumn> columns) =>
         Id.Length == 0 || columns.Where(column => column.IsCalled(PlainText.Line(Name))).SequenceEqual([this]) ? Name.Trim() : Id;
+
+    /// <summary>Shows <see cref="NameAmong"/> as it must be typed. A number is followed by the name that it stands for.</summary>
+    public string AsChoiceAmong(IEnumerable<GradeColumn> columns) => NameAmong(columns) == Id
+        ? $"{Id} (for '{PlainText.Line(Name.Trim())}')"
+        : ShellWord.Quote(PlainText.Line(NameAmong(columns)));
 
     // Canvas ends a heading with the assignment's number as '(4711)', and Blackboard as '|4711'. Brightspace has no number, so compare the
     // text before the points in 'Raft Points Grade <Numeric MaxPoints:10>'.

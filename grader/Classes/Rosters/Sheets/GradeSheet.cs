@@ -65,20 +65,16 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// <summary>Whether a score cell has Canvas's mark for work that is not assigned to the student, such as another section's.</summary>
     public static bool IsUnassigned(string cell) => cell.Trim().ToUpperInvariant() is "N/A";
 
-    /// <summary>Lists the candidates for the column of the lab's scores: the assignments that the instructor has chosen, or else those with
-    /// exactly the lab's name. The column is clear only if there is one candidate.</summary>
-    /// <remarks>A name that merely contains the lab's is not enough, because an import would overwrite a 'Raft quiz' for the whole
-    /// class.</remarks>
-    /// <param name="labs">Names the lab that is being graded, and which of its parts (A, B, ...).</param>
+    /// <summary>Lists the assignments that <c>--grade-column</c> selects. The lab's column is clear only if there is exactly one.</summary>
+    /// <remarks>Even the lab's exact name proves nothing, because 'Raft' may be a reading. Only Moodle's worksheet needs no option, because
+    /// the instructor exports it for a single assignment.</remarks>
     /// <param name="chosen">The value of <c>--grade-column</c>; null if it isn't given.</param>
-    public GradeColumn[] AssignmentsFor(LabNames labs, string? chosen)
-    {
-        // Moodle exports a worksheet for a single assignment, so the instructor has already chosen.
-        if (chosen is null && this is MoodleSheet) return [.. Assignments];
-        // If only part B is graded and there is an assignment 'Raft B', then 'Raft' may be for other work. Let the instructor choose.
-        if (chosen is null && Assignments.Any(column => labs.MentionsGradedParts(column.Name))) return [];
-        return [.. Assignments.Where(column => column.IsCalled(chosen ?? labs.GradedLab))];
-    }
+    public GradeColumn[] AssignmentsFor(string? chosen) =>
+        [.. Assignments.Where(column => chosen is null ? this is MoodleSheet : column.IsCalled(chosen))];
+
+    /// <summary>Lists the possible values of <c>--grade-column</c>, as a sentence without its full stop.</summary>
+    public string HowToChooseColumn() => "An upload overwrites its grades. Add --grade-column with one of these: "
+        + string.Join(", ", Assignments.Select(column => column.AsChoiceAmong(Assignments)));
 
     /// <summary>Whether a row below the header can be a student's. The caller must still check that the row has an id.</summary>
     public abstract bool IsStudent(TableRow row);

@@ -241,7 +241,7 @@ public sealed partial class BatchTests
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
         Assert.That(
-            written.Select(file => file.Split('/', '\\')[0]).Except([".lock"]),
+            written.Select(file => file.Split('/', '\\')[0]).Except([".labs-lock"]),
             Is.EqualTo(["adjustments.csv", "attempts.csv", "decisions.csv", "matching.csv", "options.csv", "submissions", "versions.csv"]));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
@@ -264,7 +264,7 @@ public sealed partial class BatchTests
             "canvas.csv has 1 score in its column 'Essay (7)', scaled from 3 to the 20 points of the assignment in Canvas.\n"
             + "  Scores in Canvas that were replaced: Ana 9,00 -> 20.\n"));
         Assert.That(refused, Is.EqualTo(new LabsProcess.Outcome(
-            2, "", "labs: canvas.csv has no assignment 'Exam'; its assignments are 'Essay (7)', 'Echo (8)'\n")));
+            2, "", "labs: canvas.csv has no assignment 'Exam'. An upload overwrites its grades. Add --grade-column with one of these: Essay, Echo\n")));
     }
 
     [Test]

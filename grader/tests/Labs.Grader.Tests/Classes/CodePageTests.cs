@@ -62,7 +62,8 @@ public sealed class CodePageTests
         Write("export.csv", "Student,ID,SIS Login ID,vault (7)\nAda Müller,1,ada,\n", "1252");
         Write("roster.csv", "login,submitted\nada,2026-10-01 12:00\n", "utf-8");
         Write("due.txt", "# für alle\n2026-10-15 23:59 Europe/Berlin, 10% a day\n", "1252");
-        string[] batch = [.. Batch, "--roster", "roster.csv", "--grade-file", "export.csv", "--deadline", "due.txt"];
+        string[] batch =
+            [.. Batch, "--roster", "roster.csv", "--grade-file", "export.csv", "--grade-column", "vault", "--deadline", "due.txt"];
 
         Assert.That(_course.Run(batch).Error, Does.Contain("due.txt, line 1: ").And.Contain("--encoding"));
         Run([.. batch, "--encoding", "1252"]);

@@ -28,7 +28,7 @@ public sealed class CourseTests
         _folder.Write("course.csv", "Weight;Results\n25 %;one\n75;two\n");
         _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Labs (7),Exam (8)\nPoints Possible,,,10.00,5.00\nA,1,ana,,3\n");
 
-        var outcome = Run("--late-days", "3", "--grade-file", "canvas.csv");
+        var outcome = Run("--late-days", "3", "--grade-file", "canvas.csv", "--grade-column", "Labs");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));
         Assert.That(Totals("login"), Is.EqualTo(new[] { "ana", "ben", "cy" }));
@@ -108,10 +108,10 @@ public sealed class CourseTests
         RosterStudent[] members = [Member("ana", "2026-10-17"), Member("ben", "2026-10-15"), Member("cy", "2026-10-15"), Member("di", "2026-10-15")];
         AddLab("one", new(members, Submissions("ana ben cy di"), Due));
         AddLab("two", new([Member("ana") with { IsExcused = true }, Member("ben"), Member("cy"), Member("di")], [], adjustments: "ben,,excused,Ill."));
-        _folder.Write("course.csv", "results,weight\none,25\ntwo,75\n");
+        _folder.Write("course.csv", "results,weight,name\none,25\ntwo,75,two\n");
         _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Labs (7),two (8)\nPoints Possible,,,10.00,5.00\nANA,1,ana,,\nCY,3,cy,,EX\n");
 
-        Run("--grade-file", "canvas.csv");
+        Run("--grade-file", "canvas.csv", "--grade-column", "Labs");
 
         Assert.That(Totals("percent"), Is.EqualTo(new[] { "80", "100", "100", "25" }));
         Assert.That(Totals("arithmetic"), Does.Contain("20 = 24/30 x 25 (one)").And.Contain("25 = 30/30 x 25 (one) + 0 x 75 (two)"));
@@ -121,7 +121,8 @@ public sealed class CourseTests
     [TestCase("Homework (8)", "", "Homework (8)", true)]
     [TestCase("Homework (8)", "", "Renamed (8)", true)]
     [TestCase("Homework (8)", "", "Exam (9)", false)]
-    [TestCase("", "", "KV Server (8)", true)]
+    [TestCase("", "", "KV Server (8)", false)]
+    [TestCase("", "kv-server", "KV Server (8)", true)]
     [TestCase("", "", "kv-server homework (8)", false)]
     [TestCase("", "", "Lab 2: KVServer (8)", false)]
     [TestCase("", "Lab 2: KVServer", "Lab 2: KVServer (8)", true)]
@@ -135,7 +136,7 @@ public sealed class CourseTests
         _folder.Write("course.csv", $"results,name\nkv-server,{name}\n");
         _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,Labs (7),{headings}\nANA,1,ana,,EX\n");
 
-        var outcome = Run("--grade-file", "canvas.csv");
+        var outcome = Run("--grade-file", "canvas.csv", "--grade-column", "Labs");
 
         if (isFound) Assert.That(Totals("note").Single(), Does.EndWith(": excused"));
         else Assert.That(outcome.Error, Does.Contain($"excuses students in '{headings.Split(',')[0]}'").And.Contain("(line 2)"));
@@ -148,7 +149,9 @@ public sealed class CourseTests
         _folder.Write("course.csv", "results\none\n");
         _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Labs (7),Quiz (8)\nANA,1,ana,,3\n");
 
-        Assert.That(Run("--grade-file", "canvas.csv").Output, Does.Contain("The column of one (line 2) was not found"));
+        var outcome = Run("--grade-file", "canvas.csv", "--grade-column", "Labs");
+
+        Assert.That(outcome.Output, Does.Contain("The column of one (line 2) in canvas.csv is not known"));
         Assert.That(Totals("total"), Is.EqualTo(["30"]));
     }
 
@@ -161,7 +164,7 @@ public sealed class CourseTests
         _folder.Write("course.csv", "results\none\n");
         _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,{assignments}\nANA,1,ana,4\n");
 
-        Assert.That(Run("--grade-file", "canvas.csv").Error, Does.Contain("has no assignment for labs; choose one with --grade-column"));
+        Assert.That(Run("--grade-file", "canvas.csv").Error, Does.Contain("is for the totals?"));
         Assert.That(Directory.Exists($"{_folder.Path}/out"), Is.False);
 
         Run("--grade-file", "canvas.csv", "--grade-column", "7");
@@ -191,14 +194,14 @@ public sealed class CourseTests
         RosterStudent[] members = [Member("ana"), Member("ben"), Member("cy"), Member("di")];
         AddLab("one", new(members, Submissions("ana ben cy di")));
         AddLab("two", new(members, Submissions("ana cy di"), adjustments: "cy,,excused,Ill.\ndi,,10,Oral exam."));
-        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("course.csv", "results,name\none,one\ntwo,two\n");
         _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,two (8),Labs (7)\nPoints Possible,,,20,100\n{login},1,{login},{cell},old\n");
 
-        var outcome = Run("--grade-file", "canvas.csv");
+        var outcome = Run("--grade-file", "canvas.csv", "--grade-column", "Labs");
 
         Assert.That(Totals("percent")[Array.IndexOf(Totals("login"), login)], Is.EqualTo(percent));
         Assert.That(_folder.Read("out/canvas.csv"), Does.EndWith($",{login},{(percent == "" ? "old" : percent)}\n"));
-        Assert.That(outcome.Output.Contains("adjustments.csv, and run: labs batch two", StringComparison.Ordinal), Is.EqualTo(percent == ""));
+        Assert.That(outcome.Output.Contains("and then run: labs batch two", StringComparison.Ordinal), Is.EqualTo(percent == ""));
     }
 
     [TestCase("EX", "100")]
@@ -208,10 +211,10 @@ public sealed class CourseTests
     {
         AddLab("one", new([Member("ana")], Submissions("ana")));
         AddLab("two", new([Member("ana"), Member("ben")], Submissions("ana ben")));
-        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("course.csv", "results,name\none,one\ntwo,two\n");
         _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,one (8),Labs (7)\nBEN,2,ben,{cell},\n");
 
-        Run("--grade-file", "canvas.csv");
+        Run("--grade-file", "canvas.csv", "--grade-column", "Labs");
 
         Assert.That(Totals("percent"), Is.EqualTo(["100", percent]));
     }
@@ -222,10 +225,10 @@ public sealed class CourseTests
     {
         AddLab("one", new([Member("ana")], Submissions("ana")));
         AddLab("two", new([Member("ana") with { IsExcused = true }], Submissions("ana")));
-        _folder.Write("course.csv", "results\none\ntwo\n");
+        _folder.Write("course.csv", "results,name\none,one\ntwo,two\n");
         _folder.Write("canvas.csv", $"Student,ID,SIS Login ID,two (8),Labs (7)\nANA,1,ana,{cell},\n");
 
-        Run("--grade-file", "canvas.csv");
+        Run("--grade-file", "canvas.csv", "--grade-column", "Labs");
 
         Assert.That(Totals("percent"), Is.EqualTo([percent]));
     }
@@ -245,7 +248,7 @@ public sealed class CourseTests
 
         var outcome = Run("--grade-file", "canvas.csv", "--late-days", "2");
 
-        string[] wanted = ["--grade-column", "labs batch one", "labs batch two", "100% a day", "like one (line 2) or two (line 3)"];
+        string[] wanted = ["--grade-column", "labs batch one", "labs batch two", "100% a day", "to one (line 2) or two (line 3)"];
         Assert.That(wanted.Where(text => !outcome.Error.Contains(text, StringComparison.Ordinal)), Is.Empty, outcome.Error);
     }
 
@@ -287,7 +290,7 @@ public sealed class CourseTests
         _folder.Write("course.csv", "results\necho\n");
         _folder.Write("canvas.csv", "Student,ID,SIS Login ID,Lab 1: relay (7)\nANA,1,ana,3\n");
 
-        Assert.That(Run("--grade-file", "canvas.csv").Error, Does.Contain("choose one with --grade-column"));
+        Assert.That(Run("--grade-file", "canvas.csv").Error, Does.Contain("Add --grade-column"));
     }
 
     [Test]

@@ -109,7 +109,7 @@ public sealed class GradeFileTests
     {
         const string Export = "Student,ID,SIS Login ID,kv-server (901)\nJürgen Müller,1,s01,";
 
-        Assert.That(Fill(Encoding.Latin1.GetBytes(Export + "\n"), column: null, Graded("s01", 30)).Text, Is.EqualTo(Export + "30\n"));
+        Assert.That(Fill(Encoding.Latin1.GetBytes(Export + "\n"), column: "kv-server", Graded("s01", 30)).Text, Is.EqualTo(Export + "30\n"));
     }
 
     [Test]
@@ -146,26 +146,21 @@ public sealed class GradeFileTests
         }));
     }
 
-    [TestCase("kv-server-more (7),Kv-server (8)", null, "Kv-server (8)")]
-    [TestCase("Kv-server first part (7),kv-server (8)", null, "kv-server (8)")]
+    [TestCase("kv-server-more (7),Kv-server (8)", "kv-server", "Kv-server (8)")]
     [TestCase("Essay (7),kv-server (8)", "essay", "Essay (7)")]
     [TestCase("kv-server (7),kv-server (8)", "8", "kv-server (8)")]
-    public void The_score_goes_into_the_labs_column_unless_another_is_chosen(string columns, string? chosen, string column)
+    public void The_score_goes_into_the_chosen_column(string columns, string chosen, string column)
     {
         byte[] export = Encoding.UTF8.GetBytes($"Student,ID,SIS Login ID,{columns}\nAna,11,s01\n");
 
         Assert.That(Fill(export, chosen, Graded("s01", 30)).Text, Is.EqualTo($"Student,ID,SIS Login ID,{column}\nAna,11,s01,30\n"));
     }
 
-    [TestCase("Student,ID,kv-server-more (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'kv-server-more (7)'")]
-    [TestCase("Student,ID,kv-server (7),kv-server (8)", null, "has more than one assignment for kv-server; choose one with --grade-column: ")]
-    [TestCase("Student,ID,Lab 1: Raft (7)", null, "has no assignment for kv-server; choose one with --grade-column: 'Lab 1: Raft (7)'")]
-    [TestCase("Student,ID,Essay (7)", null, "has no assignment for kv-server; ")]
-    [TestCase("Student,ID,The kv-server lab (7),Essay (8)", null, "has no assignment for kv-server; ")]
-    [TestCase("Student,ID,FastKvServer (7)", null, "has no assignment for kv-server; ")]
-    [TestCase("Student,ID,Essay (6),Fast kv-server (7)", null, "has no assignment for kv-server; ")]
-    [TestCase("Student,ID,a (7)", "b", "has no assignment 'b'; its assignments are 'a (7)'")]
-    [TestCase("Student,ID,kv-server (7)\nPoints Possible,,\"1,000\"", null, "the maximum points of 'kv-server (7)' are '1,000'; write a number such as ")]
+    [TestCase("Student,ID,kv-server (7)", null, "is kv-server? An upload overwrites its grades. Add --grade-column with one of these: kv-server")]
+    [TestCase("Student,ID,kv-server (7),kv-server (8)", null, "one of these: 7 (for 'kv-server'), 8 (for 'kv-server')")]
+    [TestCase("Student,ID,kv-server (7),kv-server (8)", "kv-server", "has more than one assignment 'kv-server'. ")]
+    [TestCase("Student,ID,a (7)", "b", "has no assignment 'b'. An upload overwrites its grades. Add --grade-column with one of these: a")]
+    [TestCase("Student,ID,kv-server (7)\nPoints Possible,,\"1,000\"", "7", "the maximum points of 'kv-server (7)' are '1,000'; write a number such as ")]
     [TestCase("Username,Lab [Total Pts: 30 Percentage] |7\ns01,", "Lab", "the column 'Lab' shows 'Percentage', not points; ")]
     [TestCase("Identifier,Grade,Scale,Last modified (grade)\nParticipant 1,,Fail Pass,-", null, "has no maximum grade; ")]
     [TestCase("login,name,email,points\ns01,Ana,a@example.edu,30", null, "is not a gradebook of Canvas, Blackboard or Brightspace, ")]
@@ -176,14 +171,14 @@ public sealed class GradeFileTests
     private static FinalScore Graded(string id, int score) => new(new Person("", [new(IdKind.Any, id)]), score, MaxScore: 30);
 
     private (string Text, FilledGradeFile File) Fill(string export, params FinalScore[] scores) =>
-        Fill(Encoding.UTF8.GetBytes(export), column: null, scores);
+        Fill(Encoding.UTF8.GetBytes(export), export.Contains("kv-server", StringComparison.Ordinal) ? "kv-server" : null, scores);
 
     private (string Text, FilledGradeFile File) Fill(byte[] export, string? column, params FinalScore[] scores)
     {
         string path = Path.Combine(_folder.Path, "export.csv");
         File.WriteAllBytes(path, export);
         var file = new UserPath(path, path) { Encoding = Encoding.Latin1 };
-        var filled = GradeFile.Read(file, new LabNames("kv-server", ["kv-server", "raft", "fast-kv-server"]), column)!.Fill(scores);
+        var filled = GradeFile.Read(file, "kv-server", column)!.Fill(scores);
         return (Encoding.UTF8.GetString(filled.Content), filled);
     }
 }

@@ -154,14 +154,13 @@ public sealed class TruthTests
             var rules = new CourseRules(import.Authorship, Due) { MaxScore = 30 };
             var rows =
                 new Lazy<IReadOnlyList<GradedSubmission>>(() => [.. import.Submissions.Select(one => rules.ComputeGrades(one, null))]);
-            var missing = new MissingOptions(settings, rules, rows) { GivenDeadline = null, Results = folder.Path }.Find();
-            if (missing.Count == 0) return settings;
+            var missing = new MissingOptions(settings, rules, rows) { GivenDeadline = null, Results = folder.Path };
+            if (Terms.RefusedBatch.Of(() => missing.RefuseIfAny(decisionErrors: [])) is not { } refusal) return settings;
 
-            foreach (var option in missing.SelectMany(one => one.Answers[0]))
+            if (refusal.Message.Contains("--teams", StringComparison.Ordinal)) hasTeams = false;
+            foreach (string heading in refusal.Columns)
             {
-                string heading = option.Value.Split('=')[^1];
-                if (option.Name == "teams") hasTeams = false;
-                else if (heading is "Notes" or "Task") folder.Write("roster.csv", truth.TidyRoster);
+                if (heading is "Notes" or "Task") folder.Write("roster.csv", truth.TidyRoster);
                 else answers.Add($"{FieldOf(heading)}={heading}");
             }
         }
@@ -210,10 +209,9 @@ public sealed class TruthTests
         var problems = new CourseProblems();
         var (lab, canvas) = (CourseFile.Read($"{folder.Path}/course.csv", problems)[0], Path.Combine(folder.Path, "canvas.csv"));
         string? own = truth.Assignments.FirstOrDefault(name => name.Contains("echo", StringComparison.Ordinal));
-        if (own == "echo") Assert.That(GradeFile.Read(canvas, CourseLabs, column: null)!.Plan, Does.Contain("'echo ("), $"{truth}");
-        else Assert.That(() => GradeFile.Read(canvas, CourseLabs, column: null), Throws.TypeOf<InputException>(), $"{truth}");
-        var file = own is null ? null : GradeFile.Read(canvas, CourseLabs, own);
-        if (file is not null) lab = LabColumns.Assign([lab with { Name = own! }], file.Sheet, canvas, problems)[0];
+        Assert.That(() => GradeFile.Read(canvas, "echo", column: null), Throws.TypeOf<InputException>(), $"{truth}");
+        var file = own is null ? null : GradeFile.Read(canvas, "echo", own);
+        if (file is not null) lab = LabColumns.Assign([lab with { Name = own!, IsNamed = true }], file.Sheet, canvas, problems)[0];
         problems.ThrowIfAny();
         var missing = lab.Scores[gradebook.Length % lab.Scores.Count];
         var second = new CourseLab("second", 70, [.. lab.Scores.Except([missing]).Select(score => new LabScore(score.Member, [70], 70))]);

@@ -30,9 +30,9 @@ public sealed class UnresolvedTests
     [TestCase($"{Worksheet}Remis - 3 mins 20 secs late{OfInes}", Ines, 4, "but Moodle says '3 mins 20 secs late'",
         TestName = "A_delay_with_seconds_is_compared")]
     [TestCase("login,submitted,extension,unit\nana,2026-10-17 08:00,12,hours\n", "ana.zip", 0, "^graded .*1 day late", TestName = "The_unit_of_an_extension_may_have_its_own_column")]
-    [TestCase("login,submitted,Extension (RL)\nana,2026-10-16 08:00,2\n", "ana.zip", 2, "could change a score: 'Extension .RL.'",
+    [TestCase("login,submitted,Extension (RL)\nana,2026-10-16 08:00,2\n", "ana.zip", 2, "'Extension .RL.' in roster.csv has",
         TestName = "An_abbreviation_in_a_heading_is_not_taken_for_a_zone")]
-    [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 2, "could change a score: 'Extended until'",
+    [TestCase("login,submitted,extension,Extended until\nana,2026-10-16 08:00,,2026-10-18\n", "ana.zip", 2, "'Extended until' in roster.csv has",
         TestName = "A_second_column_of_extensions_is_not_dropped")]
     [TestCase("login,name,submitted\nana,Ana Rivera,2026-10-15\nben,Ben Okafor,\n", "ana.zip|ben.zip", 0, "Each day late costs 20 %(.*\n)*    Ben Okafor: the time is unknown", TestName = "The_dry_run_names_the_rule_and_unknown_times")]
     [TestCase("login,submitted (CST)\nana,2026-10-15 08:00\n", "ana.zip", 2, "'CST' stands for several time zones", TestName = "A_zone_in_a_heading_is_not_dropped")]

@@ -5,11 +5,11 @@ public sealed class WeeklyColumnTests
 {
     [TestCase("--roster", "Echo A", "(?s)^(?!.*excused).*no trial was run")]
     [TestCase("--roster", "Echo reading quiz", "(?s)^(?!.*excused).*no trial was run")]
-    [TestCase("--roster", "Echo", "Ana: excused")]
+    [TestCase("--roster", "Echo", "Ana may be excused")]
     [TestCase("--roster", "Echo B", "Ana may be excused, because .*\n.*add --grade-column .Echo B. if that is the lab's assignment")]
-    [TestCase("--grade-file", "Echo A", "which assignment of the grade file gets the scores for part B of echo")]
-    [TestCase("--grade-file", "Echo B", "which assignment of the grade file gets the scores for part B of echo")]
-    [TestCase("--grade-file", "Echo", "Warning: the scores for part B of echo go into the column 'Echo")]
+    [TestCase("--grade-file", "Echo A", "Which assignment is part B of echo")]
+    [TestCase("--grade-file", "Echo B", "Which assignment is part B of echo")]
+    [TestCase("--grade-file", "Echo", "Which assignment is part B of echo")]
     public void A_batch_takes_nothing_from_another_week(string option, string column, string pattern)
     {
         using var echo = new EchoClass();

@@ -15,9 +15,9 @@ public sealed class StoredCommitsTests
         string upload = folder.Read("results/canvas.csv");
 
         var refused = LabsProcess.RunIn(folder.Path, "batch", "results");
-        var outcome = LabsProcess.RunIn(folder.Path, [.. new Terms.RefusedBatch(refused.Error).Commands[0]]);
+        var outcome = LabsProcess.RunIn(folder.Path, "batch", "results", "--grade-column", "Echo A");
 
-        Assert.That(refused.Error, Does.Contain("Name it with --grade-column. The last run filled 'Echo A (7)'."));
+        Assert.That(refused.Error, Does.Contain("--grade-column").And.Contain("The last run filled 'Echo A (7)'."));
         Assert.That(outcome.Error, Is.Empty);
         string now = folder.Read("results/gradebook.csv");
         foreach (string column in (string[])["final_score", "with_late_days", "commit", "state", "framework", "arithmetic"])
@@ -31,7 +31,8 @@ public sealed class StoredCommitsTests
     {
         using var folder = Unpacked();
 
-        var outcome = LabsProcess.RunIn(folder.Path, "course", "course.csv", "--out", "out", "--grade-file", "export.csv");
+        var outcome = LabsProcess.RunIn(
+            folder.Path, "course", "course.csv", "--out", "out", "--grade-file", "export.csv", "--grade-column", "Labs");
 
         Assert.That(SampleGradebook.Column(folder.Read("out/totals.csv"), "total"), Is.EqualTo(["30", "20", "15", ""]));
         Assert.That(outcome.Output, Does.Contain("Excused from Week 1 by the column 'Echo A (7)': di."));

@@ -109,7 +109,7 @@ public sealed class AnswerTests
         using var run = new TermRun(TermOf("blackboard") with { Teams = teams });
 
         foreach (string text in (string[])[run.Batch(Week), run.Batch(Week, "--dry-run"), run.Folder.Read("A/index.html")])
-            Assert.That(text.Split("--attempts"), Has.Length.EqualTo(2).And.ItemAt(1).StartWith(" best should settle 3 cases"));
+            Assert.That(text.Split("--attempts"), Has.Length.EqualTo(2).And.ItemAt(1).StartWith(" best, which should settle 3 cases"));
 
         run.Batch(Week, "--attempts", "best");
         Assert.That(run.Term.Students.Select(one => run.Score(one, Week)), Is.All.EqualTo(ScoreOf(Begun)));

@@ -21,7 +21,8 @@ public sealed class CanvasTests
         using var course = ClassOf(Alone, OfAna, OfBen);
         course.Decide("rothana_11,ana", "itoben_12,cy");
 
-        course.Run(hasIds ? ["--feedback", "back", "--grade-file", "export.csv"] : ["--feedback", "back"]);
+        string[] gradeFile = hasIds ? ["--grade-file", "export.csv", "--grade-column", Term.Lab] : [];
+        course.Run(["--feedback", "back", .. gradeFile]);
 
         Assert.That(Comments(course), Is.EqualTo([OfAna]));
         Assert.That(Unreached(course), Is.EqualTo("Cy Fox (itoben_12)."));
@@ -106,7 +107,7 @@ public sealed class CanvasTests
     }
 
     private static void HandBack(OneStudent course, params string[] options) =>
-        course.Run(["--feedback", "back", "--grade-file", "export.csv", .. options]);
+        course.Run(["--feedback", "back", "--grade-file", "export.csv", "--grade-column", Term.Lab, .. options]);
 
     private static string[] Comments(OneStudent course)
     {

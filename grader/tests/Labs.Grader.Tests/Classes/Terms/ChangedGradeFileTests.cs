@@ -103,6 +103,7 @@ public sealed class ChangedGradeFileTests
         string results = Path.Combine(ana.Folder.Path, "out");
         ana.Download(("ana/Server.cs", 99));
         ana.Folder.Write("export.csv", before);
+        if (before.StartsWith(Canvas, StringComparison.Ordinal)) options = [.. options, "--grade-column", Term.Lab];
         TermRun.Run(
             ana.Folder,
             ["batch", Term.Lab, "class", "--out", "out", "--part", "A", "--trials", "1", "--grade-file", "export.csv", .. options],

@@ -18,7 +18,7 @@ public sealed class HiddenLateWorkTests
 
         var refusal = RefusedBatch.Of(() => ana.Run());
 
-        Assert.That(refusal?.Problems ?? [], Has.One.Contains("'Task' (ana has 'raft')"), ana.Output);
+        Assert.That(refusal?.Problems ?? [], Has.One.Contains("'Task' in roster.csv has 'raft' (ana*)"), ana.Output);
     }
 
     [TestCase($"work 2 04T10:00; work 99 01T10:00; {Clone}", "")]

@@ -44,8 +44,9 @@ public sealed class LostFileTests
         using var ana = Graded();
         string content = option == "--deadline" ? "2026-11-05 23:59 UTC, 1 point a day" : Gradebook;
         ana.Folder.Write(path, content);
+        string[] column = option == "--grade-file" ? ["--grade-column", Term.Lab] : [];
 
-        var outcome = Run(ana, "batch", "out", "--dry-run", "--feedback", "feedback", option, path);
+        var outcome = Run(ana, ["batch", "out", "--dry-run", "--feedback", "feedback", option, path, .. column]);
 
         Assert.That(outcome.Error, Does.StartWith($"labs: {path} would be overwritten"));
         Assert.That(ana.Folder.Read(path), Is.EqualTo(content));
@@ -57,7 +58,7 @@ public sealed class LostFileTests
         using var ana = Graded();
         ana.Folder.Write("out/export.csv", Gradebook);
 
-        Assert.That(ana.Grade("--grade-file", "out/export.csv"), Is.EqualTo("30"));
+        Assert.That(ana.Grade("--grade-file", "out/export.csv", "--grade-column", Term.Lab), Is.EqualTo("30"));
         Assert.That(ana.Folder.Read("out/export.csv"), Is.EqualTo(Gradebook));
     }
 
@@ -69,7 +70,7 @@ public sealed class LostFileTests
         ana.Folder.Write(ofCourse, Gradebook);
         ana.Folder.Write(ofBatch, Gradebook);
         ana.Folder.Write("course.csv", "results\nout\n");
-        ana.Grade("--grade-file", ofBatch);
+        ana.Grade("--grade-file", ofBatch, "--grade-column", Term.Lab);
 
         var outcome = Run(ana, "course", "course.csv", "--out", ".", "--grade-file", ofCourse, "--grade-column", "Labs");
 

@@ -10,6 +10,8 @@ public sealed class MissingOptionTests
     private const string Late = "2026-10-17 10:00";
     private const string Canvas = "Student,ID,SIS User ID,SIS Login ID,Section";
 
+    private static readonly string[] Export = ["--grade-file", "export.csv", "--grade-column", "kv-server"];
+
     [TestCase("Late days")]
     [TestCase("Days granted")]
     [TestCase("Extension (lab 2)")]
@@ -23,9 +25,9 @@ public sealed class MissingOptionTests
 
         var refusal = Refusal(folder);
 
-        Assert.That(refusal.Problems.Single(), Does.Contain($"'{heading}' (bo has '2')"));
+        Assert.That(refusal.Problems.Single(), Does.Contain($"'{heading}' in roster.csv has '2' (bo*)."));
         Assert.That(Directory.Exists($"{folder.Path}/out/bo"), Is.False);
-        Assert.That(Paste(folder, refusal), Is.EqualTo("30 24"));
+        Assert.That(Run(folder, First(refusal.IgnoringColumns)), Is.EqualTo("30 24"));
         Assert.That(Run(folder, "batch", "out"), Is.EqualTo("30 24"), "the answer is remembered");
         Assert.That(Run(folder, "batch", "out", "--roster-column", $"extra-days={heading}"), Is.EqualTo("30 30"));
     }
@@ -58,8 +60,8 @@ public sealed class MissingOptionTests
 
         var refusal = Refusal(folder);
 
-        Assert.That(refusal.Problems.Single(), Does.Contain(headings is "" ? "column 3, without" : $"'{headings.Split(',')[^1]}'"));
-        Assert.That(Paste(folder, refusal), Does.StartWith("30 "));
+        Assert.That(refusal.Problems.Single(), Does.Contain(headings is "" ? "Column 3, which has no heading" : $"'{headings.Split(',')[^1]}'"));
+        Assert.That(Run(folder, First(refusal.IgnoringColumns)), Does.StartWith("30 "));
     }
 
     [TestCase("Pair", "1", "1", "group=Pair", "30 30")]
@@ -82,13 +84,13 @@ public sealed class MissingOptionTests
     }
 
     [Test]
-    public void Groups_need_the_option_for_teams_and_each_answer_has_its_command()
+    public void Groups_need_the_option_for_teams()
     {
         using var folder = ClassWith($"login,submitted,group\nana,{OnTime},1\nbo,{Late},1");
 
-        var refusal = Refusal(folder);
-
-        Assert.That(refusal.Commands.Select(command => Run(folder, [.. command])), Is.EqualTo(["30 30", "30 24"]));
+        Assert.That(Refusal(folder).Problems.Single(), Does.Contain("--teams yes").And.Contain("--teams no"));
+        Assert.That(Run(folder, First("--teams", "yes")), Is.EqualTo("30 30"));
+        Assert.That(Run(folder, First("--teams", "no")), Is.EqualTo("30 24"));
     }
 
     [TestCase("Late days", true)]
@@ -103,10 +105,10 @@ public sealed class MissingOptionTests
         using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{Late}");
         folder.Write("export.csv", $"{Canvas},kv-server (1),{heading}\nPoints Possible,,,,,30,\nAna,11,41,ana,A,,\nBo,12,42,bo,A,,2\n");
 
-        var refusal = RefusedBatch.Of(() => Run(folder, First("--grade-file", "export.csv")));
+        var refusal = RefusedBatch.Of(() => Run(folder, First(Export)));
 
         Assert.That(refusal?.Problems.Single().Contains($"'{heading}'", StringComparison.Ordinal) ?? false, Is.EqualTo(isAsked));
-        Assert.That(Run(folder, First("--grade-file", "export.csv", "--roster-column", $"extra days={heading}")), Is.EqualTo("30 30"));
+        Assert.That(Run(folder, First([.. Export, "--roster-column", $"extra days={heading}"])), Is.EqualTo("30 30"));
     }
 
     [TestCase("name,canvas_user_id,user_id,login_id,sections,group_name,canvas_group_id,group_id", "Ana,11,41,ana,A,Team 1,7,8")]
@@ -138,24 +140,26 @@ public sealed class MissingOptionTests
     [TestCase("Lab 1 (1),kv-server demo (2)")]
     [TestCase("Lab 1 (1),KV server reading quiz (2)")]
     [TestCase("Lab 1 (1),kv-server (2),kv-server A (3)")]
-    [TestCase("Lab 1 (1)")]
-    public void Only_a_named_column_gets_the_scores_and_each_assignment_has_its_command(string assignments)
+    [TestCase("Lab 1 (1),KV-Server (2)")]
+    [TestCase("kv-server (1)")]
+    public void Only_a_named_column_gets_the_scores_and_the_question_lists_each_assignment(string assignments)
     {
         using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{OnTime}");
         folder.Write("export.csv", $"{Canvas},{assignments}\nAna,11,41,ana,A\nBo,12,42,bo,A\n");
 
         var refusal = Refusal(folder, "--grade-file", "export.csv");
 
-        Assert.That(refusal.Commands, Has.Length.EqualTo(assignments.Split(',').Length));
-        foreach (var (command, assignment) in refusal.Commands.Zip(assignments.Split(',')))
+        foreach (string assignment in assignments.Split(','))
         {
-            Run(folder, [.. command]);
+            string name = assignment[..assignment.IndexOf(" (", StringComparison.Ordinal)];
+            Assert.That(refusal.Problems.Single(), Does.Contain(Testing.ShellWord.Quote(name)));
+            Run(folder, First("--grade-file", "export.csv", "--grade-column", name));
             Assert.That(folder.Read("out/canvas.csv"), Does.StartWith($"{Canvas},{assignment}\n"));
         }
     }
 
     [Test]
-    public void A_folder_that_lacks_its_column_is_offered_the_one_that_was_filled_last()
+    public void A_folder_that_lacks_its_column_is_told_which_one_was_filled_last()
     {
         using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{Late}");
         folder.Write("export.csv", $"{Canvas},Quiz (1),Lab 1: kv-server (2)\nAna,11,41,ana,A\nBo,12,42,bo,A\n");
@@ -164,12 +168,12 @@ public sealed class MissingOptionTests
         var refusal = RefusedBatch.Of(() => Run(folder, "batch", "out", "--forget", "grade-column"))!;
 
         Assert.That(refusal.Problems.Single(), Does.EndWith("The last run filled 'Lab 1: kv-server (2)'."));
-        Assert.That(refusal.Commands[0], Is.EqualTo(["batch", "out", "--forget", "grade-column", "--grade-column", "Lab 1: kv-server"]));
     }
 
     [TestCase("kv-server design", "30 30", "--grade-column", "Lab 1")]
     [TestCase("Lab 1: kv-server", "30 ", "--grade-column", "Lab 1: kv-server")]
     [TestCase("kv-server demo", "30 30", "--roster-column", "ignore=kv-server demo (2)")]
+    [TestCase("KV-Server", "30 30", "--grade-column", "Lab 1")]
     public void An_excuse_in_a_column_that_mentions_the_lab_is_a_question(string heading, string scores, params string[] answer)
     {
         using var folder = ClassWith($"{Canvas},submitted,Lab 1 (1),{heading} (2)\nAna,11,41,ana,A,{OnTime},,\nBo,12,42,bo,A,{OnTime},,EX");
@@ -186,21 +190,21 @@ public sealed class MissingOptionTests
         using var folder = ClassWith($"login,submitted\nana,{OnTime}\nbo,{OnTime}\ncy,");
         folder.Write("export.csv", $"{Canvas},kv-server (1)\nAna,11,41,ana,A,\nBo,12,42,bo,B,N/A\nCy,13,43,cy,B,N/A\n");
 
-        Assert.That(Run(folder, First("--grade-file", "export.csv")), Is.EqualTo("30 30 "));
+        Assert.That(Run(folder, First(Export)), Is.EqualTo("30 30 "));
         Assert.That(SampleGradebook.Column(folder.Read("out/gradebook.csv"), "state")[2], Is.EqualTo("excused"));
         Assert.That(folder.Read("out/canvas.csv"), Does.Contain("ana,A,30\n").And.Contain("bo,B,N/A\n"));
     }
 
-    [TestCase("login\nana\nbo", "30 30")]
-    [TestCase($"login,Eingang,Major\nana,{OnTime},Law\nbo,{Late},Law", "30 24")]
-    public void A_penalty_needs_a_known_time(string roster, string scores)
+    [Test]
+    public void A_penalty_needs_a_known_time()
     {
-        using var folder = ClassWith(roster);
+        using var folder = ClassWith($"login,Eingang,Major\nana,{OnTime},Law\nbo,{Late},Law");
 
         var refusal = Refusal(folder);
 
         Assert.That(refusal.Problems[0], Does.Contain("The lab was due").And.Contain("no submission has a known time"));
-        Assert.That(Paste(folder, refusal), Is.EqualTo(scores));
+        Assert.That(refusal.Columns, Is.EqualTo(["Eingang", "Major"]));
+        Assert.That(Run(folder, First("--roster-column", "submitted=Eingang", "--roster-column", "ignore=Major")), Is.EqualTo("30 24"));
     }
 
     [Test]
@@ -211,23 +215,16 @@ public sealed class MissingOptionTests
         Assert.That(Run(folder, [.. First()[..^1], "2026-10-15"]), Is.EqualTo("30 30"));
     }
 
-    [TestCase($"login|submitted/ana|{OnTime}/bo|{OnTime}", $"login|submitted/ana|{OnTime}/bo|{Late}", "30 30", "30 24")]
-    [TestCase($"login|submitted/ana|{OnTime}/bo|{Late}", "Extensions/Bo has two days", "30 24")]
-    [TestCase("Distributed systems", $"login|submitted/ana|{OnTime}/bo|{Late}", "30 24")]
-    public void Sheets_that_could_change_a_score_need_a_choice(string first, string second, params string[] scores)
+    [TestCase($"login|submitted/ana|{OnTime}/bo|{OnTime}", $"login|submitted/ana|{OnTime}/bo|{Late}", "Empty", "30 30")]
+    [TestCase($"login|submitted/ana|{OnTime}/bo|{OnTime}", $"login|submitted/ana|{OnTime}/bo|{Late}", "Class", "30 24")]
+    [TestCase($"login|submitted/ana|{OnTime}/bo|{Late}", "Extensions/Bo has two days", "Empty", "30 24")]
+    [TestCase("Distributed systems", $"login|submitted/ana|{OnTime}/bo|{Late}", "Class", "30 24")]
+    public void Sheets_that_could_change_a_score_need_a_choice(string first, string second, string sheet, string scores)
     {
         using var folder = ClassWithSheets(first, second);
 
-        var refusal = Refusal(folder);
-
-        Assert.That(refusal.Problems.Single(), Does.Contain("--roster-sheet"));
-        Assert.That(refusal.Commands.Select(command => Graded(command)), Is.EqualTo(scores));
-
-        string Graded(List<string> command)
-        {
-            if (Directory.Exists($"{folder.Path}/out")) Folders.Delete($"{folder.Path}/out");
-            return Run(folder, [.. command]);
-        }
+        Assert.That(Refusal(folder).Problems.Single(), Does.Contain("--roster-sheet").And.Contain("'Empty'").And.Contain("'Class'"));
+        Assert.That(Run(folder, First("--roster-sheet", sheet)), Is.EqualTo(scores));
     }
 
     [Test]
@@ -239,7 +236,7 @@ public sealed class MissingOptionTests
     }
 
     [Test]
-    public void One_message_has_all_that_is_missing_and_its_command_keeps_the_remembered_columns()
+    public void One_message_has_all_that_is_missing_and_the_answers_keep_the_remembered_columns()
     {
         using var folder = ClassWith($"Who,submitted\nana,{OnTime}\nbo,2026-10-18 10:00");
         Run(folder, First("--roster-column", "login=Who"));
@@ -247,12 +244,15 @@ public sealed class MissingOptionTests
         folder.Write("export.csv", $"{Canvas},Lab 1 (1),Notes\nAna,11,41,ana,A,,ill\nBo,12,42,bo,A,,\n");
         folder.Write("deadline.txt", "# Lab 1\nOct 15, 2026 11:59 PM\n10% a day; 3 days\n");
 
-        var refusal = RefusedBatch.Of(
-            () => Run(folder, "batch", "out", "--deadline", "deadline.txt", "--grade-file=export.csv", "--quiet"))!;
+        string[] command = ["batch", "out", "--deadline", "deadline.txt", "--grade-file=export.csv", "--quiet"];
 
-        Assert.That(refusal.Problems, Has.Length.EqualTo(5));
-        Assert.That(refusal.Problems[2], Does.Contain("in deadline.txt has a penalty, but no time zone"));
-        Assert.That(Paste(folder, refusal), Is.EqualTo("30 30"));
+        var refusal = RefusedBatch.Of(() => Run(folder, command))!;
+
+        Assert.That(refusal.Problems, Has.Length.EqualTo(4));
+        Assert.That(refusal.Problems[2], Does.Contain("In deadline.txt, write your course's zone"));
+        Assert.That(refusal.Columns, Is.EquivalentTo(["Major", "Notes"]));
+        folder.Write("deadline.txt", Due);
+        Assert.That(Run(folder, [.. command, "--grade-column", "1", "--teams", "yes", .. refusal.IgnoringColumns]), Is.EqualTo("30 30"));
         Assert.That(Run(folder, "batch", "out"), Is.EqualTo("30 30"));
     }
 
@@ -277,8 +277,8 @@ public sealed class MissingOptionTests
         var refusal = RefusedBatch.Of(() => Run(folder, "batch", "out", "--encoding", "windows-1252"))!;
 
         Assert.That(Contents(), Is.EqualTo(before));
-        Assert.That(refusal.Commands[0], Is.EqualTo(["batch", "out", "--encoding", "windows-1252", "--roster-column", "ignore=Granted"]));
-        Assert.That(Paste(folder, refusal), Is.EqualTo("30 30 24"));
+        Assert.That(refusal.Columns, Is.EqualTo(["Granted"]));
+        Assert.That(Run(folder, "batch", "out", "--roster-column", "extra-days=Granted"), Is.EqualTo("30 30 30"));
 
         string[] Contents() =>
         [
@@ -293,7 +293,7 @@ public sealed class MissingOptionTests
         using var folder = ClassWith($"login,submitted,team\nana,{(hasOwnCopy ? Late : "")},1\nbo,{Late},1");
         if (!hasOwnCopy) Folders.Delete($"{folder.Path}/class/ana");
         folder.Write("export.csv", $"{Canvas},kv-server (1),Slip days (2)\nAna,11,41,ana,A,EX,2\nBo,12,42,bo,A,,\n");
-        string[] options = ["--teams", "yes", "--grade-file", "export.csv"];
+        string[] options = ["--teams", "yes", .. Export];
 
         Assert.That(Run(folder, First([.. options, "--roster-column", "extra days=Slip days (2)"])), Is.EqualTo(" 30"));
         Assert.That(Refusal(folder, [.. options, "--forget", "roster-column"]).Problems.Single(), Does.Contain("'Slip days (2)'"));
@@ -307,7 +307,10 @@ public sealed class MissingOptionTests
         File.Move($"{folder.Path}/roster.csv", $"{folder.Path}/export.xlsx");
         folder.Write("roster.csv", $"login,submitted,Class\nana,{OnTime},A\nbo,{Late},B");
 
-        Paste(folder, Refusal(folder, "--grade-file", "export.xlsx"));
+        string[] options = ["--grade-file", "export.xlsx", "--grade-column", "1"];
+
+        Assert.That(Refusal(folder, options).Problems.Single(), Does.Contain("'ignore=sheet NAME'"));
+        Run(folder, First([.. options, "--roster-column", "ignore=sheet Class"]));
 
         Assert.That(SampleGradebook.Column(folder.Read("out/gradebook.csv"), "section"), Is.EqualTo(["A", "B"]));
     }
@@ -328,8 +331,6 @@ public sealed class MissingOptionTests
 
     private static RefusedBatch Refusal(ScratchFolder folder, params string[] options) =>
         RefusedBatch.Of(() => Run(folder, First(options))) ?? throw new AssertionException("The batch was not refused.");
-
-    private static string Paste(ScratchFolder folder, RefusedBatch refusal) => Run(folder, [.. refusal.Commands[0]]);
 
     // Returns the final scores.
     private static string Run(ScratchFolder folder, params string[] arguments)

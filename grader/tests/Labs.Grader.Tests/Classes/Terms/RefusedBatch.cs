@@ -5,16 +5,14 @@ namespace Labs.Grader.Tests.Terms;
 /// <summary>The message of a batch that lacks options, as an instructor reads it.</summary>
 internal sealed partial record RefusedBatch(string Message)
 {
-    /// <summary>The lines that each say what is missing.</summary>
-    public string[] Problems => [.. Message.Split('\n').Where(line => line.StartsWith("  - ", StringComparison.Ordinal))];
+    /// <summary>The questions, each with all its lines.</summary>
+    public string[] Problems => Message.Split("\n- ")[1..];
 
-    /// <summary>The printed commands without the word 'labs', each split as a shell would split it.</summary>
-    public List<string>[] Commands =>
-    [
-        .. from line in Message.Split('\n')
-           where line.StartsWith("  labs batch ", StringComparison.Ordinal)
-           select Word().Matches(line).Skip(1).Select(word => string.Concat(word.Groups["text"].Captures)).ToList(),
-    ];
+    /// <summary>The headings of the columns that are asked about.</summary>
+    public string[] Columns => [.. Column().Matches(Message).Select(match => match.Groups["heading"].Value)];
+
+    /// <summary>The options that say that none of those columns matters.</summary>
+    public string[] IgnoringColumns => [.. Columns.SelectMany(heading => (string[])["--roster-column", $"ignore={heading}"])];
 
     /// <summary>Runs a batch with made-up results, and returns its refusal; null if it has graded the class.</summary>
     public static RefusedBatch? Of(Action batch)
@@ -24,15 +22,14 @@ internal sealed partial record RefusedBatch(string Message)
             batch();
             return null;
         }
-        catch (InputException error) when (error.Message.Contains("only you can state", StringComparison.Ordinal))
+        catch (InputException error) when (error.Message.StartsWith("nothing was graded", StringComparison.Ordinal))
         {
+            Assert.That(error.Message, Does.Not.Contain("labs batch").And.Not.Contain("--forget"), "a refusal proposes no command");
             return new RefusedBatch(error.Message);
         }
     }
 
     [GeneratedRegex(
-        """('(?<text>[^']*)'|"(?<text>[^"]*)"|\\(?<text>')|(?<text>[^ '"]))+""",
-        RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Word();
+        @"^    ('(?<heading>.*?)'|Column \d+, which has no heading,) in .+?\.(csv|xlsx) has ", RegexOptions.Multiline, 60_000)]
+    private static partial Regex Column();
 }

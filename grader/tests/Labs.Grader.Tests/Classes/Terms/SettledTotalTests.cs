@@ -50,7 +50,7 @@ public sealed class SettledTotalTests
         Grade(folder, "two", "login\nana\ncy\n", ["ana", "cy"]);
         folder.Write("export.csv", "Student,ID,SIS Login ID,one (7),two (8),Labs (9)\nPoints Possible,,,70,70,100\nCy,3,cy,50,70,\n");
 
-        string output = Course(folder, "--grade-file", "export.csv").Output;
+        string output = Course(folder, "--grade-file", "export.csv", "--grade-column", "Labs").Output;
 
         Assert.That(output, Does.Contain("cy (50 in Canvas is 21.43 of 30 points, but Labs has 'no submission')"));
         Assert.That(Percentages(folder), Is.EqualTo(["100", ""]));
@@ -72,7 +72,7 @@ public sealed class SettledTotalTests
         Grade(folder, "two", "login\nana\ncy\n", ["ana", "cy"]);
         Assert.That(SampleGradebook.Column(folder.Read("one/gradebook.csv"), "state"), Is.EqualTo(["graded", "excused"]));
 
-        Course(folder, "--grade-file", "export.csv");
+        Course(folder, "--grade-file", "export.csv", "--grade-column", "Labs");
 
         Assert.That(Percentages(folder), Is.EqualTo(["100", "100"]));
     }

@@ -76,7 +76,7 @@ internal sealed class TermRun : IDisposable
 
         _graded[week.Part] = [];
         _columns.Clear();
-        if (RefusedBatch.Of(() => RunWith(arguments)) is { } refusal) RunWith(CommandIn(refusal, week));
+        if (RefusedBatch.Of(() => RunWith(arguments)) is { } refusal) RunWith([.. arguments, .. AnswersTo(refusal, week)]);
         _everGraded.UnionWith(_graded[week.Part].Select(one => (week.Part, one.Name, one.Source)));
         return Printed(week);
 
@@ -116,7 +116,9 @@ internal sealed class TermRun : IDisposable
         var export = new Export(Term);
         Folder.Write("export.csv", export.Text(
             null, (student, week) => export.UploadedCell(student, week, Score(student, week), new TrueScore(Term, student, week).Max)));
-        string[] arguments = ["course", "course.csv", "--out", "course", "--late-days", $"{lateDays}", "--grade-file", "export.csv"];
+        string[] column = export.Platform == "moodle" ? [] : ["--grade-column", "Labs"];
+        string[] arguments =
+            ["course", "course.csv", "--out", "course", "--late-days", $"{lateDays}", "--grade-file", "export.csv", .. column];
         var outcome = LabsProcess.RunWith([("LABS_ROOT", Releases.Root)], Folder.Path, arguments);
         if (lateDays > 0 && Term.Weeks.All(week => week.LastDay <= week.FreeDays))
         {
@@ -154,12 +156,13 @@ internal sealed class TermRun : IDisposable
     public void Dispose() => Folder.Dispose();
 
     // A batch may ask only about the roster's two unknown columns, and only if they could matter.
-    private List<string> CommandIn(RefusedBatch refusal, Week week)
+    private string[] AnswersTo(RefusedBatch refusal, Week week)
     {
         bool couldMatter = Term.Teams.Any(team => team.Members.Length > 1 || new TrueScore(Term, team.Members[0], week).HasLateWork);
         Assert.That(couldMatter, $"a needless refusal: {refusal.Message}");
-        Assert.That(refusal.Problems.Single(), Does.Match("could change a score: ('(Notes|Major)' [(][^()]+[)][;.] )+The command"));
-        return refusal.Commands.Single();
+        Assert.That(refusal.Problems, Has.Length.EqualTo(1), refusal.Message);
+        Assert.That(refusal.Columns, Is.Not.Empty.And.All.AnyOf("Notes", "Major"), refusal.Message);
+        return refusal.IgnoringColumns;
     }
 
     private string[] Column(Week? week, string name)
