@@ -1,4 +1,3 @@
-using Labs.Grader.Classes;
 using Labs.Reporting;
 using static Labs.Grader.Terminal.Quantity;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Labs.Grader.Files;
 using Labs.Runtime;
 using Labs.Testing;
 

@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 /// <summary>A column of a roster or a grade file that the grader doesn't understand, and that could therefore hide extensions, submission
 /// times or teams.</summary>
 /// <remarks>No word list can cover all headings that instructors write, and silently skipping a column of extensions would cost students
-/// points. So the test is reversed: a column is unknown unless it is read or known to be harmless. <see cref="UnreadInput"/> then decides
-/// whether it could change a score, in which case the instructor is asked about it.</remarks>
+/// points. So the test is reversed: a column is unknown unless it is read or known to be harmless. If it could change a score, the batch
+/// asks the instructor about it.</remarks>
 /// <param name="IsAssignment">Whether the column is an assignment in a platform's gradebook. Assignments count as harmless, unless the name
 /// suggests extensions, as 'Slip days' does.</param>
 internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAssignment)
