@@ -20,11 +20,9 @@ internal static class ColumnEntries
         var entries = cells.OrderBy(cell => cell.Timing).GroupBy(cell => cell.Text).ToList();
         int needed = entries.Count(entry => entry.First().Timing != WorkTiming.OnTime);
         var shown = entries.Take(needed + OtherEntriesMax).Select((entry, index) =>
-            $"'{PlainText.Line(entry.Key, most: index < needed ? int.MaxValue : OtherEntryLengthMax)}' ({StudentsOf([.. entry.Distinct()])})");
-        int leftOut = entries.Count - needed - OtherEntriesMax;
-        return string.Join(", ", leftOut > 0 ? shown.Append($"and other entries of {Count(StudentsAfter(leftOut), "student")}") : shown);
-
-        int StudentsAfter(int last) => entries.TakeLast(last).Sum(entry => entry.Count());
+            $"'{(index < needed ? entry.Key : PlainText.Line(entry.Key, OtherEntryLengthMax))}' ({StudentsOf([.. entry.Distinct()])})");
+        int leftOut = entries.Skip(needed + OtherEntriesMax).Sum(entry => entry.Count());
+        return string.Join(", ", leftOut > 0 ? shown.Append($"and other entries of {Count(leftOut, "student")}") : shown);
     }
 
     private static string StudentsOf(UnknownCell[] cells)

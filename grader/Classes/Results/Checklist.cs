@@ -39,7 +39,8 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
             let cells = string.Join("; ", student.Rows().SelectMany(own => own.IgnoredCells))
             where cells.Length > 0
             select $"  {student.Label}: {cells}.";
-        const string Advice = "These late students have entries in ignored columns. If one is an extension, copy it into a column 'extension':";
+        const string Advice =
+            "These late students have entries in ignored columns. If one is an extension, copy it into a column 'extension':";
         return quotes.Distinct().ToArray() is [_, ..] lines ? [Advice, .. lines] : [];
     }
 
