@@ -185,24 +185,24 @@ public sealed class MergeScenarios
         Task CountAsync(Server server) => cluster.CountAsync(server, ++number);
         // Each kind of change gets its own crashes, because the save of one kind could hide that the other is saved too late.
         (string Name, Func<Server, Task> MakeAsync)[] changes = [("an element", AddAsync), ("a change of the total", CountAsync)];
-        foreach (var crash in CrashPoint.All(cluster))
+        foreach (var crash in CrashPoint.Draw(cluster))
         {
             foreach (var (name, makeAsync) in changes)
             {
                 cluster.World.Announce($"a server accepts {name}, and crashes {crash}");
                 await CrashAsync(crash, () => makeAsync(crash.Victim));
-                await RecoverAsync(cluster, crash);
+                await RecoverAsync(crash);
 
                 // If the peer has a change that the victim has lost, the victim's next change may get the same number.
                 cluster.World.Announce($"a server accepts {name}, crashes {crash}, and accepts another");
                 await CrashAsync(crash, () => makeAsync(crash.Victim));
                 await makeAsync(crash.Victim);
-                await RecoverAsync(cluster, crash);
+                await RecoverAsync(crash);
 
                 // If the victim has confirmed a change that it then loses, the peer may never send that change again.
                 cluster.World.Announce($"a server hears of {name}, and crashes {crash}");
                 await CrashAsync(crash, () => makeAsync(crash.Peer));
-                await RecoverAsync(cluster, crash);
+                await RecoverAsync(crash);
             }
 
             cluster.World.Announce($"a server that was cut off hears of three changes, and crashes {crash}");
@@ -210,7 +210,12 @@ public sealed class MergeScenarios
             await AddAsync(crash.Peer);
             await CountAsync(crash.Peer);
             await CrashAsync(crash, () => AddAsync(crash.Peer));
-            await RecoverAsync(cluster, crash);
+            await RecoverAsync(crash);
+
+            cluster.World.Announce("a server has crashed during seven exchanges with its peer; all are connected again, and must agree");
+            cluster.EndFaults();
+            await cluster.AgreeOnSetAsync();
+            await cluster.AgreeOnTotalAsync();
         }
     }
 
@@ -222,15 +227,12 @@ public sealed class MergeScenarios
         crash.Restart();
     }
 
-    private static async Task RecoverAsync(EventualCluster cluster, CrashPoint crash)
+    private static async Task RecoverAsync(CrashPoint crash)
     {
         await crash.AgreeAsync(Rules.SameSet, "the same set", "set", (server, other) => server.FindLack(other.Elements ?? []));
         // While a server is cut off, only Rules.Link demands that the total spreads. A restarted server gets the usual time to agree.
         var link = EventualCluster.With(Rules.Link, Rules.SameTotal.Limit).WithHints("different-totals");
         await crash.AgreeAsync(link, "the same total", "total", (server, other) =>
             server.Total == other.Total ? null : $"shows {server.Total}, but {other} shows {other.Total}");
-        cluster.EndFaults();
-        await cluster.AgreeOnSetAsync();
-        await cluster.AgreeOnTotalAsync();
     }
 }

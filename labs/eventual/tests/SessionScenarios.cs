@@ -58,7 +58,7 @@ public sealed class SessionScenarios
 
         cluster.EndFaults();
         await MoveWhileBusyAsync(cluster, [.. clients.Skip(2)]);
-        foreach (var (round, crash) in CrashPoint.All(cluster).Index())
+        foreach (var (round, crash) in CrashPoint.Draw(cluster).Index())
             await CrashDuringAPutAsync(cluster, crash, round, clients[0], clients[1]);
     }
 
@@ -183,7 +183,7 @@ public sealed class SessionScenarios
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
         await MoveToAServerWithNewerRepliesAsync(cluster, [.. clients.Skip(3)]);
-        foreach (var (round, crash) in CrashPoint.All(cluster).Index())
+        foreach (var (round, crash) in CrashPoint.Draw(cluster).Index())
             await CrashDuringAMergeAsync(cluster, crash, round, clients[0], clients[1]);
 
         static bool IsThere(Answer answer) => answer.Value is not null;

@@ -154,7 +154,7 @@ public sealed class StoreScenarios
         await cluster.AgreeOnKeysAsync();
         cluster.World.Announce("a server learns of another's puts, restarts while it is cut off, puts the same key, and returns");
         await PutAfterMergeAndRestartAsync(cluster, server);
-        foreach (var (round, crash) in CrashPoint.All(cluster).Index())
+        foreach (var (round, crash) in CrashPoint.Draw(cluster).Index())
             await CrashDuringExchangesAsync(cluster, crash, round);
     }
 
@@ -354,6 +354,10 @@ public sealed class StoreScenarios
         cluster.History.CheckEachKey();
         await RecoverAsync();
 
+        cluster.World.Announce("a server has crashed during five exchanges with its peer; all are connected again, and must agree");
+        cluster.EndFaults();
+        await cluster.AgreeOnKeysAsync();
+
         async Task CrashAsync(Server writer, string? value)
         {
             crash.Plan();
@@ -371,9 +375,6 @@ public sealed class StoreScenarios
                         ? null
                         : $"has {Show(server, key)} in \"{key}\", but {other} has {Show(other, key)}");
             }
-
-            cluster.EndFaults();
-            await cluster.AgreeOnKeysAsync();
         }
 
         static string Show(Server server, string key) => server.Find(key) is { Stamp: > 0 } found

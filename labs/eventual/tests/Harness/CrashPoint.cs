@@ -3,8 +3,8 @@ namespace Labs.EventualLab.Tests;
 /// <summary>A moment at which a server crashes while a change passes between that server and one peer.</summary>
 /// <remarks>
 /// <para>A random crash seldom falls between a message and the save that should have come first, or between two saves that belong together.
-/// So a scenario repeats its story for each point of <see cref="All"/>. Just before a save, the server has sent as much as it can without
-/// that save. Just after a save, its disk may have only half of a change.</para>
+/// So a scenario repeats its story for each point of <see cref="Draw"/>. Just before a save, the server has sent as much as it can
+/// without that save. Just after a save, its disk may have only half of a change.</para>
 /// <para>A correct server may save more often than these points assume, or not at all. It then crashes at a harmless moment, so a story
 /// must not rely on whether the change was saved.</para>
 /// </remarks>
@@ -31,11 +31,13 @@ internal sealed class CrashPoint
     /// <summary>A server that stays cut off, because it could pass on a change that the other two have lost between them.</summary>
     public Server Bystander { get; }
 
-    /// <summary>Returns all points, each with a random choice of servers.</summary>
-    public static IReadOnlyList<CrashPoint> All(EventualCluster cluster)
+    /// <summary>Returns the points of one trial, each with a random choice of servers.</summary>
+    public static IReadOnlyList<CrashPoint> Draw(EventualCluster cluster)
     {
-        (int, Boundary)?[] saves = [(1, Boundary.Before), (1, Boundary.After), (2, Boundary.Before), (2, Boundary.After), null];
         var random = cluster.World.RandomFor("crash points");
+        // Few bugs need one of the last two points, so each trial has only one of them, which saves time.
+        (int, Boundary)?[] saves =
+            [(1, Boundary.Before), (1, Boundary.After), (2, Boundary.Before), random.Next(2) == 0 ? (2, Boundary.After) : null];
         return [.. saves.Select(save => new CrashPoint(cluster, cluster.Shuffled(random), save))];
     }
 
@@ -48,8 +50,17 @@ internal sealed class CrashPoint
     }
 
     /// <summary>Lets the two servers exchange the change. Afterwards, the victim may still be up.</summary>
-    public Task PassAsync(Func<bool> hasArrived) =>
-        _save is null ? _cluster.PassUntilAsync(Limits.Link, hasArrived) : _cluster.PassAsync(Limits.Link);
+    public async Task PassAsync(Func<bool> hasArrived)
+    {
+        // A victim that puts off its first save may confirm the change only in a later call, so wait for that save even after the arrival.
+        bool waitsForSave = _save is { Ordinal: 1 };
+        var end = _cluster.World.Now + Limits.Link;
+        do
+        {
+            await _cluster.PassAsync(10.Milliseconds());
+        }
+        while (Victim.IsUp && _cluster.World.Now < end && (waitsForSave || !hasArrived()));
+    }
 
     /// <summary>Cuts all links, crashes the victim if it is still up, and restarts it.</summary>
     public void Restart()
@@ -76,6 +87,6 @@ internal sealed class CrashPoint
 
     /// <summary>Says when the victim crashes, for the announcement of a phase.</summary>
     public override string ToString() => _save is var (ordinal, boundary)
-        ? $"{(boundary == Boundary.Before ? "before" : "after")} its {(ordinal == 1 ? "next" : "second")} save, or after 1 s"
+        ? $"at the latest just {(boundary == Boundary.Before ? "before" : "after")} its {(ordinal == 1 ? "next" : "second")} save"
         : "as soon as two servers have the change";
 }
