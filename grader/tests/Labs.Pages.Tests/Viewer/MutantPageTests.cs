@@ -135,7 +135,8 @@ public sealed class MutantPageTests
 
         var definitions = _page.Locator(".side .text", new() { HasText = "T1 = " });
         await Expect(definitions).ToBeInViewportAsync();
-        var defined = Regex.Matches(await definitions.InnerTextAsync(), @"(T\d) = (client \d+)", RegexOptions.None, TimeSpan.FromMinutes(1));
+        string text = await definitions.InnerTextAsync();
+        var defined = Regex.Matches(text, @"(T\d) = (client \d+)", RegexOptions.None, TimeSpan.FromMinutes(1));
         Assert.That(defined, Has.Count.GreaterThan(1));
         foreach (var (name, client) in defined.Select(match => (match.Groups[1].Value, match.Groups[2].Value)))
         {
