@@ -90,8 +90,7 @@ public sealed class MoveScenarios
     }
 
     /// <summary>A group that has left and was shut down can return with its old disks, and join again.</summary>
-    /// <remarks>6.5840: TestJoinLeaveBasic5A. Usual bugs: the group keeps its stale data instead of the data that is installed; a
-    /// controller or a clerk that has missed the change answers from its memory if the store is slow.</remarks>
+    /// <remarks>6.5840: TestJoinLeaveBasic5A. Usual bug: the group keeps its stale data instead of the data that is installed.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.20.0")]
     public async Task A_group_that_left_can_come_back(ShardCluster cluster)
     {
@@ -109,7 +108,7 @@ public sealed class MoveScenarios
             await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), staying);
         }
 
-        await SlowStore.MissChangesAsync(cluster, controller);
+        await SlowStore.MissChangesAsync(cluster, controller); // Catches a controller or a clerk that relies on an outdated memory.
         await cluster.ConcludeAsync();
     }
 
