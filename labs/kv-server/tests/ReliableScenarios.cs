@@ -253,9 +253,12 @@ public sealed class ReliableScenarios
         // One put has returned. If it was refused, the other put must already have been executed, so the key has the value either way.
         await client.GetsAsync(key, "equal", 1);
         var results = await Task.WhenAll(puts);
-        var seen = $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}";
-        if (results.Count(result => result == PutResult.Ok) != 1)
-            throw history.Unsafe(seen, "done-or-not", [.. history.Operations.Where(put => put.Key == key && put.Version == 0)]);
+        bool isOneOk = results.Count(result => result == PutResult.Ok) == 1;
+        if (!isOneOk)
+            history.NoteWrong(history.Operations.Where(put => put.Key == key && put.Version == 0));
+        Rules.RefusalIsFinal.Check(
+            isOneOk,
+            $"{client} put \"equal\" in \"{key}\" with version 0 twice at the same time, and was told {results[0]} and {results[1]}");
     }
 
     // Client 0, whose link is slow, begins a get. Client 1 then puts, usually while the reply with the old value is still under way. A
