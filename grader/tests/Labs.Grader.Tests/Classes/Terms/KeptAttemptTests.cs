@@ -223,6 +223,6 @@ public sealed partial class KeptAttemptTests
         return ana;
     }
 
-    [GeneratedRegex("lab (?<words>replay .* --submission) .(?<path>[^<]*).</pre>", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    [GeneratedRegex("lab (?<words>replay .* --submission) .(?<path>[^<\n]*).[<\n]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Replay();
 }
