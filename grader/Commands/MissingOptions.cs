@@ -91,7 +91,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             .. columns.Select(column => $"  {column}"),
             "For each, add --roster-column 'FIELD=HEADING'. FIELD is extra-days for extensions, submitted for submission times, group for "
                 + $"teams, or {RosterOptions.Ignore} for none of these. If only some cells are extensions, or several columns have some, "
-                + "first copy those cells into one column 'extension'.",
+                + "write them as days or dates in one column 'extension', and ignore the old one.",
         ]);
     }
 

@@ -40,7 +40,7 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
             where cells.Length > 0
             select $"  {student.Label}: {cells}.";
         const string Advice =
-            "These late students have entries in ignored columns. If one is an extension, copy it into a column 'extension':";
+            "These late students have entries in ignored columns. If one is an extension, write its days in a column 'extension':";
         return quotes.Distinct().ToArray() is [_, ..] lines ? [Advice, .. lines] : [];
     }
 
