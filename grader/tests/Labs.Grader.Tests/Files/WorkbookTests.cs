@@ -132,12 +132,13 @@ public sealed class WorkbookTests
             {
                 using var reader = new StreamReader(entry.Open());
                 using var writer = new StreamWriter(target.CreateEntry(entry.FullName).Open());
-                writer.Write(reader.ReadToEnd()
-                    .Replace("schemas.openxmlformats.org/spreadsheetml/2006", "purl.oclc.org/ooxml/spreadsheetml", StringComparison.Ordinal)
-                    .Replace("schemas.openxmlformats.org/officeDocument/2006", "purl.oclc.org/ooxml/officeDocument", StringComparison.Ordinal));
+                writer.Write(InStrict(InStrict(reader.ReadToEnd(), "spreadsheetml"), "officeDocument"));
             }
         }
 
         return result.ToArray();
+
+        static string InStrict(string xml, string space) =>
+            xml.Replace($"schemas.openxmlformats.org/{space}/2006", $"purl.oclc.org/ooxml/{space}", StringComparison.Ordinal);
     }
 }

@@ -92,7 +92,7 @@ public sealed class UnknownColumnTests
         string[] majors = ["Computer Science", "Mathematics", "Physics"];
         string[] notes = ["extension until 18 Oct", "prefers email", "changed section", "exchange student"];
         var rows = Enumerable.Range(0, 40).Select(i =>
-            $"student{i},{(i % 8 == 0 ? Late : "2026-10-13 10:00")},Group {i / 2},{majors[i % 3]},{notes.ElementAtOrDefault(i / 4 * (i % 4 * 9 + 1))}");
+            $"student{i},{(i % 8 == 0 ? Late : "2026-10-13 10:00")},Group {i / 2},{majors[i % 3]},{(i % 4 == 0 ? notes[i / 4 % 4] : "")}");
         using var folder = ClassWith("group,Major,Notes", [.. rows]);
         string assignments = string.Join(',', Enumerable.Range(1, 12).Select(i => $"{(i % 2 == 0 ? "Lab" : "Reading")} {i} ({100 + i})"));
         folder.Write("export.csv", $"Student,ID,SIS User ID,SIS Login ID,Section,{assignments}\nAna,11,41,student1,A\n");
