@@ -136,9 +136,9 @@ public sealed class MutantPageTests
         var definitions = _page.Locator(".side .text", new() { HasText = "T1 = " });
         await Expect(definitions).ToBeInViewportAsync();
         string text = await definitions.InnerTextAsync();
-        var defined = Regex.Matches(text, @"(T\d) = (client \d+)", RegexOptions.None, TimeSpan.FromMinutes(1));
+        var defined = Regex.Matches(text, @"(?<name>T\d) = (?<client>client \d+)", RegexOptions.None, TimeSpan.FromMinutes(1));
         Assert.That(defined, Has.Count.GreaterThan(1));
-        foreach (var (name, client) in defined.Select(match => (match.Groups[1].Value, match.Groups[2].Value)))
+        foreach (var (name, client) in defined.Select(match => (match.Groups["name"].Value, match.Groups["client"].Value)))
         {
             await Expect(_page.Locator($"h2:has-text('{name}:') + .chain li b").First).ToHaveTextAsync(client);
             await Expect(_page.Locator($".heads span[title='{client}']")).ToBeVisibleAsync();

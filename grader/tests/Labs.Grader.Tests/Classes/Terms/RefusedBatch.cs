@@ -30,6 +30,8 @@ internal sealed partial record RefusedBatch(string Message)
     }
 
     [GeneratedRegex(
-        @"^    ('(?<heading>.*?)'|Column \d+, which has no heading,) in .+?\.(csv|xlsx) has ", RegexOptions.Multiline, 60_000)]
+        @"^    ('(?<heading>.*?)'|Column \d+, which has no heading,) in .+?\.(csv|xlsx) has ",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Column();
 }
