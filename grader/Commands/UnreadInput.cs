@@ -100,13 +100,13 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         settings.HasTeams ?? (settings.Roster.HasSharedGroups || RosterWords.SuggestsTeams(heading));
 
     // Whether a cell can be parsed as a late time. "zone" is the time zone in the column's heading, or empty. To be safe, text that
-    // can't be parsed counts as late if it has both a year and a time of day.
+    // can't be parsed counts as late if it has both a year and a time of day, and so does a formula whose value is unknown.
     private bool MayBeLateTime(string text, string zone)
     {
         if (DeadlineWithPenalty is not { } deadline) return false;
         var times = TimesIn(text).Concat(TimesIn($"{text} {zone}")).Select(time => time.ToInstant(deadline.Zone)).ToList();
         return times.Count == 0
-            ? RosterCell.HasYear(text) && RosterCell.HasTimeOfDay(text)
+            ? text == Table.Uncalculated || (RosterCell.HasYear(text) && RosterCell.HasTimeOfDay(text))
             : times.Exists(at => CostsPoints(at) && at - deadline.End <= TermLength);
     }
 
