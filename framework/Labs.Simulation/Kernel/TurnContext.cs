@@ -45,9 +45,11 @@ internal sealed class TurnContext : SynchronizationContext
     }
 
     /// <summary>Whether the thread is only waiting to acquire a lock, as opposed to waiting for a signal in <c>Monitor.Wait</c>.</summary>
-    /// <remarks>Such a wait is allowed, because .NET has internal locks that the thread of a parallel trial may briefly hold.</remarks>
+    /// <remarks>Such a wait is allowed, because .NET has internal locks that another thread may briefly hold, such as that of a parallel
+    /// trial. Whether the wait happens then depends on the machine, so it must not decide a verdict.</remarks>
     private static bool IsLockContention(StackTrace stack) =>
         stack.GetFrames().Select(f => f.GetMethod()).Any(m =>
             m?.DeclaringType == typeof(Lock) ||
+            m?.DeclaringType == typeof(ReaderWriterLockSlim) ||
             (m?.DeclaringType == typeof(Monitor) && !m.Name.Contains("Wait", StringComparison.Ordinal)));
 }

@@ -9,6 +9,7 @@ public sealed class ContentionTests
 {
     private static readonly object Gate = new();
     private static readonly Lock NewGate = new();
+    private static readonly ReaderWriterLockSlim SharedGate = new();
 
     private static IEnumerable<TestCaseData> Locks =>
     [
@@ -27,6 +28,13 @@ public sealed class ContentionTests
             Assert.That(Monitor.TryEnter(Gate, 10_000), Is.True);
             hold();
             Monitor.Exit(Gate);
+        }),
+        // Process.Start takes such a lock, and so does the thread that notices the end of a child process.
+        Case("ReaderWriterLockSlim", hold =>
+        {
+            SharedGate.EnterWriteLock();
+            hold();
+            SharedGate.ExitWriteLock();
         }),
         Case("synchronized method", Synchronized),
         Case("type initializer", hold =>
