@@ -46,11 +46,18 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
         Subject subject;
         try
         {
+            // The suite must be loaded first, because it brings the lab's interfaces. A submission that isn't woven yet is woven now, and
+            // without those interfaces its trace would lack the calls of its methods.
+            _ = _suite.Value;
             subject = _subject.Value;
         }
         catch (SubjectException error)
         {
             return new TrialReport(Rejected: error.Message);
+        }
+        catch (Exception error) when (!_suite.IsValueCreated)
+        {
+            return new TrialReport(Broken: error.ToString());
         }
 
         try
