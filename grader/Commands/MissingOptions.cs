@@ -1,4 +1,5 @@
 using Labs.Grader.Classes;
+using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
@@ -57,9 +58,13 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         string others = string.Join(", ", source.UnreadSheets.Select(name => $"'{name}'"));
         return PlainText.Line(
             $"Labs reads only one sheet of {source.File}, now '{source.Sheet}'. There may be extensions, times or teams in {others}. "
-                + $"Copy any that count for this lab into {answer}",
+                + $"Copy any that count for this lab into {answer}{AboutFormulas(UnreadInput.CellsOfSheets(source))}",
             most: int.MaxValue);
     }
+
+    // A formula without a stored value hides what its cell holds, so any answer would be a guess.
+    private static string AboutFormulas(IEnumerable<string> cells) =>
+        cells.Contains(Table.Uncalculated) ? $" A formula there has no stored value; before you answer, {Table.HowToCalculate}." : "";
 
     private string? AboutGradeColumn()
     {
@@ -98,6 +103,8 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private string Describe(UnknownColumn column)
     {
         var file = settings.Roster.Sources.First(source => source.Columns == column.Columns).File;
-        return $"{column.Title} in {PlainText.Line(file.Shown)} has {ColumnEntries.Describe(_unreadInput.CellsOf(column))}.";
+        UnknownCell[] cells = [.. _unreadInput.CellsOf(column)];
+        return $"{column.Title} in {PlainText.Line(file.Shown)} has {ColumnEntries.Describe(cells)}."
+            + AboutFormulas(cells.Select(cell => cell.Text));
     }
 }

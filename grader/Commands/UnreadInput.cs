@@ -82,12 +82,12 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
 
     /// <summary>Whether the unread sheets of a workbook could change a score. Their rows can't be tied to students, so any late student is
     /// enough.</summary>
-    public bool SheetsMatter(RosterSource source)
-    {
-        var cells = source.UnreadSheets.SelectMany(sheet => Table.Read(source.File, sheet).Rows).SelectMany(row => row.Cells);
-        return source.UnreadSheets.Count > 0
-            && (LacksTimes || LateLogins.Count > 0 || cells.Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
-    }
+    public bool SheetsMatter(RosterSource source) => source.UnreadSheets.Count > 0
+        && (LacksTimes || LateLogins.Count > 0 || CellsOfSheets(source).Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
+
+    /// <summary>Lists the texts in the unread sheets of a workbook.</summary>
+    public static IEnumerable<string> CellsOfSheets(RosterSource source) =>
+        source.UnreadSheets.SelectMany(sheet => Table.Read(source.File, sheet).Rows).SelectMany(row => row.Cells);
 
     // Parses a cell as a time in both orders of day and month, since 10/11/2026 could mean either.
     private static IEnumerable<Moment> TimesIn(string text) => text.Length <= TimeLengthMax && RosterCell.HasYear(text)

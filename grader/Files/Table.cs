@@ -22,6 +22,9 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The text of a workbook's cell that has a formula, but no stored value.</summary>
     public const string Uncalculated = "#FORMULA WITHOUT A VALUE";
 
+    /// <summary>What to do about such a cell, as the end of a sentence.</summary>
+    public const string HowToCalculate = "open the file in a spreadsheet, recalculate it, and save it again";
+
     /// <summary>The name of the workbook's file, for messages; empty for a text file.</summary>
     public string Name { get; init; } = "";
 
@@ -55,7 +58,7 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
         if (rows.FirstOrDefault(row => columns.Any(column => row[column] == Uncalculated)) is not { } found) return;
         throw new InputException(
             $"{Name}, line {found.Line}: the formula in column {columns.First(column => found[column] == Uncalculated) + 1} has no stored "
-            + "value, as when a script has saved the file; open the file in a spreadsheet, recalculate it, and save it again");
+            + $"value, as when a script has saved the file; {HowToCalculate}");
     }
 
     /// <summary>Enforces the limits on rows and cells. Call it before building the rows, so that a huge table can't exhaust

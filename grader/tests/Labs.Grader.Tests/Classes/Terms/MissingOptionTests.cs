@@ -1,3 +1,5 @@
+using Labs.Grader.Files;
+
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Tests that a batch asks in one message for all that could change the scores of a class, and for nothing else.</summary>
@@ -224,7 +226,17 @@ public sealed class MissingOptionTests
         using var folder = ClassWithSheets(first, second);
 
         Assert.That(Refusal(folder).Problems.Single(), Does.Contain("--roster-sheet").And.Contain("'Empty'").And.Contain("'Class'"));
+        Assert.That(Refusal(folder).Message, Does.Not.Contain("formula"));
         Assert.That(Run(folder, First("--roster-sheet", sheet)), Is.EqualTo(scores));
+    }
+
+    [TestCase($"login|submitted|Resubmitted/ana|{OnTime}/bo|{OnTime}|=D3", "", $"'{Table.Uncalculated}' (bo*)")]
+    [TestCase($"login|submitted/ana|{OnTime}/bo|{OnTime}", "login|Resubmitted/bo|=D3", "'Class'")]
+    public void A_formula_without_a_value_may_be_a_late_time_of_a_student_who_seems_punctual(string first, string second, string place)
+    {
+        using var folder = ClassWithSheets(first, second);
+
+        Assert.That(Refusal(folder).Problems.Single(), Does.Contain(place).And.Contain("recalculate it, and save it again"));
     }
 
     [Test]
@@ -359,6 +371,11 @@ public sealed class MissingOptionTests
             string.Concat(sheet.Split('/').Select((row, i) => $"<row r='{i + 1}'>{Cells(row, i + 1)}</row>"));
 
         static string Cells(string row, int line) =>
-            string.Concat(row.Split('|').Select((text, i) => $"<c r='{(char)('A' + i)}{line}' t='inlineStr'><is><t>{text}</t></is></c>"));
+            string.Concat(row.Split('|').Select((text, i) => Cell($"{(char)('A' + i)}{line}", text)));
+
+        // A text that begins with = is a formula without a stored value.
+        static string Cell(string place, string text) => text.StartsWith('=')
+            ? $"<c r='{place}'><f>{text[1..]}</f></c>"
+            : $"<c r='{place}' t='inlineStr'><is><t>{text}</t></is></c>";
     }
 }

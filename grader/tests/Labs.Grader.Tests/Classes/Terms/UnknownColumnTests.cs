@@ -1,4 +1,3 @@
-using Labs.Grader.Files;
 using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Tests.Terms;
@@ -44,14 +43,6 @@ public sealed class UnknownColumnTests
         var refusal = RefusedBatch.Of(() => Run(folder, "--deadline", "2026-10-15 23:59, 10% a day"))!;
 
         Assert.That(refusal.Problems, Has.Length.EqualTo(2).And.One.Contains("'2' (bo*)"));
-    }
-
-    [Test]
-    public void A_formula_without_a_value_may_be_a_late_time_of_a_student_who_seems_punctual()
-    {
-        using var folder = ClassWith("Resubmitted", $"bo,{OnTime},{Table.Uncalculated}");
-
-        Assert.That(Refusal(folder).Problems.Single(), Does.Contain($"'{Table.Uncalculated}' (bo*)"));
     }
 
     [Test]
