@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Labs.Grader.Commands;
+namespace Labs.Grader.Files;
 
 /// <summary>An output folder whose content each run of a command replaces, without ever changing a file of the user.</summary>
 /// <remarks>A hidden list in the folder has the hash and the path of each file that the last run wrote. Only a file that still matches its
