@@ -12,6 +12,14 @@ internal sealed record SourceFile(string Path, byte[] Content)
     public static SourceFile OfText(string path, string text) =>
         new(path, Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n").TrimEnd('\n') + "\n"));
 
+    /// <summary>Creates a file with the bytes that a function writes to a stream.</summary>
+    public static SourceFile WrittenBy(string path, Action<Stream> write)
+    {
+        using var content = new MemoryStream();
+        write(content);
+        return new(path, content.ToArray());
+    }
+
     /// <summary>Whether the file is an executable script.</summary>
     public bool IsProgram() => Content.AsSpan().StartsWith("#!"u8);
 

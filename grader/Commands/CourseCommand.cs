@@ -72,7 +72,7 @@ internal sealed class CourseCommand(CommandContext context)
     }
 
     // Writes the files, and returns the lines that say which totals have changed since the last run.
-    private static IEnumerable<string> Write(Totals totals, UserPath folder, UserPath?[] inputs)
+    private IEnumerable<string> Write(Totals totals, UserPath folder, UserPath?[] inputs)
     {
         // Never overwrite an input: neither this command's own, nor a file that a lab's batch has read, such as the list of students.
         var batchInputs = totals.Labs.Select(lab => lab.Results).OfType<ResultsFolder>().SelectMany(lab => BatchInputs.FilesOf(lab.Folder));
@@ -82,12 +82,13 @@ internal sealed class CourseCommand(CommandContext context)
         if (outputs.FirstOrDefault(output => allInputs.Any(input => RealPath.AreSame(input, output))) is { } overwritten)
             throw new InputException($"{overwritten} would be overwritten; choose another folder with --out");
 
-        OutputFile.CreateFolder(folder);
-        var path = folder.Combine(TotalsName);
-        string? previousTable = ClassChanges.ReadPrevious(path);
         string table = totals.Gradebook.ToCsv();
-        OutputFile.Write(path, Encoding.UTF8.GetBytes(table));
-        if (totals.GradeFile is { } filled) OutputFile.Write(folder.Combine(filled.Name), filled.Content);
+        List<SourceFile> files = [new(TotalsName, Encoding.UTF8.GetBytes(table))];
+        if (totals.GradeFile is { } filled) files.Add(new(filled.Name, filled.Content));
+        var owned = OwnedFolder.Shared(folder, _out.Name, list: "course");
+        owned.CheckRoomFor(files);
+        string? previousTable = ClassChanges.ReadPrevious(folder.Combine(TotalsName));
+        owned.Write(files);
         // "total" is the heading of the column to compare.
         return ClassChanges.Between(previousTable, table, scores: "total");
     }

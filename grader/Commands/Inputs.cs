@@ -30,8 +30,8 @@ internal static class Inputs
     public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
     /// <summary>Creates an option that takes one string, shown in the help as <paramref name="valueName"/>.</summary>
-    public static Option<string?> Value(string name, string valueName, string description, params string[] aliases) =>
-        new(name, aliases) { HelpName = valueName, Description = description };
+    public static Option<string?> Value(string name, string valueName, string description) =>
+        new(name) { HelpName = valueName, Description = description };
 
     /// <summary>Creates an option that takes a string and can be repeated.</summary>
     public static Option<string[]> Values(string name, string valueName, string description) =>

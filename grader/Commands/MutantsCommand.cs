@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Labs.Grader.Authoring;
+using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
 using Labs.Grader.Terminal;
@@ -230,12 +231,16 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private void Write(IReadOnlyList<Mutant> mutants, UserPath folder, Mode mode)
     {
-        for (int i = 0; i < mutants.Count; i++)
-        {
-            // The name of a generated mutant is a line of code, which can't be a folder's name.
-            string name = mode == Mode.Generated ? $"{i:0000}" : mutants[i].Name;
-            OutputFile.WriteAll(folder.Combine(name), mutants[i].Files);
-            Context.Print($"{folder.Combine(name)}: {mutants[i].Name}");
-        }
+        // The name of a generated mutant is a line of code, which can't be a folder's name.
+        string[] names = [.. mutants.Select((mutant, i) => mode == Mode.Generated ? $"{i:0000}" : mutant.Name)];
+        SourceFile[] files = [.. mutants.SelectMany((mutant, i) => mutant.Files.Select(file => file.UnderFolder(names[i])))];
+        var owned = OwnedFolder.Shared(folder, _write.Name, list: "mutants");
+        owned.CheckRoomFor(files);
+        // A source that a mutant no longer has must go. But the folder may have other mutants, and mutants of two labs may share a name.
+        var rewritten = files.Select(file => MutantAndLabOf(file.Path)).ToHashSet();
+        owned.Write(files, replaces: path => rewritten.Contains(MutantAndLabOf(path)));
+        foreach (var (name, mutant) in names.Zip(mutants)) Context.Print($"{folder.Combine(name)}: {mutant.Name}");
+
+        static string MutantAndLabOf(string path) => string.Join('/', path.Split('/').Take(2));
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
+using Labs.Grader.Files;
 using Labs.Grader.Grading;
 using Labs.Grader.Running;
 using Labs.Grader.Submissions;
@@ -41,6 +42,11 @@ internal sealed partial class RunCommand
         if (expected.Keys.FirstOrDefault(folder.Inputs.ContainsKey) is { } taken)
             throw new InputException($"{input} contains '{taken}', which is the name of an output file; use a folder without old output");
 
+        // A job takes a while, so check first that its output can be saved. A job that passes has written exactly these files.
+        SourceFile[] output = [.. expected.Select(file => new SourceFile(file.Key, Encoding.UTF8.GetBytes(file.Value)))];
+        var target = PathOf(parsed, _output);
+        if (target is not null) RoomFor(output, target);
+
         var submission = LoadedSubmission.Load(suite, ChoiceWithoutModels(parsed), Context.Cancel, isSimulated: false);
         int workers = parsed.GetValue(_workers) ?? WorkersDefault;
         Context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
@@ -57,7 +63,7 @@ internal sealed partial class RunCommand
         }
 
         Context.Print($"OK: after {time}, the output matches a sequential run.");
-        SaveOutput(PathOf(parsed, _output), folder, [.. expected.Keys]);
+        SaveOutput(output, target);
         return ExitStatus.Passed;
     }
 
@@ -73,7 +79,7 @@ internal sealed partial class RunCommand
         return null;
     }
 
-    private void SaveOutput(UserPath? target, JobFolder folder, IReadOnlyList<string> names)
+    private void SaveOutput(SourceFile[] output, UserPath? target)
     {
         if (target is null)
         {
@@ -81,7 +87,15 @@ internal sealed partial class RunCommand
             return;
         }
 
-        OutputFile.WriteAll(target, names.Select(name => new SourceFile(name, Encoding.UTF8.GetBytes(folder.Read(name)!))));
-        Context.Print($"The {names.Count} output files are in {target}.");
+        RoomFor(output, target).Write(output);
+        Context.Print($"The {output.Length} output files are in {target}.");
+    }
+
+    // Opens the folder of --output, and throws if a file of the user is in the way.
+    private OwnedFolder RoomFor(SourceFile[] output, UserPath target)
+    {
+        var owned = OwnedFolder.Shared(target, _output.Name, list: "output");
+        owned.CheckRoomFor(output);
+        return owned;
     }
 }

@@ -2,81 +2,187 @@ using System.Text;
 
 namespace Labs.Grader.Files;
 
-/// <summary>An output folder whose content each run of a command replaces, without ever changing a file of the user.</summary>
-/// <remarks>A hidden list in the folder has the hash and the path of each file that the last run wrote. Only a file that still matches its
-/// line is deleted or replaced, so a file that the user has added or edited stays. A folder without the list must be empty.</remarks>
+/// <summary>An output folder in which a command chooses the files' names, and must never change a file of the user.</summary>
+/// <remarks>
+/// <para>A hidden list in the folder has the hash and the path of each file that the command has written. Only a file that still matches
+/// its line is deleted or replaced, so a file that the user has added or edited stays. Links are the user's, and are not followed.</para>
+/// <para>A file that already has the new content counts as written, because nothing is lost by that. So an unchanged folder stays usable
+/// without its list.</para>
+/// </remarks>
 internal sealed class OwnedFolder
 {
     private readonly UserPath _folder;
     private readonly string _option;
-    private readonly HashSet<string> _own;
+    private readonly UserPath _listFile;
+    private readonly bool _isExclusive;
 
-    /// <summary>Checks the folder, and writes nothing.</summary>
+    // The hashes by path. A path has both its old and its new hash while the file is being replaced, and after an interruption.
+    private readonly SortedDictionary<string, string[]> _hashes = new(StringComparer.Ordinal);
+
+    /// <summary>Opens a folder that is meant for one command alone, and so must be empty if it has no list. Nothing is written.</summary>
     /// <param name="option">The option that names the folder. Each option has its own list, so two options may name one folder.</param>
     /// <param name="recognize">Names the command's files in a folder from a release that wrote no list; null to recognize none.</param>
     /// <exception cref="InputException">The folder is neither empty nor the command's own.</exception>
     public OwnedFolder(UserPath folder, string option, Func<UserPath, IEnumerable<string>>? recognize = null)
+        : this(folder, option, list: option.TrimStart('-'), isExclusive: true)
     {
-        (_folder, _option) = (folder, option);
-        _own = !Directory.Exists(folder) ? [] : InputException.WrapFileErrors($"{folder} can't be read", () => FindOwnFiles(recognize));
+        if (!LacksList) return;
+        Reading(() =>
+        {
+            foreach (string path in recognize?.Invoke(folder) ?? []) _hashes[path] = [HashOf(Read(path))];
+            var names = new DirectoryInfo(folder).EnumerateFileSystemInfos().Select(entry => entry.Name);
+            if (_hashes.Count > 0 || names.All(name => name.StartsWith('.') || JunkFiles.IsJunk(name))) return;
+            string ifOld =
+                recognize is null ? ". If a release before 1.20.0 wrote all of these files, you can delete the folder instead" : "";
+            throw new InputException($"{folder} contains other files; name a new or empty folder with {option}{ifOld}");
+        });
     }
 
-    private UserPath ListFile => _folder.Combine($".labs-{_option.TrimStart('-')}");
+    private OwnedFolder(UserPath folder, string option, string list, bool isExclusive)
+    {
+        (_folder, _option, _listFile, _isExclusive) = (folder, option, folder.Combine($".labs-{list}"), isExclusive);
+        if (File.Exists(folder)) throw new InputException($"{folder} can't be created: it is a file; name a folder with {option}");
+        if (!File.Exists(_listFile)) return;
+        var lines = Reading(() => File.ReadAllLines(_listFile)).Select(line => line.Split(' ', 2)).Where(cells => cells.Length == 2);
+        foreach (var hashes in lines.GroupBy(cells => cells[1], cells => cells[0])) _hashes[hashes.Key] = [.. hashes];
+    }
+
+    /// <summary>Whether the folder exists without a list, as it does if the user or an earlier release has created it.</summary>
+    public bool LacksList => Directory.Exists(_folder) && !File.Exists(_listFile);
+
+    /// <summary>Opens a folder that may also contain any other files. Nothing is written.</summary>
+    /// <param name="option">The option that names the folder.</param>
+    /// <param name="list">The end of the list's name. It must differ from that of any other command, which may get the same folder.</param>
+    /// <exception cref="InputException">The path is that of a file, or the list can't be read.</exception>
+    public static OwnedFolder Shared(UserPath folder, string option, string list) => new(folder, option, list, isExclusive: false);
+
+    /// <summary>Takes those of the files for the command's own that the folder has with exactly this content.</summary>
+    public void Adopt(IEnumerable<SourceFile> files) => Reading(() =>
+    {
+        foreach (var file in files.Where(IsPresent)) _hashes[file.Path] = [HashOf(file)];
+    });
+
+    /// <summary>Says what the folder has in the place of a file that the command wants to write.</summary>
+    public Occupant OccupantOf(SourceFile file) => Reading(() =>
+    {
+        if (ObstacleTo(file) is not { } obstacle) return Occupant.None;
+        if (obstacle != file.Path || !IsPlainFile(obstacle) || !_hashes.TryGetValue(obstacle, out string[]? hashes))
+            return Occupant.Unknown;
+
+        return hashes.SequenceEqual([HashOf(file)]) ? Occupant.EditOfSameFile : Occupant.EditOfOlderFile;
+    });
 
     /// <summary>Refuses to go on if one of the files would take the place of a user's file.</summary>
     /// <exception cref="InputException">There is such a file.</exception>
     public void CheckRoomFor(IEnumerable<SourceFile> files)
     {
-        if (files.FirstOrDefault(file => Path.Exists(PathOf(file.Path)) && !_own.Contains(file.Path)) is { } taken)
-            throw new InputException($"{PathOf(taken.Path)} would be overwritten, but you have added or edited it; move it away, or name another folder with {_option}");
+        const int NamesMax = 3;
+        string[] taken = Reading(() => files.Select(ObstacleTo).OfType<string>().Distinct().ToArray());
+        if (taken.Length == 0) return;
+        string names = string.Join(", ", taken.Take(NamesMax).Select(path => PathOf(path).Shown))
+            + (taken.Length > NamesMax ? $" and {taken.Length - NamesMax} more" : "");
+        string them = taken.Length == 1 ? "it" : "them";
+        string fix = $"move {them} away, or name another folder with {_option}";
+        throw new InputException(_isExclusive || taken.All(_hashes.ContainsKey)
+            ? $"{names} would be overwritten, but you have added or edited {them}; {fix}"
+            : $"{names} would be overwritten, but Labs has no record of writing {them}; {fix}. You can also delete what a release before 1.21.0 wrote, unless you have edited it");
     }
 
-    /// <summary>Replaces the files of the last run. Call <see cref="CheckRoomFor"/> first.</summary>
-    public void Replace(IReadOnlyList<SourceFile> files)
+    /// <summary>Replaces all files of earlier runs. Call <see cref="CheckRoomFor"/> first.</summary>
+    public void Replace(IReadOnlyList<SourceFile> files) => Write(files, replaces: _ => true);
+
+    /// <summary>Writes the files, except those whose place has an <see cref="Occupant"/>.</summary>
+    /// <param name="replaces">Selects by path the files of earlier runs that are deleted unless they are written again; null to keep
+    /// all.</param>
+    /// <exception cref="InputException">A file can't be written.</exception>
+    public void Write(IReadOnlyList<SourceFile> files, Func<string, bool>? replaces = null)
     {
         OutputFile.CreateFolder(_folder);
-        InputException.WrapFileErrors($"{_folder} can't be written", DeleteOwnFiles);
-        // The list comes first, so that the folder is still recognized if the command is interrupted.
-        OutputFile.Write(ListFile, Encoding.UTF8.GetBytes(string.Concat(files.Select(file => $"{LineOf(file)}\n"))));
-        OutputFile.WriteAll(_folder, files);
+        InputException.WrapFileErrors($"{_folder} can't be written", () =>
+        {
+            var obsolete = _hashes.Keys.Where(path => replaces?.Invoke(path) == true).Except(files.Select(file => file.Path));
+            foreach (string path in obsolete.Where(IsOwn)) Delete(path);
+            foreach (string path in _hashes.Keys.Where(path => !File.Exists(PathOf(path))).ToList()) _hashes.Remove(path);
+
+            var written = files.Where(file => ObstacleTo(file) is null).Select(file => (File: file, Hash: HashOf(file))).ToList();
+            // The list accepts both contents first, so that an interruption leaves no file that looks edited.
+            foreach (var (file, hash) in written) _hashes[file.Path] = [.. _hashes.GetValueOrDefault(file.Path, []).Union([hash])];
+            SaveList();
+            OutputFile.WriteAll(_folder, written.Select(one => one.File).Where(file => !IsPresent(file)));
+            foreach (var (file, hash) in written) _hashes[file.Path] = [hash];
+            SaveList();
+        });
     }
 
-    // The manual tells instructors to remove '$' and '@' from the exported sources for JPlag, so that doesn't count as an edit.
-    private static string LineOf(SourceFile file) =>
-        $"{SourceHash.Of([file with { Content = [.. file.Content.Where(one => one is not ((byte)'$' or (byte)'@'))] }])} {file.Path}";
+    /// <summary>Reads one of the folder's files.</summary>
+    public SourceFile Read(string path) =>
+        // A pipe has the length 0, and reading it would block.
+        new(path, Reading(() => new FileInfo(PathOf(path)).Length == 0 ? [] : File.ReadAllBytes(PathOf(path))));
 
-    private UserPath PathOf(string file) => _folder.Combine(file.Split('/'));
+    // The folders of 'labs copies' are exclusive, and the manual tells instructors to remove '$' and '@' from its sources for JPlag. So in
+    // such a folder, that doesn't count as an edit.
+    private string HashOf(SourceFile file) => SourceHash.Of(
+        [_isExclusive ? file with { Content = [.. file.Content.Where(one => one is not ((byte)'$' or (byte)'@'))] } : file]);
 
-    private HashSet<string> FindOwnFiles(Func<UserPath, IEnumerable<string>>? recognize)
+    private UserPath PathOf(string path) => _folder.Combine(path.Split('/'));
+
+    // Returns the path of the user's entry that keeps a file from being written; null if there is none. The entry is in the place of the
+    // file itself, or of one of its folders.
+    private string? ObstacleTo(SourceFile file)
     {
-        if (File.Exists(ListFile))
+        string[] names = file.Path.Split('/');
+        foreach (string path in Enumerable.Range(1, names.Length).Select(count => string.Join('/', names[..count])))
         {
-            var lines = File.ReadAllLines(ListFile).ToHashSet();
-            var listed = lines.Select(line => line.Split(' ', 2)[^1]).ToHashSet();
-            // The paths come from the folder, and not from the list, so that a damaged list can't lead outside.
-            return [.. Folders.FilesWithoutLinks(_folder).Select(file => ((UserPath)file).RelativeTo(_folder))
-                .Where(file => listed.Contains(file) && lines.Contains(LineOf(new SourceFile(file, File.ReadAllBytes(PathOf(file))))))];
+            if (!Path.Exists(PathOf(path))) return null;
+            bool fits = path == file.Path ? IsPresent(file) : new DirectoryInfo(PathOf(path)) is { Exists: true, LinkTarget: null };
+            if (!fits) return IsOwn(path) ? null : path;
         }
 
-        HashSet<string> recognized = [.. recognize?.Invoke(_folder) ?? []];
-        bool isEmpty = new DirectoryInfo(_folder).EnumerateFileSystemInfos()
-            .All(entry => entry.Name.StartsWith('.') || JunkFiles.IsJunk(entry.Name));
-        if (isEmpty || recognized.Count > 0) return recognized;
-        string ifOld = recognize is null ? ". If a release before 1.20.0 wrote all of these files, you can delete the folder instead" : "";
-        throw new InputException($"{_folder} contains other files; name a new or empty folder with {_option}{ifOld}");
+        return null;
     }
 
-    private void DeleteOwnFiles()
+    // The lengths are compared first, because a user's file may be too large to read.
+    private bool IsPresent(SourceFile file) => IsPlainFile(file.Path) && new FileInfo(PathOf(file.Path)).Length == file.Content.Length
+        && Read(file.Path).Content.AsSpan().SequenceEqual(file.Content);
+
+    private bool IsOwn(string path) =>
+        _hashes.TryGetValue(path, out string[]? hashes) && IsPlainFile(path) && hashes.Contains(HashOf(Read(path)));
+
+    // Whether the path leads to a file inside the folder, without passing a link. A damaged list may have any path.
+    private bool IsPlainFile(string path) => File.Exists(PathOf(path)) && RealPath.IsIn(PathOf(path), _folder)
+        && RealPath.Of(PathOf(path)) == Path.Combine([RealPath.Of(_folder), .. path.Split('/')]);
+
+    private void Delete(string path)
     {
-        foreach (string file in _own)
+        File.Delete(PathOf(path));
+        // Another tool would take an empty folder for a submission.
+        for (string? parent = Path.GetDirectoryName(path); parent is [_, ..]; parent = Path.GetDirectoryName(parent))
         {
-            File.Delete(PathOf(file));
-            // Another tool would take an empty folder for a submission.
-            for (string? parent = Path.GetDirectoryName(file); parent is [_, ..]; parent = Path.GetDirectoryName(parent))
-            {
-                if (Directory.EnumerateFileSystemEntries(PathOf(parent)).Any()) break;
-                Folders.DeleteEmpty(PathOf(parent));
-            }
+            if (Directory.EnumerateFileSystemEntries(PathOf(parent)).Any()) break;
+            Folders.DeleteEmpty(PathOf(parent));
         }
     }
+
+    private void SaveList() => OutputFile.Write(
+        _listFile, Encoding.UTF8.GetBytes(string.Concat(_hashes.SelectMany(file => file.Value, (file, hash) => $"{hash} {file.Key}\n"))));
+
+    private T Reading<T>(Func<T> read) => InputException.WrapFileErrors($"{_folder} can't be read", read);
+
+    private void Reading(Action read) => InputException.WrapFileErrors($"{_folder} can't be read", read);
+}
+
+/// <summary>What an <see cref="OwnedFolder"/> has in the place of a file that a command wants to write.</summary>
+internal enum Occupant
+{
+    /// <summary>Nothing that could be lost.</summary>
+    None,
+
+    /// <summary>The user's edit of a file that had the same content as the new one.</summary>
+    EditOfSameFile,
+
+    /// <summary>The user's edit of a file that had another content than the new one.</summary>
+    EditOfOlderFile,
+
+    /// <summary>Something that the list doesn't have: a file, folder or link of the user, or a file of an earlier release.</summary>
+    Unknown,
 }

@@ -60,14 +60,17 @@ internal static class FileSetWriter
         .Select(found => Path.GetRelativePath(folder, found).Replace(Path.DirectorySeparatorChar, '/'))
         .Where(path => !path.StartsWith(".git/", StringComparison.Ordinal) && !JunkFiles.IsJunk(path));
 
-    private static void RefuseUnexpectedFiles(UserPath folder, IReadOnlyList<SourceFile> files)
+    /// <summary>Checks that a folder holds nothing but some of these files, if it exists.</summary>
+    /// <exception cref="InputException">The folder has another or a different file, or is itself a file.</exception>
+    public static void RefuseUnexpectedFiles(UserPath folder, IReadOnlyList<SourceFile> files)
     {
+        if (File.Exists(folder)) throw new InputException($"{folder} can't be written: it is a file; name a new or empty folder");
         if (!Directory.Exists(folder)) return;
         var wanted = files.ToDictionary(file => file.Path, file => file.Content, StringComparer.Ordinal);
-        foreach (string path in FilesIn(folder))
-        {
-            if (!wanted.TryGetValue(path, out var content) || !content.AsSpan().SequenceEqual(File.ReadAllBytes(folder.Combine(path))))
-                throw new InputException($"{folder} contains {path}, which is not part of this handout; name a new or empty folder");
-        }
+        if (InputException.WrapFileErrors($"{folder} can't be read", () => FilesIn(folder).FirstOrDefault(IsUnexpected)) is { } other)
+            throw new InputException($"{folder} contains {other}, which is not part of this handout; name a new or empty folder");
+
+        bool IsUnexpected(string path) =>
+            !wanted.TryGetValue(path, out var content) || !content.AsSpan().SequenceEqual(File.ReadAllBytes(folder.Combine(path)));
     }
 }

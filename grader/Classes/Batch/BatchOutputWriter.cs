@@ -26,12 +26,15 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     // A warning or a note that this run grades parts of the lab that are not due; null if it doesn't.
     private readonly UndueParts? _unduePartsMessage = UndueParts.Of(request);
 
+    // The warnings about files in the feedback folder that are out of date; empty until the reports are written.
+    private string[] _feedbackWarnings = [];
+
     /// <summary>The table of grades that the instructor has exported from the learning platform, to be filled in; null if there is
     /// none.</summary>
     public GradeFile? GradeFile { get; init; }
 
     /// <summary>The folder for the students' reports; null for none.</summary>
-    public UserPath? FeedbackPath { get; init; }
+    public FeedbackFolder? Feedback { get; init; }
 
     /// <summary>The content for <c>inputs.csv</c>, by which <c>labs course</c> notices that the gradebook is out of date.</summary>
     /// <remarks>It has hashes of the inputs, such as the roster, as they were when they were read. See <see cref="BatchInputs"/>.</remarks>
@@ -44,20 +47,26 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     /// <summary>The warnings about rows of <c>decisions.csv</c> that have no effect, which go into the <see cref="Checklist"/>.</summary>
     public IReadOnlyList<string> IneffectiveDecisions { get; set; } = [];
 
-    /// <summary>The warnings about the command's options, for the top of the overview.</summary>
+    /// <summary>The warnings about the command's options and about outdated feedback, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
-        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : []);
+        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : []).Concat(_feedbackWarnings);
 
     /// <summary>Refuses an input file that the batch would overwrite, such as an export saved as <c>canvas.csv</c> in the results
-    /// folder.</summary>
-    /// <exception cref="InputException">There is such an input.</exception>
+    /// folder. Also refuses a feedback folder that has the submissions or results, which students must not get.</summary>
+    /// <exception cref="InputException">There is such an input or folder.</exception>
     public void ProtectInputs(IEnumerable<UserPath> inputs)
     {
         var submissions = request.Submissions.Select(submission => submission.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var feedback = Feedback?.Folder;
+        if (feedback is not null && (RealPath.AreSame(feedback, results.Folder) || new ResultsFolder(feedback).HasBatch))
+            throw new InputException($"{feedback} is a results folder, which students must not get; choose another folder with --feedback");
         foreach (var input in inputs)
         {
             Protect(input, results.Folder, ResultsLayout.IsReserved);
-            if (FeedbackPath is not null) Protect(input, FeedbackPath, name => name == FeedbackFolder.CanvasArchiveName);
+            if (feedback is null) continue;
+            if (RealPath.AreSame(feedback, input))
+                throw new InputException($"{feedback} contains the submissions; choose another folder with --feedback");
+            Protect(input, feedback, name => name == FeedbackFolder.CanvasArchiveName);
         }
 
         // The batch writes some files with fixed names into the folder, and a subfolder for each submission. So only the first segment of
@@ -123,10 +132,8 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.BuildReport(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
         if (filledFile is not null) results.Write(filledFile.Name, filledFile.Content);
-        if (FeedbackPath is not null)
-        {
-            consoleLines.AddRange(new FeedbackFolder(FeedbackPath, results).Write(graded, request.Rules.Authorship.Roster));
-        }
+        (string[] aboutFeedback, _feedbackWarnings) = Feedback?.Write(graded) ?? ([], []);
+        consoleLines.AddRange(aboutFeedback);
         string[] outdated = WarningsAboutOutdatedFiles([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filledFile);
         consoleLines.AddRange(outdated);
         results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filledFile));
@@ -172,15 +179,12 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     private string[] WarningsAboutOutdatedFiles(string[] reported, string gradebook, FilledGradeFile? filledFile)
     {
         var oldResults = results.NamesWithResult().Except(reported);
-        var oldReports = FeedbackPath is null ? [] : new FeedbackFolder(FeedbackPath, results).Reported().Except(reported);
         return
         [
             .. results.OutdatedGradeFiles(filledFile),
             // OutputLog remembers what was made from these results, such as course totals and other feedback folders.
-            .. new OutputLog(results).StaleWarnings(gradebook, FeedbackPath),
+            .. new OutputLog(results).StaleWarnings(gradebook, Feedback?.Folder),
             .. NameList.SentenceIfAny($"These folders in {results.Folder} have old results, which no longer count", oldResults),
-            .. NameList.SentenceIfAny($"These folders in {FeedbackPath} have old reports, so delete them before you return the feedback",
-                oldReports),
         ];
     }
 

@@ -43,7 +43,10 @@ internal sealed class ScoreExplanation(CourseRules rules, GradedSubmission grade
         if (result.Commit is { } id) yield return $"The commit that was graded is {id[..Math.Min(12, id.Length)]}.";
         if (rules.Deadline is not null) yield return rules.Deadline.ToString();
         foreach (string sentence in rules.Rubric.Explain(result)) yield return sentence;
-        if (result.Framework != Release.Current)
-            yield return $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";
+        if (result.Framework != Release.Current) yield return NoteOnRelease(result);
     }
+
+    /// <summary>The sentence that a report gets if its result is from another release.</summary>
+    public static string NoteOnRelease(LabResult result) =>
+        $"This was graded with release {result.Framework} of Labs. Other releases may have different scenarios, points and trials.";
 }

@@ -18,6 +18,9 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
         .SelectMany(FilesOf, (row, file) => (row.Submission, file.Number))
         .ToLookup(one => (one.Number, one.Submission.DefaultVersion.Hash), one => one.Submission);
 
+    /// <summary>Tells whether the instructor has edited the report that a submission's comment would contain.</summary>
+    public Func<GradedSubmission, bool> IsEdited { get; init; } = _ => false;
+
     /// <summary>Lists the other submissions that are copies of the same upload by a Canvas group.</summary>
     public IEnumerable<ClassSubmission> CopiesOf(GradedSubmission row) =>
         FilesOf(row).SelectMany(file => _byFile[(file.Number, row.Submission.DefaultVersion.Hash)])
@@ -71,7 +74,7 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
     }
 
     // Canvas shows a comment on a group's file to all members. But if they are graded individually, a member's report may mention an
-    // adjustment of the score or an excuse, which is private.
-    private bool WouldExposePrivateChange(GradedSubmission row) =>
-        CopiesOf(row).Any() && row.Grades.Any(grade => grade.Recipient.Adjustments.Count > 0 || grade.Recipient.Excuse is not null);
+    // adjustment of the score, an excuse or a remark of the instructor, which is private.
+    private bool WouldExposePrivateChange(GradedSubmission row) => CopiesOf(row).Any()
+        && (IsEdited(row) || row.Grades.Any(grade => grade.Recipient.Adjustments.Count > 0 || grade.Recipient.Excuse is not null));
 }

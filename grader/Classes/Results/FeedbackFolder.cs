@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -11,62 +12,114 @@ namespace Labs.Grader.Classes;
 /// <para>No report may be addressed to the wrong student. And unlike the results folder, this folder must contain nothing that only
 /// instructors may see, such as the details of hidden scenarios. <c>MarkdownFile</c> and <c>HtmlFile</c> redact a report's text themselves,
 /// but pictures must first pass through <c>FilterPictures</c>.</para>
+/// <para>Instructors add remarks to reports. <see cref="OwnedFolder"/> keeps such a file, and all other files are still written. If the
+/// edited report is out of date, Canvas's archive gets the new report instead, so that no student is told an old score.</para>
 /// </remarks>
 /// <param name="results">The results folder, from which the pictures of failed trials are copied.</param>
-internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
+internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results, Roster roster)
 {
     /// <summary>The name of the archive for Canvas.</summary>
     public const string CanvasArchiveName = "canvas-comments.zip";
 
+    /// <summary>The name of the report in Markdown, which each submission's subfolder has.</summary>
+    public const string MarkdownName = "report.md";
+
+    // Pictures are large, so only this many submissions' files are in memory at a time.
+    private const int ChunkSize = 50;
+
     // A fixed date makes the archive reproducible.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Writes the reports, and returns messages for the instructor: where the reports are, and whom they won't reach.</summary>
-    /// <exception cref="InputException">A file can't be written, or a subfolder contains something other than a report.</exception>
-    public string[] Write(IReadOnlyList<(GradedSubmission Row, StudentReport Report)> reports, Roster roster) =>
-        InputException.WrapFileErrors<string[]>($"{folder} can't be written", () =>
+    private readonly OwnedFolder _owned = OwnedFolder.Shared(folder, "--feedback", list: "feedback");
+
+    public UserPath Folder => folder;
+
+    /// <summary>In a folder from a release that kept no list of its files, finds the files that nobody has edited.</summary>
+    /// <param name="candidates">The sets of reports that the folder's last run may have written. They are enumerated only if the folder has
+    /// no list.</param>
+    public void Recognize(IEnumerable<IReadOnlyList<(GradedSubmission Row, StudentReport Report)>> candidates)
+    {
+        if (!_owned.LacksList) return;
+        foreach (var reports in candidates)
         {
-            Directory.CreateDirectory(folder);
-            GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
-            var canvas = new CanvasComments(rows, roster);
-            var comments = new List<(string, byte[])>();
-            // Moodle delivers a subfolder to the account that uploaded the work. Write no report if that account may not belong to a
-            // student who gets the points.
-            var misaddressed = rows.Where(row => MoodleFeedback.MayReachOthers(row, roster)).ToList();
+            var canvas = new CanvasComments([.. reports.Select(one => one.Row)], roster);
+            List<SourceFile> comments = [];
             foreach (var (row, report) in reports)
             {
-                DeleteOldReport(folder.Combine(row.Submission.Name));
-                if (misaddressed.Contains(row)) continue;
-                var files = Write(
-                    row.Submission, report, report.FilterPictures(results.FolderOf(row.Submission).PicturesOf(report.Result)));
-                // A comment must be named like a file in Canvas's download. There is no such file if no name would safely reach the
-                // authors.
-                if (canvas.CommentFileFor(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
+                var files = FilesOf(row, report);
+                _owned.Adopt(files);
+                if (canvas.CommentFileFor(row) is { } download) comments.Add(CommentOf(download, files));
             }
 
-            if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CanvasArchiveName), Zip(comments));
-            else File.Delete(folder.Combine(CanvasArchiveName));
+            _owned.Adopt(ArchiveOf(comments));
+        }
+    }
+
+    /// <summary>Writes the reports, and returns the messages for the instructor.</summary>
+    /// <returns>The notes say where the reports are, and whom they won't reach. The warnings name the outdated files.</returns>
+    /// <exception cref="InputException">A file can't be written.</exception>
+    public (string[] Notes, string[] Warnings) Write(IReadOnlyList<(GradedSubmission Row, StudentReport Report)> reports) =>
+        InputException.WrapFileErrors($"{folder} can't be written", () =>
+        {
+            GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
+            HashSet<string> edited = [];
+            var canvas = new CanvasComments(rows, roster) { IsEdited = row => edited.Contains(row.Submission.Name) };
+            // Moodle delivers a subfolder to the account that uploaded the work. Write no report if that account may not belong to a
+            // student who gets the points, and delete the report of an earlier run.
+            var misaddressed = rows.Where(row => MoodleFeedback.MayReachOthers(row, roster)).ToList();
+            Dictionary<string, Occupant> occupants = [];
+            List<SourceFile> comments = [];
+            foreach (var chunk in reports.Chunk(ChunkSize))
+            {
+                var subfolders = chunk.Where(one => !misaddressed.Contains(one.Row))
+                    .Select(one => (one.Row, Files: FilesOf(one.Row, one.Report))).ToList();
+                Replace(chunk.Select(one => one.Row.Submission.Name), [.. subfolders.SelectMany(one => one.Files)], occupants);
+                foreach (var (row, files) in subfolders)
+                {
+                    if (files.Any(HasCurrentEdit)) edited.Add(row.Submission.Name);
+                    // A comment must be named like a file in Canvas's download. There is no such file if no name would safely reach the
+                    // authors.
+                    if (canvas.CommentFileFor(row) is not { } download) continue;
+                    comments.Add(CommentOf(download, files.Select(file => HasCurrentEdit(file) ? _owned.Read(file.Path) : file)));
+                }
+            }
+
+            Replace([CanvasArchiveName], ArchiveOf(comments), occupants);
             // Note this folder in the results folder, so that a later run can warn the instructor when these reports have become stale.
             new OutputLog(results).RecordFeedbackFolder(folder);
-            string archive = comments.Count == 0 ? "" : $" {folder.Combine(CanvasArchiveName)} has those for Canvas: {comments.Count}.";
-            return
-            [
-                $"Reports to hand back in {folder}: {reports.Count - misaddressed.Count}.{archive}",
-                .. NoteOnUnreached($"{CanvasArchiveName} has no report for these students", canvas.Unreached()),
-                .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
-                .. NoteOnUnreached(
-                    $"{folder} has no report for these students, because Moodle would give it to the account that uploaded the work",
-                    misaddressed.SelectMany(row => row.NamesExcept(leftOut: [])),
-                    $"report.txt from their folders in {results.Folder}"),
-                .. NameList.SentenceIfAny(
-                    "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",
-                    rows.SelectMany(MembersWithPrivateChanges)),
-            ];
+            var kept = new KeptFeedback(folder, occupants);
+            int archived = occupants.GetValueOrDefault(CanvasArchiveName) == Occupant.None ? comments.Count : 0;
+            string[] notes = [.. Notes(rows, misaddressed, canvas, archived), .. kept.Notes()];
+            return (notes, kept.Warnings(isArchiveNew: archived > 0).ToArray());
+
+            bool HasCurrentEdit(SourceFile file) => occupants[file.Path] == Occupant.EditOfSameFile;
         });
 
-    /// <summary>Lists the names of the submissions that have a report in the folder, from this run or an earlier one.</summary>
-    public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(child => child.Name)
-        .Where(name => File.Exists(folder.Combine(name, "report.md"))).Order(StringComparer.Ordinal);
+    // Replaces some entries at the top of the folder, and adds to 'occupants' what was found in the place of each file.
+    private void Replace(IEnumerable<string> entries, IReadOnlyList<SourceFile> files, Dictionary<string, Occupant> occupants)
+    {
+        foreach (var file in files) occupants[file.Path] = _owned.OccupantOf(file);
+        var replaced = entries.ToHashSet();
+        _owned.Write(files, replaces: path => replaced.Contains(path.Split('/')[0]));
+    }
+
+    private string[] Notes(GradedSubmission[] rows, List<GradedSubmission> misaddressed, CanvasComments canvas, int archived)
+    {
+        string archive = archived == 0 ? "" : $" {folder.Combine(CanvasArchiveName)} has those for Canvas: {archived}.";
+        return
+        [
+            $"Reports to hand back in {folder}: {rows.Length - misaddressed.Count}.{archive}",
+            .. NoteOnUnreached($"{CanvasArchiveName} has no report for these students", canvas.Unreached()),
+            .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
+            .. NoteOnUnreached(
+                $"{folder} has no report for these students, because Moodle would give it to the account that uploaded the work",
+                misaddressed.SelectMany(row => row.NamesExcept(leftOut: [])),
+                $"report.txt from their folders in {results.Folder}"),
+            .. NameList.SentenceIfAny(
+                "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",
+                rows.SelectMany(MembersWithPrivateChanges)),
+        ];
+    }
 
     // Lists the members whose own excuse or adjustment of the score is missing from the team's shared report. That report shows TeamGrade,
     // which has only what applies to every member. An excuse shows up as a different State.
@@ -83,55 +136,43 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
         return names.Length == 0 ? [] : [$"{problem}, so send them {what} yourself: {names}."];
     }
 
-    // Writes one submission's subfolder, and returns the paths of its files. 'pictures' maps a scenario's name to its picture's path.
-    private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
+    // Builds the files of one submission's subfolder, with paths that are relative to the feedback folder.
+    private SourceFile[] FilesOf(GradedSubmission row, StudentReport report)
     {
-        var subfolder = folder.Combine(submission.Name);
-        Directory.CreateDirectory(subfolder);
+        // This maps a scenario's name to its picture's path.
+        var pictures = report.FilterPictures(results.FolderOf(row.Submission).PicturesOf(report.Result));
         var withLocalPictures =
             report with { Pictures = pictures.ToDictionary(picture => picture.Key, picture => Path.GetFileName(picture.Value)) };
-        foreach (string picture in pictures.Values.Distinct()) File.Copy(picture, Path.Combine(subfolder, Path.GetFileName(picture)));
-        using (var file = File.Create(Path.Combine(subfolder, "report.md"))) MarkdownFile.Write(file, withLocalPictures);
-        using (var file = File.Create(Path.Combine(subfolder, "report.html"))) HtmlFile.Write(file, withLocalPictures);
-        return [.. Directory.EnumerateFiles(subfolder).Order(StringComparer.Ordinal)];
+        SourceFile[] files =
+        [
+            .. pictures.Values.Distinct().Select(picture => new SourceFile(Path.GetFileName(picture), InputFile.Read(picture))),
+            SourceFile.WrittenBy(MarkdownName, stream => MarkdownFile.Write(stream, withLocalPictures)),
+            SourceFile.WrittenBy("report.html", stream => HtmlFile.Write(stream, withLocalPictures)),
+        ];
+        return [.. files.OrderBy(file => file.Path, StringComparer.Ordinal).Select(file => file.UnderFolder(row.Submission.Name))];
     }
-
-    // By mistake, --feedback may name the folder with the submissions or the results. So refuse to delete anything but a report.
-    private static void DeleteOldReport(UserPath subfolder)
-    {
-        if (!Directory.Exists(subfolder)) return;
-        var names = new DirectoryInfo(subfolder).EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal);
-        if (names.FirstOrDefault(name => !IsFeedback(name)) is { } other)
-            throw new InputException(
-                $"{subfolder} contains {PlainText.Line(other)}, which is not a report; choose another folder with --feedback");
-        Folders.Delete(subfolder);
-    }
-
-    // The prefix must match FailurePictures.NameOf. Junk is what editors and file managers leave behind.
-    private static bool IsFeedback(string name) =>
-        name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || JunkFiles.IsJunk(name);
 
     // Canvas matches a comment to the student's file by name, so the comment has that file's extension. A '.zip' must therefore really be
     // an archive. Under any other name, the comment is just the Markdown report.
-    private static byte[] CommentOf(CanvasFileName download, List<string> files) =>
-        download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
-            ? Zip(files.Select(file => (Path.GetFileName(file), File.ReadAllBytes(file))))
-            : File.ReadAllBytes(files.Single(file => Path.GetFileName(file) == "report.md"));
-
-    private static byte[] Zip(IEnumerable<(string Name, byte[] Content)> files)
+    private static SourceFile CommentOf(CanvasFileName download, IEnumerable<SourceFile> subfolder)
     {
-        using var bytes = new MemoryStream();
-        using (var zip = new ZipArchive(bytes, ZipArchiveMode.Create))
-        {
-            foreach (var (name, content) in files)
-            {
-                var entry = zip.CreateEntry(name);
-                entry.LastWriteTime = Epoch;
-                using var stream = entry.Open();
-                stream.Write(content);
-            }
-        }
-
-        return bytes.ToArray();
+        var files = subfolder.Select(file => file with { Path = Path.GetFileName(file.Path) });
+        return download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
+            ? Zip(download.Name, files)
+            : files.Single(file => file.Path == MarkdownName) with { Path = download.Name };
     }
+
+    private static SourceFile[] ArchiveOf(List<SourceFile> comments) => comments.Count == 0 ? [] : [Zip(CanvasArchiveName, comments)];
+
+    private static SourceFile Zip(string path, IEnumerable<SourceFile> files) => SourceFile.WrittenBy(path, archive =>
+    {
+        using var zip = new ZipArchive(archive, ZipArchiveMode.Create, leaveOpen: true);
+        foreach (var file in files)
+        {
+            var entry = zip.CreateEntry(file.Path);
+            entry.LastWriteTime = Epoch;
+            using var stream = entry.Open();
+            stream.Write(file.Content);
+        }
+    });
 }

@@ -66,6 +66,17 @@ public sealed class AutograderSecretTests
         Assert.That($"{_course.Path}/refused", Does.Not.Exist);
     }
 
+    [TestCase("echo.zip", "echo.zip would be overwritten")]
+    [TestCase("echo/Server.cs", "echo contains Server.cs")]
+    public void A_download_in_the_place_of_an_autograder_is_kept_and_nothing_is_written(string path, string message)
+    {
+        _course.Write($"term/{path}", "handed in");
+
+        Assert.That(HandOut("students", "--gradescope", "term"), Does.Contain(message));
+        Assert.That(FileSetWriter.FilesIn($"{_course.Path}/term").Select(file => _course.Read($"term/{file}")), Is.EqualTo(["handed in"]));
+        Assert.That($"{_course.Path}/students", Does.Not.Exist);
+    }
+
     // With a named feed, the command needs no time to write packages. It never contacts the feed.
     private string HandOut(params string[] arguments)
     {

@@ -256,8 +256,8 @@ public sealed partial class BatchTests
         _class.Add("arivera", "return text;");
         File.WriteAllText(_class.PathOf("canvas.csv"), "Student;ID;SIS Login ID;Essay (7);Echo (8)\n    Points Possible;;;20,00;10,00\nAna;11;arivera;9,00;\n");
 
-        var outcome = _class.Grade("out", "--canvas", "canvas.csv", "--canvas-column", "essay", "--part", "A");
-        var refused = _class.Grade("other", "--canvas", "canvas.csv", "--canvas-column", "Exam");
+        var outcome = _class.Grade("out", "--grade-file", "canvas.csv", "--grade-column", "essay", "--part", "A");
+        var refused = _class.Grade("other", "--grade-file", "canvas.csv", "--grade-column", "Exam");
 
         Assert.That(_class.Read("out/canvas.csv"), Does.EndWith("\nAna;11;arivera;20\n"));
         Assert.That(outcome.Output, Does.Contain(
@@ -283,7 +283,7 @@ public sealed partial class BatchTests
         string open = _class.Read("out/alice/report.txt");
 
         Assert.That(closed, Does.Match(@"  trial \d+\n").And.Not.Contain("--seed"));
-        Assert.That(feedback.Keys, Is.EqualTo(new[] { "alice/report.html", "alice/report.md" }));
+        Assert.That(feedback.Keys, Is.EqualTo(new[] { ".labs-feedback", "alice/report.html", "alice/report.md" }));
         Assert.That(feedback.Values, Has.None.Contains("--seed"));
         Assert.That(other.Error, Does.StartWith("labs: out contains the results of another batch, "));
         Assert.That(open, Does.Match(@"  trial \d+, seed 0x").And.Contain("--seed 0x"));

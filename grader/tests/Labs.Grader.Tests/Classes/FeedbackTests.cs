@@ -55,20 +55,20 @@ public sealed class FeedbackTests
         course.Grade("out");
         course.Add("alice", "return text;");
 
-        foreach (var (folder, file) in new[] { ("class", "labs"), ("out", "failures.html") })
+        foreach (var (folder, problem) in new[]
+            { ("class", "contains the submissions"), ("out", "is a results folder, which students must not get") })
         {
             var refused = course.Grade("out", "--resume", "--feedback", folder);
 
             Assert.That((refused.Status, refused.Error), Is.EqualTo(
-                (2, $"labs: {folder}/alice contains {file}, which is not a report; choose another folder with --feedback\n")));
+                (2, $"labs: {folder} {problem}; choose another folder with --feedback\n")));
             Assert.That(course.Read("class/alice/labs/echo/src/Theirs.cs"), Is.Not.Empty);
             Assert.That(course.Read("out/alice/result.json"), Is.Not.Empty);
         }
 
         var outcome = course.Grade("out", "--resume", "--feedback", "back");
 
-        // The refused runs have seen the new version, so the list doesn't call it a resubmission.
-        Assert.That(outcome.Output, Does.Contain("\nalice had 0 points with another version. Now: 5.\n"));
+        Assert.That(outcome.Output, Does.Contain("\nalice resubmitted, and previously had 0 points. Now: 5.\n"));
     }
 
     [Test]

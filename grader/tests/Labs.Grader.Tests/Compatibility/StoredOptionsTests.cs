@@ -37,6 +37,9 @@ public sealed class StoredOptionsTests
     [TestCase("incomplete.csv", "", "")]
     public void The_course_keeps_its_late_day_and_counts_no_incomplete_grade(string labs, string alice, string bob)
     {
+        // That release kept no list of its files, so only the instructor knows that the totals are unedited.
+        File.Delete(_course.PathOf("course/totals.csv"));
+
         var outcome = _course.Run("course", labs, "--out", "course");
 
         Assert.That((outcome.Status, outcome.Error), Is.EqualTo((0, "")));

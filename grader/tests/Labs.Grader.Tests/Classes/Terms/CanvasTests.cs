@@ -64,6 +64,19 @@ public sealed class CanvasTests
         Assert.That(Unreached(course), Is.EqualTo("Ben Ito (itoben_12)."));
     }
 
+    [Test]
+    public void A_group_that_is_graded_individually_does_not_get_a_remark_for_one_member()
+    {
+        using var course = ClassOf(Alone, OfAna, "itoben_12_501_Server.cs");
+        HandBack(course);
+        course.Folder.Write("back/itoben_12/report.md", "Ben, please come to my office hour.");
+
+        HandBack(course);
+
+        Assert.That(Comments(course), Is.EqualTo([OfAna]));
+        Assert.That(Unreached(course), Is.EqualTo("Ben Ito (itoben_12)."));
+    }
+
     [TestCase("ben,-10,,Style.", "20", OfTeam)]
     [TestCase("ben,-10,,Style.", "20", OfAna, OfBen)]
     [TestCase("ben,,excused,Ill.", "no score", OfTeam)]

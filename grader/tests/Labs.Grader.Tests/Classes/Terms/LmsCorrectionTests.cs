@@ -50,14 +50,15 @@ public sealed class LmsCorrectionTests
     }
 
     [Test]
-    public void Old_totals_in_a_code_page_are_replaced()
+    public void Totals_that_were_saved_in_a_code_page_are_kept_like_any_other_edit()
     {
         using var folder = Graded();
         Course(folder);
-        File.WriteAllBytes($"{folder.Path}/totals/totals.csv", Encoding.Latin1.GetBytes(folder.Read("totals/totals.csv")));
+        byte[] saved = Encoding.Latin1.GetBytes(folder.Read("totals/totals.csv"));
+        File.WriteAllBytes($"{folder.Path}/totals/totals.csv", saved);
 
-        Assert.That(Course(folder).Error, Is.Empty);
-        Assert.That(folder.Read("totals/totals.csv"), Does.Contain("Bö"));
+        Assert.That(Course(folder).Error, Does.Contain("totals.csv would be overwritten, but you have added or edited it"));
+        Assert.That(File.ReadAllBytes($"{folder.Path}/totals/totals.csv"), Is.EqualTo(saved));
     }
 
     private static ScratchFolder Graded(params string[] options)

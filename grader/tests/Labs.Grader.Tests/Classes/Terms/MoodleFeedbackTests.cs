@@ -1,3 +1,5 @@
+using Labs.Grader.Files;
+
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Tests that a batch names the students whose reports Moodle would skip, or give to another student.</summary>
@@ -35,7 +37,8 @@ public sealed class MoodleFeedbackTests
         const string Entry = "Ana Roth_501_assignsubmission_file";
         using var ana = new OneStudent();
         ana.Download(($"{Entry}/Server.cs", 1));
-        ana.Folder.Write($"back/{Entry}/report.md", "The report of an earlier run.");
+        OwnedFolder.Shared($"{ana.Folder.Path}/back", "--feedback", list: "feedback")
+            .Write([SourceFile.OfText($"{Entry}/report.md", "The report of an earlier run.")]);
         ana.Folder.Write("roster.csv", string.Join('\n', roster.Split('\n').Select((row, i) => $"{row},{(i == 0 ? "submitted" : "2026-11-05")}")));
         ana.Decide($"{Entry},{decision}");
 
@@ -43,6 +46,23 @@ public sealed class MoodleFeedbackTests
 
         Assert.That(Directory.Exists($"{ana.Folder.Path}/back/{Entry}"), Is.EqualTo(isKept));
         Assert.That(ana.Output.Contains("Moodle would give it to the account", StringComparison.Ordinal), Is.EqualTo(!isKept));
+    }
+
+    [Test]
+    public void An_edited_report_that_Moodle_would_give_to_another_student_is_kept_and_named()
+    {
+        const string Entry = "Ana Roth_501_assignsubmission_file";
+        using var ana = new OneStudent { HasPenalty = false };
+        ana.Folder.Write("roster.csv", "login,name\nana,Ana Roth\nben,Ben Ito\n");
+        ana.Download(($"{Entry}/Server.cs", 1));
+        ana.Run("--feedback", "back");
+        ana.Folder.Write($"back/{Entry}/report.md", "Well done.");
+        ana.Decide($"{Entry},ben");
+
+        ana.Run("--feedback", "back");
+
+        Assert.That(Directory.GetFiles($"{ana.Folder.Path}/back/{Entry}").Select(File.ReadAllText), Is.EqualTo(["Well done."]));
+        Assert.That(ana.Output, Does.Contain($"before you return the feedback: {Entry}."));
     }
 
     private static string Output(string name, params string[] entries)
