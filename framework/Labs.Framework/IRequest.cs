@@ -15,7 +15,8 @@ namespace Labs.Framework;
 /// <para>
 /// The collections are arrays, <c>List</c>, <c>Queue</c>, <c>HashSet</c>, <c>SortedSet</c>, <c>Dictionary</c>, <c>SortedDictionary</c>,
 /// their usual interfaces, <c>ImmutableArray</c>, <c>ImmutableList</c>, <c>ImmutableSortedSet</c> and <c>ImmutableSortedDictionary</c>.
-/// A key or a set's item can be a tuple or a record, but can't contain a collection or bytes. A comparer is not sent, so don't use one.
+/// A key or a set's item can be a tuple or a record, but can't contain a collection or bytes. A collection with its own comparer is
+/// refused, unless that comparer is <c>StringComparer.Ordinal</c>.
 /// </para>
 /// <para>
 /// Everything in a record must reach the receiver. So these are errors, too: fields and properties that aren't public; a property without a

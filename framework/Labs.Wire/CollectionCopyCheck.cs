@@ -6,13 +6,9 @@ using System.Reflection;
 namespace Labs.Wire;
 
 /// <summary>Refuses to send a set or a dictionary if the receiver's copy would behave differently from the original.</summary>
-/// <remarks>
-/// <para>Only a collection's items are sent, not its class or its comparer. So a case-insensitive <c>HashSet</c> would arrive
+/// <remarks>Only a collection's items are sent, not its class or its comparer. So a case-insensitive <c>HashSet</c> would arrive
 /// case-sensitive, and a <c>SortedSet</c> in a member of type <c>ISet</c> would arrive as a <c>HashSet</c>. The declared type doesn't
-/// reveal this, so the collection itself is checked when it is encoded.</para>
-/// <para>Some declared types never get this check, such as a <c>Dictionary</c> with string keys, which existing solutions send with a
-/// comparer. <see cref="WireForms.SkipsCopyCheck"/> lists them.</para>
-/// </remarks>
+/// reveal this, so the collection itself is checked when it is encoded.</remarks>
 /// <param name="declared">The collection's declared type, which may be an interface.</param>
 /// <param name="copy">The class that the receiver creates for the declared type, as the enum value that is named after it.</param>
 internal sealed class CollectionCopyCheck(Type declared, WireForm copy)

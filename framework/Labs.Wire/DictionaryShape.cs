@@ -8,15 +8,18 @@ namespace Labs.Wire;
 /// <see cref="ShapeBuilder"/> calls the constructor by reflection, so the compiler won't catch a change to its parameters.</remarks>
 /// <param name="form">The class that reading creates: <c>Dictionary</c>, <c>SortedDictionary</c> or <c>ImmutableSortedDictionary</c>. It
 /// must be assignable to <typeparamref name="TDictionary"/>, the type that the message declares.</param>
-/// <param name="check">Refuses a dictionary whose copy would behave differently, such as a case-insensitive dictionary. Null if the
-/// declared type is exempt for compatibility, in which case the comparer is silently lost.</param>
+/// <param name="check">Refuses a dictionary whose copy would behave differently, such as a case-insensitive dictionary.</param>
 /// <param name="key">Serializes the keys.</param>
 /// <param name="item">Serializes the values.</param>
 internal sealed class DictionaryShape<TDictionary, TKey, TValue>(
-    WireForm form, CollectionCopyCheck? check, Shape<TKey> key, Shape<TValue> item) : Shape<TDictionary?>
+    WireForm form, CollectionCopyCheck check, Shape<TKey> key, Shape<TValue> item) : Shape<TDictionary?>
     where TDictionary : class, IEnumerable<KeyValuePair<TKey, TValue>>
     where TKey : notnull
 {
+    // The comparer of the last dictionary that passed the check and had the class of the copy. Threads may race to set it, which is
+    // harmless, because each of them stores an accepted comparer.
+    private object? _acceptedComparer;
+
     internal override void Write(ref ContentWriter writer, TDictionary? value)
     {
         if (value is null)
@@ -27,7 +30,7 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(
         }
 
         // The check must precede the cast. An IDictionary need not be an IReadOnlyCollection, but every class that passes the check is.
-        check?.ThrowIfCopyDiffers(value);
+        ThrowIfCopyDiffers(value);
         int count = value is Dictionary<TKey, TValue> plain ? plain.Count : ((IReadOnlyCollection<KeyValuePair<TKey, TValue>>)value).Count;
         int written = 0;
         writer.AddSize(4).WriteMapHeader(count);
@@ -57,9 +60,8 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(
             dictionary[entryKey] = item.Read(ref reader);
         }
 
-        // If the sender checked the comparer, duplicate keys mean that the bytes are invalid. Without the check, the original's comparer
-        // may have told apart keys that are equal here, so the last entry simply wins.
-        if (check is not null && dictionary.Count != count)
+        // Where a key may be repeated, its last entry has won.
+        if (dictionary.Count != count && !WireForms.MayRepeatKeys(ReflectedType.Of(typeof(TDictionary))))
             throw new ContentException("a dictionary has two equal keys");
         return (TDictionary)(form == WireForm.ImmutableSortedDictionary ? dictionary.ToImmutableSortedDictionary() : dictionary);
     }
@@ -70,5 +72,18 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(
             text.Append("null");
         else
             text.AppendEntries(value, key, item);
+    }
+
+    // The check uses reflection, which is slow beside writing a small dictionary. But a dictionary usually has the class of its copy, and
+    // then only its comparer decides.
+    private void ThrowIfCopyDiffers(TDictionary value)
+    {
+        object? comparer = form == WireForm.Dictionary
+            ? (value as Dictionary<TKey, TValue>)?.Comparer
+            : (value as SortedDictionary<TKey, TValue>)?.Comparer;
+        if (comparer is not null && comparer == _acceptedComparer)
+            return;
+        check.ThrowIfCopyDiffers(value);
+        _acceptedComparer = comparer;
     }
 }

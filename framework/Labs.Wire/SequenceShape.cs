@@ -16,10 +16,9 @@ namespace Labs.Wire;
 /// </remarks>
 /// <param name="form">The class that reading creates, such as <c>List</c> for an <c>IReadOnlyList</c>. It must be assignable to
 /// <typeparamref name="TSequence"/>, the type that the message declares.</param>
-/// <param name="check">Refuses a collection whose received copy would behave differently, such as a case-insensitive set. Null if the
-/// declared type is exempt, as an array or a <c>List</c> is.</param>
+/// <param name="check">Refuses a collection whose received copy would behave differently, such as a case-insensitive set.</param>
 /// <param name="item">Serializes one item.</param>
-internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyCheck? check, Shape<T> item) : Shape<TSequence>
+internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyCheck check, Shape<T> item) : Shape<TSequence>
     where TSequence : IEnumerable<T>
 {
     internal override void Write(ref ContentWriter writer, TSequence value)
@@ -108,7 +107,7 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyC
     private T[] Enumerate(IEnumerable<T> value, bool isSending)
     {
         if (isSending)
-            check?.ThrowIfCopyDiffers(value);
+            check.ThrowIfCopyDiffers(value);
         // A real collection can be enumerated any number of times.
         if (typeof(TSequence) != typeof(IEnumerable<T>) || value is ICollection<T>)
             return value.ToArray();

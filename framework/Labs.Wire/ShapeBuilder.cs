@@ -91,7 +91,7 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
         // The item type, or a dictionary's key and value types. Each becomes a type argument, and its shape a constructor argument.
         var parts = declared.Arguments;
         // Comparers aren't sent, so the copy check refuses a collection that would behave differently on arrival.
-        var copyCheck = WireForms.SkipsCopyCheck(ReflectedType.Of(declared.Type)) ? null : new CollectionCopyCheck(declared.Type, form);
+        var copyCheck = new CollectionCopyCheck(declared.Type, form);
         return Instantiate(shape, [declared.Type, .. parts.Select(part => part.Type)], [form, copyCheck, .. parts.Select(Find)]);
     }
 

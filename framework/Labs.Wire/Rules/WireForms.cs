@@ -45,18 +45,12 @@ internal static class WireForms
     public static bool HasItems(WireForm form) =>
         IsSequence(form) || IsDictionary(form) || form is WireForm.Bytes or WireForm.ReadOnlyBytes;
 
-    /// <summary>Whether a member with this declared type accepts any collection, without a run-time check of its class and its
-    /// comparer.</summary>
-    /// <remarks>A comparer is not sent, so <c>CollectionCopyCheck</c> normally refuses a set or a dictionary whose copy would behave
-    /// differently. The dictionaries listed here silently lose their comparer instead, because existing solutions send them with one. Lists
-    /// and arrays have no comparer.</remarks>
-    public static bool SkipsCopyCheck(TypeView collection) => collection.Id switch
-    {
-        Generic + "Dictionary`2" or Generic + "IReadOnlyDictionary`2" or Generic + "SortedDictionary`2" =>
-            Of(collection.Arguments[0]) is WireForm.Text or WireForm.Enumeration or WireForm.Integer or WireForm.WideInteger,
-        Generic + "List`1" or Generic + "IReadOnlyList`1" or Immutable + "ImmutableArray`1" => true,
-        _ => collection.Category == TypeCategory.Array,
-    };
+    /// <summary>Whether the bytes of a dictionary with this declared type may repeat a key.</summary>
+    /// <remarks>Releases up to 1.20.0 saved these dictionaries whatever their comparer was, and that comparer may have told apart keys that
+    /// are equal in the copy. Such data must still open.</remarks>
+    public static bool MayRepeatKeys(TypeView dictionary) =>
+        dictionary.Id is Generic + "Dictionary`2" or Generic + "IReadOnlyDictionary`2" or Generic + "SortedDictionary`2"
+        && Of(dictionary.Arguments[0]) is WireForm.Text or WireForm.Enumeration or WireForm.Integer or WireForm.WideInteger;
 
     // An Id is the namespace and the metadata name, in which `1 gives the number of type parameters.
     private static WireForm OfNamed(TypeView type) => type.Id switch

@@ -96,6 +96,7 @@ internal sealed class CollectionTests
         AssertRefused(new Dictionary<Has<int>, int>(ReferenceEqualityComparer.Instance), Reason);
         AssertRefused((1, new[] { caseless }), Reason);
         AssertRefused<IEnumerable<string>>(caseless, Reason);
+        AssertRefused<IReadOnlyList<int>>(ImmutableSortedSet.Create(Descending, 1, 2), Reason);
         AssertRefused<IReadOnlySet<string>>(new ReadOnlySet<string>(caseless), Reason);
         AssertRefused<IDictionary<string, int>>(new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase).AsReadOnly(), Reason);
     }
@@ -105,13 +106,50 @@ internal sealed class CollectionTests
     {
         Assert.That(string.Concat(Copy(new SortedSet<string>(["a", "B"], StringComparer.Ordinal))), Is.EqualTo("Ba"));
         Assert.That(string.Concat(Copy(new HashSet<string>(["a", "B"], StringComparer.Ordinal))), Is.EqualTo("aB"));
+        Assert.That(Copy(new SortedDictionary<string, int>(StringComparer.Ordinal) { ["a"] = 1, ["B"] = 2 }).Values, Is.EqualTo([2, 1]));
+        Assert.That(Copy(new Dictionary<string, int>(StringComparer.Ordinal) { ["a"] = 1, ["B"] = 2 }).Values, Is.EqualTo([1, 2]));
     }
 
     [Test]
-    public void A_dictionary_with_plain_keys_and_a_read_only_list_only_lose_their_comparer()
+    public void A_dictionary_with_a_comparer_is_refused_in_a_message_in_saved_state_and_by_the_codec()
     {
-        Assert.That(Copy(new SortedDictionary<int, int>(Descending) { [1] = 0, [2] = 0 }).Keys, Is.EqualTo([1, 2]));
-        Assert.That(Copy<IReadOnlyList<int>>(ImmutableSortedSet.Create(Descending, 1, 2)), Is.EqualTo([2, 1]));
+        var caseless = StringComparer.OrdinalIgnoreCase;
+
+        Check<SortedDictionary<int, int>>([], new(Descending));
+        Check<SortedDictionary<string, int>>(new(StringComparer.Ordinal), new(caseless));
+        Check<Dictionary<string, int>>([], new(caseless));
+        Check<Dictionary<DayOfWeek, int>>([], new(EqualityComparer<DayOfWeek>.Create((_, _) => true, _ => 0)));
+        Check<IReadOnlyDictionary<string, int>>(new Dictionary<string, int>(), new Dictionary<string, int>(caseless).AsReadOnly());
+        Check<IReadOnlyDictionary<string, int>>(new OrderedDictionary<string, int>(), new OrderedDictionary<string, int>(caseless));
+        Check<IReadOnlyDictionary<int, int>>(new SortedList<int, int>(), new SortedList<int, int>(Descending));
+        Check<IReadOnlyDictionary<int, int>>(new SortedDictionary<int, int>(), ImmutableSortedDictionary.Create<int, int>(Descending));
+
+        // The accepted dictionary comes first, because the codec remembers what it has accepted.
+        static void Check<T>(T accepted, T refused)
+        {
+            Func<T, object>[] encoders =
+            [
+                value => MessageCodec.Encode(new Has<T>(value)),
+                value => SavedState.Of(new Has<T[]>([value])),
+                value => LabCodec.Encode(value),
+                value => LabCodec.EncodeToString((1, value)),
+            ];
+            foreach (var encode in encoders.Concat(encoders))
+            {
+                Assert.That(() => encode(accepted), Throws.Nothing);
+                Assert.That(() => encode(refused), Throws.TypeOf<MessageException>().With.Message.Contains("with its own comparer"));
+            }
+        }
+    }
+
+    // Release 1.20.0 wrote such data for a dictionary whose comparer told equal keys apart.
+    [Test]
+    public void A_stored_dictionary_with_a_repeated_key_still_opens()
+    {
+        byte[] stored = [0x91, 0x82, 1, 1, 1, 2];
+
+        Assert.That(MessageCodec.Decode<Has<SortedDictionary<int, int>>>(stored).Value.Values, Is.EqualTo([2]));
+        Assert.That(LabCodec.Decode<Dictionary<string, int>>("""{"a":1,"a":2}""").Values, Is.EqualTo([2]));
     }
 
     [Test]
