@@ -48,6 +48,7 @@ public interface IPaxos
     /// </remarks>
     /// <param name="sequence">The last instance that this service doesn't need anymore.</param>
     /// <param name="snapshot">The state that the service will read from <c>node.Persister.Snapshot</c> after a restart. It replaces the
-    /// instances, so save both changes with one Save. Paxos doesn't interpret it. Empty in parts A and B.</param>
+    /// instances, so save it together with your record, in one Save. Paxos doesn't interpret it. The tests of part B pass an empty
+    /// snapshot, but the service of part C relies on it.</param>
     void Done(int sequence, ReadOnlyMemory<byte> snapshot = default);
 }
