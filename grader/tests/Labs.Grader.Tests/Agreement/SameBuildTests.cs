@@ -66,17 +66,27 @@ public sealed class SameBuildTests
     }
 
     [Test]
-    public void A_build_warns_of_the_edits_that_it_keeps_and_of_a_field_that_is_read_too_early()
+    public void A_build_undoes_edits_of_the_options_and_warns_of_a_field_that_is_read_too_early()
     {
-        string problems = Build(code: "Console.Write(T.A); class T { public static readonly int A = B, B = 1; }", edits: """
+        string problems = Build(code: "class T { public static readonly int A = B, B = 1; }", edits: """
             <PropertyGroup>
-              <OutputType>Exe</OutputType><UseAppHost>false</UseAppHost>
-              <DefineConstants>RETRY</DefineConstants><CheckForOverflowUnderflow>true</CheckForOverflowUnderflow>
+              <OutputType>Exe</OutputType>
+              <DefineConstants>RETRY;NET5_0</DefineConstants><CheckForOverflowUnderflow>true</CheckForOverflowUnderflow>
             </PropertyGroup>
             <ItemGroup><Using Remove="System.Net.Http" /></ItemGroup>
             """);
 
-        AssertWarns(problems, "OutputType Exe", "RETRY", "CheckForOverflowUnderflow", "implicit usings", "LABS016");
+        AssertWarns(problems, "OutputType Exe", "RETRY", "NET5_0", "CheckForOverflowUnderflow", "implicit usings", "LABS016");
+        AssertSameCompilation();
+    }
+
+    [Test]
+    public void A_build_keeps_the_implicit_usings_that_a_project_file_switches_off()
+    {
+        string problems = Build(code: "class Switched;", edits: "<PropertyGroup><ImplicitUsings>disable</ImplicitUsings></PropertyGroup>");
+
+        AssertWarns(problems, "implicit usings");
+        AssertSameCompilation();
     }
 
     // Visual Studio sets the first property for its test explorer.
