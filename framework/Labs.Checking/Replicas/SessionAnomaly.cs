@@ -33,7 +33,7 @@ public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, 
         string? mostSimilarValue = TextContrast.Closest(operation.Value, Operations.Select(other => other.Value));
         string action = (operation.IsRead, operation.Value) switch
         {
-            (true, null) => $"found no {key}",
+            (true, null) => operation.Version == 0 ? $"found no {key}" : $"found {key} deleted,",
             (true, var value) => $"got {OperationText.Quote(value, mostSimilarValue)} from {key}",
             (_, null) => $"deleted {key}",
             (_, var value) => $"put {OperationText.Quote(value, mostSimilarValue)} in {key}",

@@ -127,7 +127,7 @@ internal sealed class SessionReplay
 
     private SessionAnomaly? CheckPut(Operation put) =>
         NewestSeenBy(_sessions[put.Client], put.Key) is { } seen && seen.Operation.Version >= put.Version
-            ? StampAnomaly("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
+            ? StampAnomaly("the stamp of a put is not higher than one that its writer had seen", seen.Operation, put)
             : null;
 
     // If the get shows a put and breaks no guarantee, that put is in _putsByStamp afterwards, which Replay relies on.

@@ -68,6 +68,16 @@ public sealed class SessionTests
     }
 
     [Test]
+    public void A_get_that_shows_a_deletion_is_told_apart_from_one_that_finds_nothing()
+    {
+        var deletion = Put(1, "k", "", 14, 10) with { Value = null };
+
+        Assert.That(
+            Describe(deletion, Put(1, "k", "later", 20, 30), Get(1, "k", null, 14, 40))?.Last(),
+            Is.EqualTo("  client 1 found \"k\" deleted, with stamp 14, 40 to 41"));
+    }
+
+    [Test]
     public void Stamps_that_do_not_order_the_puts_are_reported()
     {
         var put = Put(1, "k", "a", 10, 10);
