@@ -10,7 +10,8 @@ namespace Labs.Grader.Grading;
 /// <list type="bullet">
 /// <item>always: the release, the suite's hash, the notes, and the wording of failures and of advice (warnings that cost no points);</item>
 /// <item>the submission's hash, if it is the one that an earlier release calculated for the same sources;</item>
-/// <item>if the lab's tests have changed, each scenario's name, part of the lab, advice and maximum points;</item>
+/// <item>if the lab's tests have changed, each scenario's name, part of the lab, advice and maximum points, and the rule that a
+/// failure cites;</item>
 /// <item>if a scenario's seeds may give other runs today, but its verdict is the same, all of its result except the score.</item>
 /// </list>
 /// A change must preserve this: a score is never copied, but follows from today's verdict. Otherwise a forged score would pass.</remarks>
@@ -60,7 +61,12 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         AdvisedRule = stored.AdvisedRule,
         Points = stored.Points,
         Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
+        Failures = [.. now.Failures.Select(failure => WithRuleOfSameRun(stored, failure))],
     };
+
+    // A lab may move a check to another rule. The failure's kind decides what it costs, and is still compared.
+    private static TrialFailure WithRuleOfSameRun(TestResult stored, TrialFailure now) =>
+        FindSameRun(stored, now) is { } old ? now with { Rule = old.Rule, See = old.See } : now;
 
     /// <summary>Returns today's result of a scenario with the file's wording, and without members that its release lacked.</summary>
     internal static TestResult WithWordsOf(TestResult stored, TestResult now)
@@ -80,13 +86,13 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         };
     }
 
-    // A later release may describe the same run in other words, or with a more exact source line. An equal hash of the events shows that it
-    // is the same run. Any other failure stays as it is, so that the comparison reports it.
-    private static TrialFailure WithWordsOfSameRun(TestResult stored, TrialFailure now)
-    {
-        var old = stored.Failures.FirstOrDefault(failure => failure.Trial == now.Trial && failure.TraceHash == now.TraceHash);
-        return old is null ? now : now with { Reason = old.Reason, Text = old.Text, Cause = old.Cause, Place = old.Place };
-    }
+    // A later release may describe the same run in other words, or with a more exact source line.
+    private static TrialFailure WithWordsOfSameRun(TestResult stored, TrialFailure now) =>
+        FindSameRun(stored, now) is { } old ? now with { Reason = old.Reason, Text = old.Text, Cause = old.Cause, Place = old.Place } : now;
+
+    // An equal hash of the events shows that it is the same run. Any other failure must stay as it is, so that the comparison reports it.
+    private static TrialFailure? FindSameRun(TestResult stored, TrialFailure now) =>
+        stored.Failures.FirstOrDefault(failure => failure.Trial == now.Trial && failure.TraceHash == now.TraceHash);
 
     private static CheckFinding? WithTextOf(CheckFinding? stored, CheckFinding? now) =>
         stored is null || now is null ? now : now with { Text = stored.Text };

@@ -24,7 +24,7 @@ namespace Labs.Grader.Grading;
 /// a later or a very old release (NeedsOtherRelease)    (the file is refused)
 /// this release                                         nothing
 /// an earlier release (IsOfEarlierRelease)              the release, the suite's hash, notes, the wording of messages
-///   and the lab's tests have changed (HasLabChanged)   also each scenario's name, part, advice, maximum points and number of trials
+///   and the lab's tests have changed (HasLabChanged)   also each scenario's name, part, advice, cited rules, points and number of trials
 ///   and a scenario's seeds give other runs (MayDiffer) also all of that scenario's result but its score, if the verdict matches
 /// </code>
 /// <para>Never take a verdict or a score from the file, or a forgery would pass. Check a change with <c>VerifyTests</c> and

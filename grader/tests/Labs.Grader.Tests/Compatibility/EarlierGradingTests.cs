@@ -1,5 +1,7 @@
 using System.Reflection;
 using System.Text;
+using System.Text.Json.Nodes;
+using Labs.Grader.Authoring;
 using Labs.Grader.Commands;
 using Labs.Grader.Grading;
 using Labs.Grader.Submissions;
@@ -57,6 +59,28 @@ public sealed class EarlierGradingTests
 
         Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
         Assert.That(outcome.Output, Does.Contain("tests[1].score: 5 in the file, 0 now").And.Contain("verify with release 1.1.0"));
+    }
+
+    // The file's failures cite older-values, a rule of part C. Today, the same check cites a rule of part B.
+    [TestCase("safety", 0, Verified)]
+    [TestCase("liveness", 1, "failures[0].kind")]
+    public void A_failure_may_cite_another_rule_than_in_an_earlier_release_but_must_keep_its_kind(string kind, int status, string text)
+    {
+        using var folder = new ScratchFolder();
+        var catalog = new LabCatalog(Releases.Root);
+        var mutant = MutantBank.Open(catalog, catalog.LabOf("eventual")).Find("last-arrival-wins");
+        foreach (var file in mutant.Files) folder.Write($"ana/{file.Path}", file.Text());
+        var stored = JsonNode.Parse(File.ReadAllText(Releases.PathOf("1.20.0", "eventual-result.json")))!;
+        // The mutant is made from today's reference solution, whose comments may have changed.
+        stored["submissionHash"] = SourceHash.Of(mutant.Files);
+        stored["tests"]![0]!["failures"]![0]!["kind"] = kind;
+        folder.Write("result.json", stored.ToJsonString());
+
+        var outcome = Releases.Run(
+            "grade", "eventual", "--submission", $"{folder.Path}/ana", "--verify", $"{folder.Path}/result.json", "--quiet", "--jobs", "1");
+
+        Assert.That((outcome.Status, outcome.Error), Is.EqualTo((status, "")), outcome.Output);
+        Assert.That(outcome.Output, Does.Contain(text));
     }
 
     [Test]
