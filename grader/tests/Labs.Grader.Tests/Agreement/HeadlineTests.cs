@@ -36,6 +36,19 @@ public sealed class HeadlineTests
         Assert.That(rows, Has.One.Match(@"the time of day.*compared with server \d, it is ahead by [\d.]+ m?s on server \d"));
     }
 
+    [Test]
+    public void A_merge_that_keeps_an_older_put_is_shown_and_no_session_is_blamed()
+    {
+        var scenario = Catalog.LoadSuite("eventual").Suite.Find("A_server_that_starts_late_catches_up")!;
+        var options = new TrialOptions { KeepTrace = true, KeepFields = true };
+
+        var run = TrialRunner.Run(scenario, Load("eventual", "last-arrival-wins"), 0xcad9670321bc261d, options).Run;
+
+        var rows = Diagnosis.Of(run)!.ChooseRows().Select(row => row.Text);
+        Assert.That(run.Failure?.Reason, Does.Contain("Find").And.Not.Contain("session"));
+        Assert.That(rows, Has.One.StartsWith("goes back from stamp 22").And.Some.StartsWith("gets Changes"));
+    }
+
     private static string? Headline(string lab, string mutant, string scenario, ulong seed)
     {
         var options = new TrialOptions { Probing = Probing.AfterFailure };

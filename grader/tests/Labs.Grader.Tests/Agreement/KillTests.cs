@@ -24,6 +24,18 @@ public sealed class KillTests
         Assert.That(rules.Select(rule => rule.Id).Except(KillsOf(lab).Select(kill => kill.Rule)), Is.Empty, $"Add a line; {Help}.");
     }
 
+    // A student who works on one part has not read the rules of the later parts. A table that names no part holds in all of them.
+    [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
+    public void No_kill_cites_a_rule_of_a_later_part(BuiltLab lab)
+    {
+        var parts = lab.Suite.Lab.Parts.Select(part => part.Name).ToList();
+        var tables = lab.Suite.Rules.ToDictionary(rule => rule.Id, rule => rule.Table);
+
+        var early = KillsOf(lab).Where(kill => parts.IndexOf(tables[kill.Rule]) > parts.IndexOf(lab.Suite.Find(kill.Scenario)!.Part));
+
+        Assert.That(early, Is.Empty, "Let the check cite a rule of its scenario's part, or of an earlier one.");
+    }
+
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void Each_listed_mutant_dies_in_the_same_way(BuiltLab lab)
     {

@@ -43,7 +43,7 @@ public sealed class EventualCluster : Cluster<Server>
         Servers = [.. nodes.Select(node => new Server(node))];
         History = new StoreHistory(World);
         // Tell the failure report how to display a server's data. Clients have nothing to show.
-        World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal) : null);
+        World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal, History.Setbacks) : null);
     }
 
     /// <summary>A network that loses one message in five. Just as often, it duplicates a message, or delays it by up to a few

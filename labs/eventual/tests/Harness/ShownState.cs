@@ -14,14 +14,20 @@ internal static class ShownState
     /// <param name="server">The server.</param>
     /// <param name="keys">The keys that have been put, oldest first. Only the last few are shown.</param>
     /// <param name="isCounting">Whether the scenario has changed the total. Until then, a total of 0 is not worth showing.</param>
-    public static IEnumerable<StateValue> Of(Server server, IReadOnlyList<string> keys, bool isCounting)
+    /// <param name="setbacks">Is told the stamps of the shown keys.</param>
+    public static IEnumerable<StateValue> Of(Server server, IReadOnlyList<string> keys, bool isCounting, Setbacks setbacks)
     {
         if (NullIfUnimplemented(() => server.Elements) is { } elements)
             yield return new("set", elements.Count == 0 ? "" : Describe(elements)) { Elements = elements };
         if (NullIfUnimplemented(() => server.Total) is { } total)
             yield return new("total", total == 0 && !isCounting ? "" : $"{total}");
         foreach (var key in keys.TakeLast(ShownKeysMax))
-            yield return Of(NameOfKey(key), NullIfUnimplemented(() => server.Find(key)));
+        {
+            var found = NullIfUnimplemented(() => server.Find(key));
+            if (found is not null)
+                setbacks.Observe(server, key, found.Stamp);
+            yield return Of(NameOfKey(key), found);
+        }
     }
 
     /// <summary>Returns the name under which a key appears in the state.</summary>

@@ -38,6 +38,7 @@ internal sealed class StoreHistory
     public StoreHistory(World world)
     {
         _world = world;
+        Setbacks = new Setbacks(world);
         // This also runs after a timeout, so it must be valid at any moment, and may demand no progress.
         _world.AtAnyEnd(() =>
         {
@@ -47,6 +48,9 @@ internal sealed class StoreHistory
                 CheckEachKey();
         });
     }
+
+    /// <summary>The events in which a server went back to an older put, for the report.</summary>
+    public Setbacks Setbacks { get; }
 
     /// <summary>The keys of all finished puts, including those without an answer, in the order of their first puts.</summary>
     public IReadOnlyList<string> Keys => [.. Puts.Select(put => put.Key).Distinct()];
@@ -152,24 +156,52 @@ internal sealed class StoreHistory
     private int Check(IReadOnlyList<Operation> operations)
     {
         var result = SessionChecker.Check(operations);
-        if (result.Anomaly is { } anomaly)
-        {
-            // Mark the operations that prove the anomaly in the trace.
-            foreach (var operation in anomaly.Operations)
-            {
-                if (_tracedOperations.TryGetValue(operation, out var traced))
-                    Note(traced.Call, "conflict", anomaly.Summary, traced.ReturnEvent);
-            }
+        return result.Anomaly is { } anomaly ? throw Fail(anomaly) : result.Tested;
+    }
 
-            throw RuleOf(anomaly.Guarantee).Fail(_world, anomaly.InOneSentence(Time, NameOf));
-        }
-
-        return result.Tested;
+    private FailureException Fail(SessionAnomaly anomaly)
+    {
+        var (rule, summary) = Explain(anomaly);
+        if (_world.Tester.IsLogging)
+            MarkInTrace(anomaly, summary, isSetback: rule == Rules.SameValues);
+        string seen = (anomaly with { Summary = summary }).InOneSentence(Time, session => _sessionNames[session]);
+        // Rule.Fail would report SameValues as a timeout, which grading may tolerate. An anomaly is always a wrong answer.
+        _world.Fail(FailureKind.Safety, rule.Describe(seen));
+        return new FailureException(FailureKind.Safety, rule.Describe(seen));
 
         static string Time(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
-
-        string NameOf(long session) => _sessionNames[session];
     }
+
+    // Marks the operations that prove the anomaly. But if a server went back in a known event, the report must show that event, and not
+    // blame the Find that has only returned the server's data.
+    private void MarkInTrace(SessionAnomaly anomaly, string summary, bool isSetback)
+    {
+        if (isSetback && anomaly.Operations is [var newer, var find]
+            && Setbacks.TryCite(_tracedOperations[find].Call, after: TimeSpan.FromTicks(newer.Call)))
+            return;
+        foreach (var operation in anomaly.Operations)
+        {
+            if (_tracedOperations.TryGetValue(operation, out var traced))
+                Note(traced.Call, "conflict", summary, traced.ReturnEvent);
+        }
+    }
+
+    // Chooses the broken rule, and the words for the anomaly. The checker speaks of sessions, which the student writes only in part C. So
+    // an anomaly of the scenario's direct calls is described as a fault of the server, under a rule of part B.
+    private (Rule Rule, string Summary) Explain(SessionAnomaly anomaly) => anomaly.Guarantee switch
+    {
+        SessionGuarantee.HonestStamps => (Rules.Stamps, anomaly.Summary),
+        SessionGuarantee.ReadYourWrites or SessionGuarantee.MonotonicReads => anomaly.Operations.All(IsDirect)
+            ? (Rules.SameValues, "a server has lost a put, and its Find returns an older one or nothing")
+            : (Rules.OlderValues, anomaly.Summary),
+        // The rest are monotonic writes, and writes follow reads: a server shows a put, but is missing an earlier put that the writer had
+        // seen. Without clients, each key is checked separately, so the earlier put is of the same key, and has the higher stamp.
+        _ => _hasClientSessions
+            ? (Rules.SomethingIsMissing, anomaly.Summary)
+            : (Rules.Stamps, "a put has a lower stamp than an earlier put of its key that its server had seen"),
+    };
+
+    private static bool IsDirect(Operation operation) => operation.Client < 0;
 
     private void Add(StoreCall call, Operation operation)
     {
@@ -186,12 +218,4 @@ internal sealed class StoreHistory
     // Adds an event about a call to the trace, and returns the event's number. cause is the number of the event that led to this one.
     private int Note(StoreCall call, string kind, string text, int cause = 0) =>
         _world.NoteOperation(call.Client.Node, kind, text, call.Key, call.Event, cause);
-
-    private static Rule RuleOf(SessionGuarantee guarantee) => guarantee switch
-    {
-        SessionGuarantee.ReadYourWrites or SessionGuarantee.MonotonicReads => Rules.OlderValues,
-        SessionGuarantee.HonestStamps => Rules.Stamps,
-        // Monotonic writes, and writes follow reads: a server shows a put, but is missing an earlier put that the writer had seen.
-        _ => Rules.SomethingIsMissing,
-    };
 }
