@@ -1,7 +1,6 @@
-using Labs.Grader.Classes;
 using Labs.Grader.Files;
 
-namespace Labs.Grader.Commands;
+namespace Labs.Grader.Classes;
 
 /// <summary>Finds the columns and sheets of a roster that Labs doesn't understand, but that could change a score, so that the instructor
 /// can be asked about them before grading.</summary>

@@ -1,7 +1,7 @@
 using Labs.Reporting;
 using static Labs.Grader.Terminal.Quantity;
 
-namespace Labs.Grader.Commands;
+namespace Labs.Grader.Classes;
 
 /// <summary>Shows what a column of the roster holds, so that the instructor can tell whether it grants extensions.</summary>
 /// <remarks>Each different text appears once, with its students, as in <c>'2' (bo*, cy*), 'prefers email' (ana)</c>. A single extension may

@@ -1,8 +1,7 @@
-using Labs.Grader.Classes;
 using Labs.Grader.Files;
 using Labs.Reporting;
 
-namespace Labs.Grader.Commands;
+namespace Labs.Grader.Classes;
 
 /// <summary>Asks for the class-wide choices that the instructor must make before <c>labs batch</c> can grade a class.</summary>
 /// <remarks>
