@@ -71,6 +71,7 @@ internal sealed class ClassOptions
 
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
         var roster = RosterFiles.Read(rosterFile, gradeFile, options);
+        if (parsed.GetValue(_teams) != "no") PartnerEntries.RefuseIn(roster);
         // Without a grade file, the roster itself must be a gradebook. Columns.Assignment is then its column for this lab's scores.
         if (gradeColumn is not null && gradeFile is null && roster.Columns?.Assignment is null)
             throw new InputException("--grade-column needs a grade file, or a roster that is a gradebook with this assignment; add --grade-file FILE");

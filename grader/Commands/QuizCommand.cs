@@ -107,7 +107,8 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         var folder = new QuizFolder(path, lab);
         // Open refuses an existing quiz without --resume. It also deletes the sheets and keys of students who are not in this set.
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
-        foreach (string line in import.Facts().Concat(import.Warnings())) Context.Print(PlainText.Lines(line));
+        foreach (string line in import.Facts().Concat(import.Warnings()).Concat(import.Settings.Roster.SkippedText()))
+            Context.Print(PlainText.Lines(line));
         ReportUnresolvedCases(import, results);
         // The import has only planned to copy the students' files out of the download. The quiz compiles those copies, so make them now.
         import.Listing.Unpacker.WriteCopies();

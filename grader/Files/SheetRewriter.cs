@@ -16,7 +16,7 @@ namespace Labs.Grader.Files;
 /// </remarks>
 internal static partial class SheetRewriter
 {
-    /// <summary>Returns a copy of the archive, whose sheets have only their mended rows and their merged ranges.</summary>
+    /// <summary>Returns a copy of the archive, whose sheets have only their filled rows, mended, and their merged ranges.</summary>
     public static MemoryStream Rewrite(ZipArchive book)
     {
         var result = new MemoryStream();
@@ -51,7 +51,7 @@ internal static partial class SheetRewriter
         using var writer = XmlWriter.Create(target);
         reader.MoveToContent();
         XNamespace space = reader.NamespaceURI;
-        var rows = new XStreamingElement(space + "sheetData", Children("sheetData").Select(MendRow));
+        var rows = new XStreamingElement(space + "sheetData", FilledRows(Children("sheetData").Select(MendRow)));
         var merges = new XStreamingElement(space + "mergeCells", Children("mergeCells"));
         new XStreamingElement(space + "worksheet", rows, merges).WriteTo(writer);
 
@@ -70,6 +70,19 @@ internal static partial class SheetRewriter
                 if (part is { NodeType: XmlNodeType.Element, Depth: 1 }) yield return (XElement)XNode.ReadFrom(part);
                 else part.Read();
             }
+        }
+    }
+
+    // A spreadsheet may save an empty row at the very end of the sheet, and the library would then return the million rows before it. A row
+    // without the attribute r follows the previous one, so it must get its number before any rows are left out.
+    private static IEnumerable<XElement> FilledRows(IEnumerable<XElement> rows)
+    {
+        int number = 0;
+        foreach (var row in rows)
+        {
+            number = (int?)row.Attribute("r") ?? number + 1;
+            row.SetAttributeValue("r", number);
+            if (row.Elements().Any(cell => cell.HasElements)) yield return row;
         }
     }
 

@@ -40,6 +40,9 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The names of the workbook's other sheets that are visible and not empty.</summary>
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
 
+    /// <summary>The names of the workbook's other sheets that are hidden and not empty.</summary>
+    public IReadOnlyList<string> HiddenSheets { get; init; } = [];
+
     /// <summary>Reads a table from a file.</summary>
     /// <param name="path">The file. The path carries the value of <c>--encoding</c>, which applies to text that is not Unicode.</param>
     /// <param name="sheet">The name of a workbook's sheet; null for the first sheet that is visible and not empty.</param>

@@ -71,13 +71,14 @@ internal static class Workbook
     private static Table Read(string name, IExcelDataReader reader, string? sheet)
     {
         (string Name, List<TableRow> Rows)? chosen = null;
-        var others = new List<string>();
+        List<string> others = [], hidden = [];
         do
         {
             bool isVisibleAndNonEmpty = reader.VisibleState is null or "visible" && reader.FieldCount > 0;
             bool isWanted = sheet is null ? isVisibleAndNonEmpty : string.Equals(reader.Name, sheet, StringComparison.OrdinalIgnoreCase);
             if (chosen is null && isWanted) chosen = (reader.Name, Rows(name, reader));
             else if (isVisibleAndNonEmpty) others.Add(reader.Name);
+            else if (reader.FieldCount > 0) hidden.Add(reader.Name);
         }
         while (reader.NextResult());
 
@@ -89,6 +90,7 @@ internal static class Workbook
             Name = name,
             Sheet = title,
             OtherSheets = others,
+            HiddenSheets = hidden,
         };
     }
 

@@ -81,7 +81,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
 
     /// <summary>Builds the list of scores that the instructor should check, as far as it is known without running trials.</summary>
     public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) =>
-        new(rows, GradesWithoutSubmission(rows)) { Notes = ChecklistNotes(rows, filledFile: null) };
+        new(rows, GradesWithoutSubmission(rows)) { Notes = NotesOn(rows, filledFile: null) };
 
     /// <summary>Returns one message about the grades that are or will be incomplete, or nothing if all are complete.</summary>
     public IEnumerable<string> IncompleteWarning(IReadOnlyList<GradedSubmission> rows)
@@ -116,7 +116,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         var filledFile = GradeFile?.Fill(ScoresForGradeFile(rows, withoutSubmission), Teams(rows));
         var consoleLines = new Checklist(rows, withoutSubmission)
         {
-            Notes = [.. ChecklistNotes(rows, filledFile), .. filledFile?.Problems ?? []]
+            Notes = [.. NotesOn(rows, filledFile), .. filledFile?.Problems ?? []]
         }.Lines().ToList();
 
         // 2. Tell the instructor what has changed since the last run, whose gradebook is still in the folder.
@@ -188,53 +188,10 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         ];
     }
 
-    // The general remarks at the end of the checklist. "filledFile" is null if there is no grade file, and in a dry run or a preview.
-    private string[] ChecklistNotes(IReadOnlyList<GradedSubmission> rows, FilledGradeFile? filledFile) =>
-    [
-        .. Checklist.QuoteIgnoredCells(rows, request.Rules), .. IneffectiveDecisions, .. FewerTrials(), .. Coverage(),
-        .. Disclosures(), .. WhereScoresGo(filledFile), AboutLateness(),
-    ];
-
-    private IEnumerable<string> FewerTrials()
-    {
-        if (request.Trials is { } trials && request.Scenarios.Any(scenario => scenario.Trials > trials))
-            yield return $"--trials {trials} runs fewer trials than a full grade, so rare bugs may go unnoticed. For the final scores, grade into a new folder without it. {ResultsLayout.CopyAdvice}.";
-    }
-
-    private IEnumerable<string> WhereScoresGo(FilledGradeFile? filledFile)
-    {
-        if (filledFile is not null)
-            return filledFile.Notes;
-
-        return [GradeFile?.Plan ?? $"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}; --grade-file FILE fills in a platform's file."];
-    }
-
-    private string AboutLateness() => request.Rules.Deadline is null
-        ? "There is no --deadline, so late work loses no points."
-        : "Labs can't see extensions that were granted by mail or inside a platform such as Canvas, except in Moodle's worksheet. "
-            + "Write them in a column 'extension' of the roster, which may be the exported gradebook. Turn off the platform's own late policy.";
-
-    // Says so if the grades cover only some parts of the lab.
-    private IEnumerable<string> Coverage()
-    {
-        int points = request.Scenarios.Sum(scenario => scenario.Points) + request.MissingPoints;
-        if (request.Suite.CoverageOf(request.Scenarios) is { } coverage) yield return $"These grades cover {coverage.Describe(points)}.";
-        if (_unduePartsMessage is { IsWarning: false }) yield return _unduePartsMessage.Text;
-    }
-
-    // Says what the students' reports reveal of secret seeds and hidden scenarios.
-    private IEnumerable<string> Disclosures()
-    {
-        if (request.Secret is not null)
-        {
-            yield return request.ShowsSeeds
-                ? "Students' reports show the secret seeds, because of --show-seeds."
-                : "Students' reports show no seeds, pictures or replay commands. To show them, add --show-seeds to each run.";
-        }
-
-        if (request.Suite.Suite.Lab.ReportsHidden && request.Scenarios.Any(scenario => scenario.IsHidden))
-            yield return "Students' reports show the names and failures of the hidden scenarios, because of \"releaseHidden\" in lab.json.";
-    }
+    // "filledFile" is null if there is no grade file, and in a dry run or a preview.
+    private string[] NotesOn(IReadOnlyList<GradedSubmission> rows, FilledGradeFile? filledFile) =>
+        new ChecklistNotes(request, rows, GradesWithoutSubmission(rows))
+            .All(IneffectiveDecisions, aboutGradeFile: filledFile?.Notes ?? (GradeFile is null ? null : [GradeFile.Plan]));
 
     // The grades of the students for whom no submission counts. They have no row, and get points only by the instructor's adjustments.
     private IReadOnlyList<StudentGrade> GradesWithoutSubmission(IReadOnlyList<GradedSubmission> rows) =>
@@ -246,7 +203,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         new OverviewPage(request.Suite.Suite.Lab, rows, withoutSubmission, request.Rules)
         {
             Notices = [.. Warnings, .. notices, .. IncompleteWarning(rows), .. new ReleaseNotices(request, results).AfterGrading(rows)],
-            Checks = ChecklistNotes(rows, filledFile),
+            Checks = NotesOn(rows, filledFile),
             Problems = filledFile?.Problems ?? [],
         }.Render();
 

@@ -40,7 +40,8 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <param name="checklist">The students whose scores will be unusual, for example because of a late penalty.</param>
     public void PrintDryRun(ImportReport import, bool hasFolder, Checklist checklist)
     {
-        foreach (string line in import.Facts.Append("").Concat(import.Table.Lines()).Concat(import.Warnings())) PrintUnlessQuiet(line);
+        var matches = new DryRunTable(import.Table).Lines();
+        foreach (string line in import.Facts.Append("").Concat(matches).Concat(import.Warnings())) PrintUnlessQuiet(line);
         foreach (string line in checklist.Lines()) PrintUnlessQuiet(line);
         foreach (string line in import.QuestionLines(hasFolder ? folder : null)) PrintAlways(line);
         // This yields a line only if "--attempts best", which counts each student's best upload, would settle some questions.

@@ -94,7 +94,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             "What do these columns hold? A * marks a student who may be late.",
             .. columns.Select(column => $"  {column}"),
             "For each, add --roster-column 'FIELD=HEADING'. FIELD is extra-days for extensions, submitted for submission times, group for "
-                + $"teams, or {RosterOptions.Ignore} for none of these. If only some cells are extensions, or several columns have some, "
+                + $"teams' names, or {RosterOptions.Ignore} for none of these. If only some cells are extensions, or several columns have some, "
                 + "write them as days or dates in one column 'extension', and ignore the old one.",
         ]);
     }

@@ -89,9 +89,10 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         source.UnreadSheets.SelectMany(sheet => Table.Read(source.File, sheet).Rows).SelectMany(row => row.Cells);
 
     // Parses a cell as a time in both orders of day and month, since 10/11/2026 could mean either.
-    private static IEnumerable<Moment> TimesIn(string text) => text.Length <= TimeLengthMax && RosterCell.HasYear(text)
-        ? new[] { Moment.TryParse(text, DateOrder.DayFirst), Moment.TryParse(text, DateOrder.MonthFirst) }.OfType<Moment>()
-        : [];
+    private static IEnumerable<Moment> TimesIn(string text, Moment due) =>
+        text.Length <= TimeLengthMax && (RosterCell.HasYear(text) || MomentParser.LacksYear(text))
+            ? new[] { Moment.TryParse(text, DateOrder.DayFirst, due), Moment.TryParse(text, DateOrder.MonthFirst, due) }.OfType<Moment>()
+            : [];
 
     // HasTeams is the value of --teams, or null. Without that option, teams are suggested by a group with several students in the roster,
     // or by a heading such as 'Partner'.
@@ -103,7 +104,8 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
     private bool MayBeLateTime(string text, string zone)
     {
         if (DeadlineWithPenalty is not { } deadline) return false;
-        var times = TimesIn(text).Concat(TimesIn($"{text} {zone}")).Select(time => time.ToInstant(deadline.Zone)).ToList();
+        var times = TimesIn(text, deadline.Due).Concat(TimesIn($"{text} {zone}", deadline.Due))
+            .Select(time => time.ToInstant(deadline.Zone)).ToList();
         return times.Count == 0
             ? text == Table.Uncalculated || (RosterCell.HasYear(text) && RosterCell.HasTimeOfDay(text))
             : times.Exists(at => CostsPoints(at) && at - deadline.End <= TermLength);

@@ -51,8 +51,9 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     /// <summary>Lists what the instructor should check, such as skipped files. Questions that need an answer are not included.</summary>
     public IEnumerable<string> Warnings() =>
     [
-        // The skipped entries of the download and rows of the roster. Routine cases, such as hidden files, need no warning.
-        .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(item => !item.IsRoutine)
+        // The skipped entries of the download and rows of the roster. Routine cases, such as hidden files, need no warning, and
+        // Roster.SkippedText has the rows that must be quoted.
+        .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(item => item is { IsRoutine: false, Cells: [] })
             .GroupBy(item => item.Reason, item => item.Name)
             .Select(names => $"{NameList.JoinShortened(names)} {(names.Count() == 1 ? "is" : "are")} skipped: {names.Key}."),
         .. Settings.Roster.Notes,

@@ -26,24 +26,6 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
            select new Group($"{sameReason.Key} ({sameReason.Count()})", [.. sameReason.GroupBy(grade => grade.Arithmetic).Select(LineOf)]),
     ];
 
-    /// <summary>Quotes what the ignored columns say about the authors of work that has a late penalty.</summary>
-    /// <remarks>A column stays ignored, so nobody is asked about an extension that is written there later.</remarks>
-    public static string[] QuoteIgnoredCells(IReadOnlyList<GradedSubmission> rows, CourseRules rules)
-    {
-        var quotes =
-            from row in rows
-            where row.Grades.Any(grade => !grade.Recipient.IsSetOrExcused)
-            // The late version needn't be the one that counts, because its penalty may be the reason why another version does.
-            where row.VersionsWhoseTimeMatters.Any(version => version.Lateness.ScoreAfterPenalty(rules.MaxScore) < rules.MaxScore)
-            from student in rules.Authorship.CopiesOf(row.Submission).SelectMany(rules.Authorship.StudentsOf)
-            let cells = string.Join("; ", student.Rows().SelectMany(own => own.IgnoredCells))
-            where cells.Length > 0
-            select $"  {student.Label}: {cells}.";
-        const string Advice =
-            "These late students have entries in ignored columns. If one is an extension, write its days in a column 'extension':";
-        return quotes.Distinct().ToArray() is [_, ..] lines ? [Advice, .. lines] : [];
-    }
-
     /// <summary>Formats the list as lines for a terminal.</summary>
     public IEnumerable<string> Lines() =>
     [

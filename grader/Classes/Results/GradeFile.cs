@@ -52,7 +52,7 @@ internal sealed partial class GradeFile
     }
 
     /// <summary>Says where the scores will go, as a sentence.</summary>
-    public string Plan => $"{Name} will get the scores in its column '{Heading}'; --grade-column chooses another.";
+    public string Plan => $"{Name} will get the scores in its column '{Heading}'.";
 
     /// <summary>The heading of the column that gets the scores, as a single line that is safe to print.</summary>
     public string Heading => PlainText.Line(_scoreColumn.Heading);

@@ -1,6 +1,5 @@
 using System.Text;
 using Labs.Reporting;
-using Spectre.Console;
 using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
@@ -25,9 +24,6 @@ internal sealed class MatchingTable
     /// <summary>The <see cref="MatchingRow.Source"/> for a row of the roster or of the platform's grade file.</summary>
     public const string OfRoster = "roster";
 
-    // In the terminal, a cell that is wider than this overflows its column instead of widening it.
-    private const int ColumnWidthMax = 60;
-
     /// <summary>Builds the rows. The submissions need not have been run yet.</summary>
     public MatchingTable(ClassImport import, IReadOnlyList<GradedSubmission> rows)
     {
@@ -41,7 +37,11 @@ internal sealed class MatchingTable
                 from submission in import.Listing.Submissions
                 where authorship.Replaced.ContainsKey(submission.Name)
                 from entry in submission.Entries
-                select new MatchingRow(OfDownload, entry, MatchingOutcome.Replaced) { Note = authorship.Replaced[submission.Name] });
+                select new MatchingRow(OfDownload, entry, MatchingOutcome.Replaced)
+                {
+                    Note = authorship.Replaced[submission.Name],
+                    BriefNote = authorship.Replaced[submission.Name],
+                });
         // LeftOut has what the import has skipped, such as hidden files.
         var leftOutEntries = import.Listing.LeftOut.Select(entry => RowOfLeftOut(OfDownload, entry));
         var claims = import.Submissions.SelectMany(authorship.WinningClaimsOf).ToDictionary(claim => claim.Member.Login);
@@ -52,7 +52,7 @@ internal sealed class MatchingTable
         [
             .. submittedEntries.Concat(leftOutEntries).OrderBy(row => row.Item, StringComparer.OrdinalIgnoreCase),
             .. roster.Members.Select(member =>
-                RowOfStudent(member) with { Source = OfRoster, Item = member.Place, Students = member.Label }),
+                RowOfStudent(member) with { Source = OfRoster, Item = member.Place, Students = [member.Label], Teammates = [] }),
             .. roster.LeftOut.Select(row => RowOfLeftOut(OfRoster, row)),
         ];
 
@@ -66,7 +66,8 @@ internal sealed class MatchingTable
             claims.TryGetValue(member.Login, out var claim)
                 ? rowsBySubmission[claim.Submission.Name] with { By = claim.MatchedBy, IsRoutine = true }
             : questionsByLogin.GetValueOrDefault(member.Login) is { } open ? new("", "", MatchingOutcome.Unresolved) { Note = open.Problem }
-            : member.Rows().Any(row => row.IsExcused) ? new("", "", MatchingOutcome.Ignored) { Note = GradeState.Excused }
+            : member.Rows().Any(row => row.IsExcused)
+                ? new("", "", MatchingOutcome.Ignored) { Note = GradeState.Excused, BriefNote = GradeState.Excused }
             : member.IsEnrolled ? new("", "", MatchingOutcome.Missing)
             : new("", "", MatchingOutcome.Ignored) { Note = "not on the roster, and without a submission", IsRoutine = true };
     }
@@ -80,41 +81,17 @@ internal sealed class MatchingTable
     {
         string[] header = ["source", "item", "outcome", "submission", "students", "matched_by", "handed_in", "note"];
         var rows = Rows.Select(row =>
-            (string[])[row.Source, row.Item, row.OutcomeInWords, row.Submission, row.Students, row.By, row.Time, row.Note])
+            (string[])[row.Source, row.Item, row.OutcomeInWords, row.Submission, row.AllStudents, row.By, row.Time, row.Note])
             .Concat(facts.Select(fact => (string[])["settings", "", "", "", "", "", "", fact]));
         return Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(rows.Prepend(header).Select(row => row.Select(CsvFile.EscapeFormula))));
     }
 
-    /// <summary>Formats the table for the terminal: the rows that are not routine, in aligned columns, and then the count of each
-    /// outcome.</summary>
-    public IEnumerable<string> Lines()
-    {
-        string[][] lines =
-        [
-            ["outcome", "entry or row", "students", "matched by", "handed in", "note"],
-            .. from row in Rows
-               where !row.IsRoutine
-               select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], Plain),
-        ];
-        // GetCellWidth counts terminal columns, of which a Chinese character takes two.
-        int[] widths =
-            [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= ColumnWidthMax).Max())];
-        var totals = Rows.GroupBy(row => row.Source)
-            .Select(rows => $"{(rows.Key == OfDownload ? "Entries" : "Rows")}: {CountOutcomes(rows)}.");
-        return lines.Select(line => string.Join("  ", line.Zip(widths, Pad)).TrimEnd()).Append("").Append(string.Join(' ', totals));
-    }
-
-    private static string Plain(string cell) => PlainText.Line(cell);
-
-    private static string Pad(string cell, int width) => cell + new string(' ', Math.Max(0, width - cell.GetCellWidth()));
-
-    private static string CountOutcomes(IEnumerable<MatchingRow> rows) => string.Join(
-        ", ", rows.OrderBy(row => row.Outcome).CountBy(row => row.OutcomeInWords).Select(sum => $"{sum.Value:N0} {sum.Key}"));
-
     private static MatchingRow RowOfLeftOut(string source, LeftOut item) =>
         new(source, item.Name, item.Outcome)
         {
-            Note = item.Reason,
+            Note = item.ReasonAndCells,
+            // Anything that is not routine has a warning of its own.
+            BriefNote = item.IsRoutine ? item.Reason : "",
             IsRoutine = item is { IsRoutine: true, Outcome: MatchingOutcome.Ignored },
         };
 
@@ -126,41 +103,57 @@ internal sealed class MatchingTable
     {
         if (graded.CountedVersion.Entries.Contains(entry)) return counted with { Item = entry };
         var versions = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
-        var row = graded.Question is { } question && versions.Exists(version => question.DecisionRowNames.Contains(version.Label))
-            ? counted with { Note = "this attempt may count instead" }
-            : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.CountedVersion.Label} counts" };
+        bool mayCount = graded.Question is { } question && versions.Exists(version => question.DecisionRowNames.Contains(version.Label));
+        string note = mayCount ? "this attempt may count instead" : $"{graded.CountedVersion.Label} counts";
         // A time that the instructor has entered for the upload takes precedence over the download's time.
-        return row with { Item = entry, Time = $"{TimeOverride.OfUpload(versions[0]) ?? versions[0].At}" };
+        return (mayCount ? counted : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced)) with
+        {
+            Item = entry,
+            Time = $"{TimeOverride.OfUpload(versions[0]) ?? versions[0].At}",
+            Note = note,
+            BriefItem = null,
+            BriefTime = "",
+            BriefNote = note,
+        };
     }
 
     private static MatchingRow RowOfSubmission(GradedSubmission graded, Authorship authorship)
     {
         var (submission, counted) = (graded.Submission, graded.CountedVersion);
         var claims = authorship.WinningClaimsOf(submission).ToList();
-        string?[] notes =
+        string?[] aboutFiles =
         [
-            // The Question is what the instructor must decide before the points count.
-            graded.Question?.Problem,
             // The Refusal says why the sources can't be read. A question about the content already says that.
             graded.Question?.Kind == QuestionKind.Content ? null : counted.Refusal,
             // Unchanged files are still the starter code.
             counted.IsUnchanged && graded.Question is null ? "the files are unchanged" : null,
+        ];
+        string?[] notes =
+        [
+            // The Question is what the instructor must decide before the points count.
+            graded.Question?.Problem,
+            .. aboutFiles,
             graded.Lateness.Days > 0 ? $"{Count(graded.Lateness.Days, "day")} late" : null,
             // For a Git clone, a remark about work that is not graded, or about an unknown time.
             counted.Git?.Value.Note,
         ];
+        // Canvas gives no times, but only marks late uploads.
+        string mark = counted.IsLate switch { true => "late", false => "on time", null => "" };
         return new MatchingRow(OfDownload, "", graded.Question is null ? MatchingOutcome.Graded : MatchingOutcome.Unresolved)
         {
             Submission = submission.Name,
             // If there is no claim and the author is not in question, as in a class without a roster, show the submission's name.
             Students = claims.Count == 0 && graded.Question?.Kind != QuestionKind.Author
-                ? submission.Name
-                : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),
+                ? [submission.Name]
+                : [.. claims.Select(claim => claim.Member.Label)],
+            Teammates = [.. claims.Where(claim => claim.Kind == ClaimKind.Teammate).Select(claim => claim.Member.Label)],
             // ClaimKind lists the strongest evidence first.
             By = claims.MinBy(claim => claim.Kind)?.MatchedBy ?? "",
-            // Canvas gives no times, but only marks late uploads.
-            Time = graded.Lateness.Time?.ToString() ?? counted.IsLate switch { true => "late", false => "on time", null => "" },
+            Time = graded.Lateness.Time?.ToString() ?? mark,
             Note = string.Join("; ", notes.OfType<string>()),
+            BriefItem = submission.Name,
+            BriefTime = graded.Lateness.InBrief() ?? mark,
+            BriefNote = string.Join("; ", aboutFiles.OfType<string>()),
         };
     }
 }
@@ -174,7 +167,13 @@ internal sealed record MatchingRow(string Source, string Item, MatchingOutcome O
     public string Submission { get; init; } = "";
 
     /// <summary>The students whom the row concerns, for display; empty if there are none.</summary>
-    public string Students { get; init; } = "";
+    public IReadOnlyList<string> Students { get; init; } = [];
+
+    /// <summary>Those of the <see cref="Students"/> who get the points only through their team.</summary>
+    public IReadOnlyList<string> Teammates { get; init; } = [];
+
+    public string AllStudents =>
+        string.Join("; ", Students.Select(student => student + (Teammates.Contains(student) ? " as a teammate" : "")));
 
     /// <summary>The evidence that matched the student with the submission, such as "login".</summary>
     public string By { get; init; } = "";
@@ -184,6 +183,15 @@ internal sealed record MatchingRow(string Source, string Item, MatchingOutcome O
 
     /// <summary>The reason for the outcome, or something else to check.</summary>
     public string Note { get; init; } = "";
+
+    /// <summary>The submission's name, if it can stand for the entry in a terminal; otherwise null.</summary>
+    public string? BriefItem { get; init; }
+
+    /// <summary>The time or the lateness in a few words, for a terminal.</summary>
+    public string BriefTime { get; init; } = "";
+
+    /// <summary>What the <see cref="Note"/> says beyond the warnings and questions of a dry run.</summary>
+    public string BriefNote { get; init; } = "";
 
     /// <summary>Whether the instructor needn't check the row, because it is unremarkable or repeats another row.</summary>
     public bool IsRoutine { get; init; }

@@ -57,7 +57,8 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     // or the time zone of a new deadline (Until). Throws a FormatException if the cell is invalid or ambiguous.
     private Extension? Parse(RosterRow row, int column)
     {
-        var extension = Extension.Parse(TextWithUnit(row, column), columns.Header[column], dateOrder);
+        if (columns.Options.CannotDate(row.TextIn(column))) return null;
+        var extension = Extension.Parse(TextWithUnit(row, column), columns.Header[column], dateOrder, columns.Options.Deadline);
         if (extension.Until is { } until) return extension with { Until = columns.InZoneOf(column, until) };
         return extension.Duration > TimeSpan.Zero ? extension : null;
     }

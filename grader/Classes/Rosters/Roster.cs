@@ -17,6 +17,8 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>The empty roster, for a class that is graded without one. Each submission then counts separately.</summary>
     public static readonly Roster None = new([]);
 
+    private const int QuotedRowsMax = 20;
+
     private readonly Dictionary<string, RosterStudent[]> _groupsByName = IndexGroups(members);
 
     /// <summary>The students, in the order of the file.</summary>
@@ -51,6 +53,21 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 
     /// <summary>Whether any group has several students, so that it matters whether the groups are teams.</summary>
     public bool HasSharedGroups => _groupsByName.Values.Any(group => group.Length > 1);
+
+    /// <summary>Quotes the skipped rows that have text, and names the hidden sheets, in one sentence each.</summary>
+    public IEnumerable<string> SkippedText()
+    {
+        // Rows with words come first, so that a long run of rows that are merely numbered can't crowd out a remark.
+        LeftOut[] rows = [.. LeftOut.Where(row => row.Cells.Count > 0).OrderBy(row => !row.Cells.Any(cell => cell.Any(char.IsLetter)))];
+        foreach (var row in rows.Take(QuotedRowsMax)) yield return $"{row.Name} is skipped: {row.ReasonAndCells}.";
+        if (rows.Length > QuotedRowsMax)
+            yield return $"Further skipped rows: {rows.Length - QuotedRowsMax:N0}. With --out, matching.csv quotes them all.";
+        foreach (var source in Sources)
+        {
+            var names = source.HiddenSheets.Select(name => $"'{name}'");
+            foreach (string line in NameList.SentenceIfAny($"Hidden sheets of {source.File} that are not read", names)) yield return line;
+        }
+    }
 
     /// <summary>Returns the members of a group; empty if there is no such group.</summary>
     /// <remarks>Case and punctuation don't matter: 'Team 7' is looked up by its <i>slug</i>, 'team-7', and then as 'team7'.</remarks>
@@ -119,5 +136,7 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 
 /// <summary>A file from which students were read.</summary>
 /// <param name="Sheet">The name of the sheet that was read; null for a text file.</param>
-/// <param name="UnreadSheets">The workbook's other sheets, unless the instructor has chosen a sheet or said to ignore them.</param>
-internal sealed record RosterSource(UserPath File, RosterColumns Columns, string? Sheet, IReadOnlyList<string> UnreadSheets);
+/// <param name="UnreadSheets">The other visible sheets, unless the instructor has chosen a sheet or said to ignore them.</param>
+/// <param name="HiddenSheets">The workbook's hidden sheets that were not read, unless the instructor has said to ignore them.</param>
+internal sealed record RosterSource(
+    UserPath File, RosterColumns Columns, string? Sheet, IReadOnlyList<string> UnreadSheets, IReadOnlyList<string> HiddenSheets);

@@ -20,6 +20,17 @@ internal sealed class RosterColumns
     /// <summary>The fields that identify a student.</summary>
     public static readonly RosterField[] Ids = [RosterField.Login, RosterField.Email, RosterField.Number, RosterField.Id];
 
+    // Some platforms' exports are read as ordinary tables, not as grade files. These are their harmless headings, in lowercase and without
+    // spaces or punctuation. The first heading of a list identifies the export: the list applies only to a table that has that heading.
+    private static readonly string[][] OwnHeadingsOfExports =
+    [
+        ["sisloginid", "rootaccount"], // Canvas's gradebook without assignments
+        ["canvasgroupid", "groupid"], // Canvas's group set
+        ["githubid"], // GitHub's rosters
+        ["sid", "submissioncount", "totalscore", "maxpoints", "submissionid", "latenesshms", "viewcount"], // Gradescope
+        ["submissionid", "status"], // Gradescope, too; an instructor's own roster may have both 'SID' and 'Status'
+    ];
+
     // AssignByHeading adds an entry for every field, which is empty if the field has no column.
     private readonly Dictionary<RosterField, int[]> _columnsByField = [];
 
@@ -64,6 +75,16 @@ internal sealed class RosterColumns
 
     /// <summary>All columns whose cells are read.</summary>
     public IEnumerable<int> Read => Used.Union(MoodlesExtensionColumns()).Union(Assignment is { } scores ? [scores] : []);
+
+    /// <summary>The columns that a platform writes into each of its exports, such as totals. Assignments are not among them.</summary>
+    public IEnumerable<int> OfPlatform
+    {
+        get
+        {
+            var headings = OwnHeadingsOfExports.Where(own => _headingLetters.Contains(own[0])).SelectMany(own => own).ToList();
+            return All.Where(column => headings.Contains(_headingLetters[column])).Concat(Sheet?.OwnColumns ?? []);
+        }
+    }
 
     /// <summary>The column for this lab's scores in a grade file; null if there is none, or if it is not certain which it is.</summary>
     public int? Assignment { get; }
@@ -139,19 +160,20 @@ internal sealed class RosterColumns
     public bool IsHeader(TableRow row) =>
         Ids.SelectMany(id => this[id]).All(column => NameText.LettersAndDigits(row[column]) == _headingLetters[column]);
 
-    /// <summary>Tells the instructor which columns are used for what, and which are ignored.</summary>
+    /// <summary>Tells the instructor which columns are used for what, and which are ignored, apart from a platform's own.</summary>
     public string Describe()
     {
         int[] readColumns = [.. Used.Union(MoodlesExtensionColumns()).Order()];
         var used = readColumns.Select(DescribeUse);
         if (Assignment is { } scores) used = used.Append($"{Heading(scores)} as the lab's assignment");
-        var others = All.Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(readColumns);
+        var others = All.Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(readColumns).Except(OfPlatform);
         string ignored = NameList.JoinShortened(others.Select(Heading), ", ");
         return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
     }
 
     /// <summary>Returns a column's heading for a message, in quotation marks and shortened if it is long.</summary>
-    public string Heading(int column) => $"'{PlainText.Line(Header[column].Trim(), most: 60)}'";
+    /// <remarks>A column without a heading is called by its number.</remarks>
+    public string Heading(int column) => Header[column].Trim() is [_, ..] text ? $"'{PlainText.Line(text, most: 60)}'" : $"{column + 1}";
 
     private void AssignByHeading(HeadingMatcher matcher)
     {

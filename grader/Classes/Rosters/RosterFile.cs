@@ -30,7 +30,7 @@ internal static class RosterFile
         RosterRow[] allRows = [.. nonBlankRows.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
         // Check the ids before any rows are left out, because a row with a damaged id may not look like a student's.
         CheckForDamagedIds(path, allRows.Where(row => row.Line > columns.Header.Line));
-        var leftOutReasons = allRows.Select(row => row.WhyLeftOut()).ToList();
+        var leftOutReasons = new SkippedRows(path, table, columns, allRows).Judge();
         RosterRow[] rows = [.. allRows.Where((_, i) => leftOutReasons[i] is null)];
         if (rows.Length == 0) throw new InputException($"{path} has no students below its header in line {columns.Header.Line}");
 
@@ -39,11 +39,12 @@ internal static class RosterFile
         CheckNumbersAreUnique(path, students);
 
         string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !IsIgnored(name, options))];
+        string[] hiddenSheets = [.. table.HiddenSheets.Where(name => !IsIgnored(name, options))];
         // Canvas's 'Test Student' stays on the roster, but is not counted.
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
         return new Roster([.. students.Select(line => line.Student)])
         {
-            Sources = [new(file, columns, table.Sheet, unreadSheets)],
+            Sources = [new(file, columns, table.Sheet, unreadSheets, hiddenSheets)],
             LeftOut = [.. leftOutReasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
             // Facts tell the instructor how the file was read, such as its encoding (table.Form). Notes say what to check.
             Facts = [$"{PlainText.Line(path)} ({table.Form}) has {count}. {columns.Describe()}"],

@@ -39,7 +39,7 @@ internal sealed record RosterOptions
     public IReadOnlyList<RosterField> MayLack { get; init; } = [];
 
     /// <summary>Parses the values of <c>--roster-column</c>, such as <c>login=Account</c> and <c>ignore=Major</c>.</summary>
-    /// <exception cref="InputException">A value has no equals sign, or names an unknown field.</exception>
+    /// <exception cref="InputException">A value has no equals sign or names an unknown field, or two values name one field.</exception>
     public static RosterOptions Parse(IReadOnlyList<string> values)
     {
         var fields = Enum.GetValues<RosterField>().ToDictionary(field => NameText.LettersAndDigits($"{field}"));
@@ -52,8 +52,10 @@ internal sealed record RosterOptions
                 throw new InputException($"--roster-column {value} needs a field and a heading, as in --roster-column login={value}");
 
             if (NameText.LettersAndDigits(name) == Ignore) ignored.Add(heading);
-            else if (fields.TryGetValue(NameText.LettersAndDigits(name), out var field)) columns[field] = heading.Trim();
-            else throw new InputException($"a roster has no field '{name}'; {DidYouMean.Hint(name, fieldNames)}");
+            else if (!fields.TryGetValue(NameText.LettersAndDigits(name), out var field))
+                throw new InputException($"a roster has no field '{name}'; {DidYouMean.Hint(name, fieldNames)}");
+            else if (!columns.TryAdd(field, heading.Trim()) && KeyOf(columns[field]) != KeyOf(heading))
+                throw new InputException($"--roster-column names both '{columns[field]}' and '{heading.Trim()}' for {RosterColumns.NameOf(field)}, but a field has one column; copy the entries of both into one column, and name only that one");
         }
 
         return new RosterOptions { Columns = columns, Ignored = ignored };
@@ -62,6 +64,10 @@ internal sealed record RosterOptions
     /// <summary>Whether the instructor has asked to ignore the column with this heading. Case, spaces and punctuation don't
     /// matter.</summary>
     public bool Ignores(string heading) => Ignored.Any(ignored => KeyOf(ignored) == KeyOf(heading));
+
+    /// <summary>Whether a cell is a time without a year, and there is no deadline to supply it.</summary>
+    /// <remarks>Such a cell is no error, because nobody can then be late. So a command without a deadline can read the roster.</remarks>
+    public bool CannotDate(string cell) => Deadline is null && MomentParser.LacksYear(cell);
 
     /// <summary>Returns the text by which <c>ignore=</c> refers to a whole sheet of a workbook.</summary>
     /// <remarks>The prefix is needed because ignoring a sheet 'Extensions' must not also switch off a column of that name.</remarks>

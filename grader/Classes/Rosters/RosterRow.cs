@@ -3,11 +3,10 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Gives access to one row of a roster by field, such as login or name, and decides whether the row describes a student at
-/// all.</summary>
+/// <summary>Gives access to one row of a roster by field, such as login or name.</summary>
 /// <remarks>
-/// <para>Real rosters also contain titles, repeated headers, totals, remarks and staff, which <see cref="WhyLeftOut"/> detects.
-/// <see cref="StudentReader"/> turns each remaining row into a student.</para>
+/// <para>The row need not be a student's: <see cref="SkippedRows"/> decides that, and <see cref="StudentReader"/> turns each remaining row
+/// into a student.</para>
 /// <para><c>columns[field]</c> lists the indexes of a field's columns, the preferred one first. There may be none, or several, such as two
 /// for e-mail addresses. Cells are <i>cleaned</i> by <see cref="RosterCell"/>, which removes extra spaces, placeholders such as 'N/A', and
 /// a spreadsheet's formatting of ids.</para>
@@ -57,27 +56,14 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     /// value.</summary>
     public bool HasValue(int column) => !RosterWords.IsNone(TextOrQuestionMarkIn(column));
 
-    /// <summary>Returns the first reason why the row is not a student; null if the row is a student.</summary>
-    /// <remarks>A reason is marked as routine if the instructor needs no warning about it. A row with a name but no id is not routine, for
-    /// example, because a student could be lost.</remarks>
-    public LeftOut? WhyLeftOut()
-    {
-        if (Line < columns.Header.Line) return new LeftOut(Place, "it is above the header") { IsRoutine = true };
-        if (columns.IsHeader(row)) return new LeftOut(Place, "it repeats the header") { IsRoutine = true };
-
-        string[] cells = [.. row.Cells.Select(cell => cell.Trim()).Where(cell => cell.Length > 0)];
-        string[] ids = [.. RosterColumns.Ids.SelectMany(All)];
-        if (HasTotals(cells, ids)) return new LeftOut(Place, "it has totals") { IsRoutine = ids.Length == 0 };
-        if (ids.Length == 0) return new LeftOut(Place, "it has no login, e-mail address or number") { IsRoutine = FullName().Length == 0 };
-        if (IsRemark(cells)) return new LeftOut(Place, "it is a remark");
-        return RosterWords.IsStaff(this[RosterField.Role]) ? new LeftOut(Place, $"the role is {this[RosterField.Role]}") : null;
-    }
+    /// <summary>Lists the row's ids of all kinds.</summary>
+    public string[] AllIds() => [.. RosterColumns.Ids.SelectMany(All)];
 
     /// <summary>Returns the name and the ids.</summary>
     public Person Person() => new(FullName(), Ids());
 
     /// <summary>Returns the login, or else the e-mail address up to the '@', or else a student number or another id.</summary>
-    /// <remarks>The row must have an id, which holds if <see cref="WhyLeftOut"/> returns null.</remarks>
+    /// <remarks>The row must have an id.</remarks>
     public string Login() => All(RosterField.Login).Concat(All(RosterField.Email).Select(email => email.Split('@')[0]))
         .Concat(All(RosterField.Number)).Concat(All(RosterField.Id)).First();
 
@@ -102,20 +88,6 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     {
         bool isId = RosterColumns.Ids.Contains(field);
         return [.. columns[field].Select(column => isId ? RosterCell.Id(row[column]) : TextIn(column)).Where(cell => cell.Length > 0)];
-    }
-
-    // A word such as 'Total' or 'sum' marks a row of totals. But 'sum' could also be a student's login, so the row's ids and name must not
-    // contain any other word.
-    private bool HasTotals(string[] cells, string[] ids) =>
-        cells.Any(RosterWords.IsTotal) && ids.Append(FullName()).All(text => !text.Any(char.IsLetter) || RosterWords.IsTotal(text));
-
-    // A remark is a row whose only filled cell has several words.
-    private bool IsRemark(string[] cells)
-    {
-        // An id such as Moodle's 'Participant 70' has several words too, but is not a remark.
-        if (cells is not [var only] || !only.Contains(' ') || this[RosterField.Id].Length > 0) return false;
-        // If the roster has only one recognized column, a student's row also has only one cell. A remark must then begin with '#'.
-        return columns.Used.Count > 1 || only.StartsWith('#');
     }
 
     private PersonId[] Ids() =>

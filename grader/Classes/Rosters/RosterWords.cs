@@ -110,6 +110,9 @@ internal static class RosterWords
             + "最后修改时间提交 提交時間 繳交時間 最後修改提交 最後修改的作業"),
     };
 
+    private static HashSet<string> HeadingsOfPeople { get; } =
+        [.. RosterColumns.Ids.Append(RosterField.Name).SelectMany(id => Headings[id])];
+
     /// <summary>Whether a cell is the label of a row of totals, such as "Total", "Total: 30" or "共30人" (30 people in all).</summary>
     /// <remarks>The cell's letters must spell an entry of <c>Totals</c>. If the cell ends in a digit, it must also contain a space or a
     /// colon, so that the login "sum1" is not mistaken for a label. The Chinese form with '共' needs only a digit.</remarks>
@@ -141,6 +144,9 @@ internal static class RosterWords
     /// <summary>Whether a heading announces units, as for a column that says whether an extension is in days or hours.</summary>
     public static bool IsOfUnits(string heading) => NameText.Words(heading).Any(Units.Contains);
 
+    /// <summary>Whether a cell is a known heading of names or ids.</summary>
+    public static bool IsHeadingOfPeople(string cell) => HeadingsOfPeople.Contains(NameText.LettersAndDigits(cell));
+
     /// <summary>Whether a cell says that a student has no group.</summary>
     public static bool MeansNoGroup(string cell) => NoGroup.Contains(NameText.LettersAndDigits(cell));
 
@@ -168,7 +174,10 @@ internal static class RosterWords
         NameText.Words(assignment).Any(word => OtherWork.Contains(word.Trim([.. "0123456789"])));
 
     /// <summary>Whether a heading speaks of teams, as 'Group number' and 'Partner' do.</summary>
-    public static bool SuggestsTeams(string heading) => NameText.IsGroupName(heading) || ContainsAny(heading, ["partner", "teammate"]);
+    public static bool SuggestsTeams(string heading) => NameText.IsGroupName(heading) || SuggestsPartners(heading);
+
+    /// <summary>Whether a heading suggests that the students name their teammates, and not their team.</summary>
+    public static bool SuggestsPartners(string heading) => ContainsAny(heading, ["partner", "teammate"]);
 
     /// <summary>Whether Moodle's submission status says that the student's files are still a draft.</summary>
     public static bool IsUnsent(string status) => ContainsAny(status, Drafts);

@@ -17,6 +17,7 @@ internal sealed class StudentReader
     private readonly DateOrder _dateOrder;
     private readonly ExtensionReader _extensions;
     private readonly int[] _ignoredColumns;
+    private readonly int[][] _columnsThatMustAgree;
 
     /// <summary>Prepares to read a table's rows. It needs all of them up front, because one unambiguous date such as 15/10/2026 settles the
     /// order of day and month for the whole table.</summary>
@@ -24,6 +25,7 @@ internal sealed class StudentReader
     {
         _columns = columns;
         _ignoredColumns = [.. columns.All.Except(columns.Read).Where(column => columns.Options.Ignores(columns.Header[column]))];
+        _columnsThatMustAgree = ColumnsThatMustAgree(columns);
         var dates = rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]);
         _dateOrder = Moment.InferDateOrder(dates, columns.Options.Deadline);
         _extensions = new ExtensionReader(columns, _dateOrder);
@@ -64,7 +66,7 @@ internal sealed class StudentReader
             // Cells in unrecognized columns are kept, since they may hide an extension. A unit such as 'hours' is accounted for.
             UnknownCells = [.. _columns.Unknown.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
                 .Select(column => (column, row.WholeTextIn(column.Index)))],
-            IgnoredCells = [.. _ignoredColumns.Where(row.HasValue).Select(row.Describe)],
+            IgnoredCells = [.. _ignoredColumns.Where(row.HasValue).Select(column => (_columns.Heading(column), row.WholeTextIn(column)))],
             IsTest = isTest,
             IsEnrolled = !isTest,
             Place = row.Place,
@@ -100,17 +102,26 @@ internal sealed class StudentReader
             throw row.CreateError($"it has {row.Raw.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
     }
 
-    // If a section, group, extension or time has two columns, their filled cells must agree. Names and ids are exempt, because a student
-    // may have several. Extension columns are grouped into levels by their scope, and are compared only within a level, because 'Extension
-    // (raft)' may override a general 'Extension'.
+    // If a section, group, extension or time has two columns, their filled cells must agree. Extension columns are grouped into levels by
+    // their scope, and are compared only within a level, because 'Extension (raft)' may override a general 'Extension'. A student may have
+    // several names and ids, but not under the same heading, which is the sign of a second table beside the first.
+    private static int[][] ColumnsThatMustAgree(RosterColumns columns)
+    {
+        var namesAndIds = columns[RosterField.Login].Concat(columns[RosterField.Number]).Concat(columns[RosterField.Name]);
+        int[][] sets =
+        [
+            columns[RosterField.Section], columns[RosterField.Group], .. columns.Extensions.Levels, columns[RosterField.Submitted],
+            .. namesAndIds.GroupBy(column => NameText.LettersAndDigits(columns.Header[column])).Select(same => same.ToArray()),
+        ];
+        return Array.FindAll(sets, set => set.Length > 1);
+    }
+
     private void CheckRepeatedColumns(RosterRow row)
     {
-        int[][] columnSetsThatMustAgree =
-            [_columns[RosterField.Section], _columns[RosterField.Group], .. _columns.Extensions.Levels, _columns[RosterField.Submitted]];
-        foreach (int[] repeated in columnSetsThatMustAgree.Where(columns => columns.Length > 1))
+        foreach (int[] repeated in _columnsThatMustAgree)
         {
             if (repeated.Select(row.TextIn).Except([""]).ToArray() is [var first, var second, ..])
-                throw row.CreateError($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; delete or rename one column");
+                throw row.CreateError($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; delete or rename one column, and move the entries of any second table into the rows of their students");
         }
     }
 
@@ -120,10 +131,10 @@ internal sealed class StudentReader
     // Returns when the student submitted. A time without a zone gets the zone in the column's heading, as in 'Submitted (UTC)'.
     private Moment? TimeOf(RosterRow row, string login)
     {
-        if (FilledTimeColumn(row) is not { } column) return null;
+        if (FilledTimeColumn(row) is not { } column || _columns.Options.CannotDate(row.TextIn(column))) return null;
         try
         {
-            return _columns.InZoneOf(column, Moment.Parse(row.TextIn(column), _dateOrder));
+            return _columns.InZoneOf(column, Moment.Parse(row.TextIn(column), _dateOrder, _columns.Options.Deadline));
         }
         catch (FormatException) when (_columns.Sheet is MoodleSheet)
         {

@@ -11,16 +11,6 @@ namespace Labs.Grader.Classes;
 /// suggests extensions, as 'Slip days' does.</param>
 internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAssignment)
 {
-    // Some platforms' exports are read as ordinary tables, not as grade files. These are their harmless headings, in lowercase and without
-    // spaces or punctuation. The first heading of a list identifies the export: the list applies only to a table that has that heading.
-    private static readonly string[][] OwnHeadingsOfExports =
-    [
-        ["sisloginid", "rootaccount"], // Canvas's gradebook without assignments
-        ["canvasgroupid", "groupid"], // Canvas's group set
-        ["githubid"], // GitHub's rosters
-        ["sid", "submissioncount", "totalscore", "maxpoints", "status", "submissionid", "latenesshms", "viewcount"], // Gradescope
-    ];
-
     /// <summary>The heading, in one line; empty if the column has none.</summary>
     public string Heading => RosterCell.Text(Columns.Header[Index]);
 
@@ -34,16 +24,12 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
     public static IEnumerable<UnknownColumn> FindIn(RosterColumns columns)
     {
         var (header, options) = (columns.Header, columns.Options);
-        string[] headingKeys = [.. header.Cells.Select(NameText.LettersAndDigits)];
-        var exportHeadings = OwnHeadingsOfExports.Where(own => headingKeys.Contains(own[0])).SelectMany(own => own).ToList();
-        // Used has the columns that are read. Sheet is null unless the table is a grade file, which is a platform's table of grades. Its
-        // OwnColumns are those that the platform generates, such as totals.
-        var accountedFor = columns.Used.Concat(Superseded(columns)).Concat(columns.Sheet?.OwnColumns ?? []);
+        var accountedFor = columns.Used.Concat(Superseded(columns)).Concat(columns.OfPlatform);
         var assignments = columns.Sheet?.Assignments.ToDictionary(assignment => assignment.Index, assignment => assignment.Name) ?? [];
         return
             from column in columns.All.Except(accountedFor)
             // columns.Assignment is the column for this lab's scores. Ignores tests for the instructor's 'ignore=HEADING'.
-            where column != columns.Assignment && !exportHeadings.Contains(headingKeys[column]) && !options.Ignores(header[column])
+            where column != columns.Assignment && !options.Ignores(header[column])
             let isAssignment = assignments.ContainsKey(column)
             let name = assignments.GetValueOrDefault(column, header[column])
             // A column for another lab, such as 'Extension (paxos)' while raft is graded, is harmless too.

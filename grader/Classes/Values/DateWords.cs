@@ -36,7 +36,7 @@ internal static class DateWords
     ];
 
     // The 't' is the separator of ISO 8601, as in '2026-10-15T23:59'.
-    private static readonly string[] Links = ["at", "on", "um", "den", "à", "às", "alle", "om", "t", "-"];
+    private static readonly string[] Links = ["at", "by", "on", "um", "den", "à", "às", "alle", "om", "t", "-"];
 
     /// <summary>Returns the month (1 to 12) for a name, or for a prefix of at least three letters; null if no month or several months
     /// match.</summary>

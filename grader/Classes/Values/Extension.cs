@@ -20,9 +20,10 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     /// <summary>Parses a duration such as <c>2</c>, <c>1.5 days</c> or <c>48h</c>, or a date.</summary>
     /// <param name="heading">The heading of the text's column, which determines the unit of a number that has none.</param>
     /// <param name="order">How to read an ambiguous date such as <c>10/11/2026</c>.</param>
+    /// <param name="deadline">The class's deadline, which supplies the year of a date as Canvas shows it; null if there is none.</param>
     /// <exception cref="FormatException">The text is neither a duration nor a date, or is ambiguous. The message quotes the problem and
     /// says how to fix it.</exception>
-    public static Extension Parse(string text, string heading = "", DateOrder order = DateOrder.Unknown)
+    public static Extension Parse(string text, string heading = "", DateOrder order = DateOrder.Unknown, Moment? deadline = null)
     {
         var parsedHeading = ExtensionHeading.Read(heading);
         if (WrittenDuration.Read(text) is { } duration) return new(duration.ToTimeSpan(parsedHeading));
@@ -34,8 +35,8 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
             && (parsedHeading.Unit is null || parsedHeading.Unit == TimeUnit.Minute);
         // For a text that looks like a date, let Moment.Parse say what exactly is wrong. DayFirst only lets an ambiguous date pass this
         // test; the real order is applied below.
-        bool isMeantAsDate = Year().IsMatch(text) || Moment.TryParse(text, DateOrder.DayFirst) is not null;
-        if (isMeantAsDate && !mayBeDuration) return new(TimeSpan.Zero, Moment.Parse(text, order));
+        bool isMeantAsDate = Year().IsMatch(text) || MomentParser.LacksYear(text) || Moment.TryParse(text, DateOrder.DayFirst) is not null;
+        if (isMeantAsDate && !mayBeDuration) return new(TimeSpan.Zero, Moment.Parse(text, order, deadline));
         throw new FormatException($"'{PlainText.Line(text)}'; {Forms}; or rename the column if it has no extensions");
     }
 

@@ -41,15 +41,17 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
         new(Instant.FromDateTimeOffset(time).InZone(zone).LocalDateTime, zone);
 
     /// <summary>Parses a date with an optional time of day and zone. A date without a time means 23:59.</summary>
+    /// <param name="deadline">Supplies the year of a time such as Canvas's 'Oct 17 at 11pm'. If it is null, such a time is refused.</param>
     /// <exception cref="FormatException">The text is invalid or ambiguous. The message says which part, and how to fix it.</exception>
-    public static Moment Parse(string text, DateOrder order = DateOrder.Unknown) => new MomentParser(text, order).Parse();
+    public static Moment Parse(string text, DateOrder order = DateOrder.Unknown, Moment? deadline = null) =>
+        new MomentParser(text, order, deadline).Parse();
 
     /// <summary>Parses a time like <see cref="Parse"/>; returns null if the text is wrong or ambiguous.</summary>
-    public static Moment? TryParse(string text, DateOrder order = DateOrder.Unknown)
+    public static Moment? TryParse(string text, DateOrder order = DateOrder.Unknown, Moment? deadline = null)
     {
         try
         {
-            return Parse(text, order);
+            return Parse(text, order, deadline);
         }
         catch (FormatException)
         {

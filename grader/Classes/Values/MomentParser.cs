@@ -14,7 +14,8 @@ namespace Labs.Grader.Classes;
 /// settle. Parsing consumes the text, so an instance can be used only once.</para>
 /// </remarks>
 /// <param name="order">The order of day and month to assume for an ambiguous date such as 10/11/2026.</param>
-internal sealed partial class MomentParser(string text, DateOrder order)
+/// <param name="deadline">Supplies the year that Canvas leaves out; null if there is no deadline.</param>
+internal sealed partial class MomentParser(string text, DateOrder order, Moment? deadline)
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const int LengthMax = 200;
@@ -36,6 +37,10 @@ internal sealed partial class MomentParser(string text, DateOrder order)
             ? OrderOf(date)
             : DateOrder.Unknown;
 
+    /// <summary>Whether a text is a time as Canvas shows it in the current year, such as 'Oct 17 at 9:30am'.</summary>
+    public static bool LacksYear(string text) =>
+        text.Length <= LengthMax && MonthIn(CanvasDay().Match(Typography.Normalize(text))) is not null;
+
     /// <summary>Parses the text as a date with an optional time of day and zone.</summary>
     /// <remarks>A date without a time means 23:59. If the text names no zone, the result's zone is null.</remarks>
     /// <exception cref="FormatException">The text is invalid or ambiguous. The message says which part, and how to fix it.</exception>
@@ -45,6 +50,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         if (SpreadsheetSerial().IsMatch(_remaining))
             return OfSpreadsheet(double.Parse(_remaining.Replace(',', '.'), CultureInfo.InvariantCulture));
         _remaining = AllDashes().Replace(_remaining, "${date} ${hour}:${minute}:${second}");
+        _remaining = CanvasDay().Replace(_remaining, WithYear);
         CheckIsNoRange();
         // The order matters. A time with a colon can't be confused with a date, so it goes first. A time such as '23.59' could match within
         // the date '5.10.2026', so it is looked for only after the date is gone.
@@ -60,6 +66,21 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         var zone = zoneName.Length == 0 ? null : ZoneOf(PlainText.Line(zoneName), clock, hasTime: time is not null);
         CheckWeekdays(words, date);
         return new Moment(clock, zone) { IsDateOnly = time is null };
+    }
+
+    private static int? MonthIn(Match day) => day.Success ? DateWords.MonthOf(day.Groups["name"].Value) : null;
+
+    // Today's date must not matter, so the year is the one that puts the day nearest to the deadline. The day may not exist, as 29 February
+    // doesn't in most years, which DateOf reports later.
+    private string WithYear(Match canvasDay)
+    {
+        if (MonthIn(canvasDay) is not { } month) return canvasDay.Value;
+        var due = deadline?.Clock.Date
+            ?? throw new FormatException($"'{PlainText.Line(text.Trim())}' has no year, and no deadline shows it; write year-month-day, as in 2026-10-15 23:59");
+        int day = Number(canvasDay, "day");
+        int year = Enumerable.Range(due.Year - 1, 3)
+            .MinBy(candidate => Math.Abs(Period.DaysBetween(due, new LocalDate(candidate, month, 1).PlusDays(day - 1))));
+        return $"{canvasDay.Groups["before"].Value}{canvasDay.Groups["name"].Value} {day}, {year} at ";
     }
 
     // An abbreviation may fit several weekdays in different languages. It is enough if one of them is the date's.
@@ -174,6 +195,14 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AllDashes();
+
+    // The text up to the time of day in 'Oct 17 at 9:30am', or in 'Tue 17 Oct by 23:59' with British settings. Canvas writes 'by' in a due
+    // date. No digit may come before, because that could be a year.
+    [GeneratedRegex(
+        @"^(?<before>[^0-9]*?)\b((?<name>\p{L}+)\.? +(?<day>[0-9]{1,2})|(?<day>[0-9]{1,2}) +(?<name>\p{L}+)\.?),? +(at|by) +(?=[0-9])",
+        Options,
+        matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex CanvasDay();
 
     // For example, '23:59', '9:10:05.123 PM' or '下午9:10'. After a sign, as in '+02:00' or 'UTC - 05:00', the digits are a zone's offset.
     [GeneratedRegex(

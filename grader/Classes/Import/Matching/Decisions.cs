@@ -29,6 +29,9 @@ internal sealed class Decisions
 
     private static readonly string[] Header = ["submission", "student", "submitted", "question"];
 
+    // Stands in for the deadline if times are only compared. It is in the middle of a leap year, so that every day gets that year.
+    private static readonly Moment AnyDeadline = Moment.Parse("2000-07-01");
+
     private readonly Dictionary<string, Decision> _decisionsByName = [];
     private readonly List<string> _ambiguousTimes = [];
     private readonly NamedColumns _columns;
@@ -48,19 +51,20 @@ internal sealed class Decisions
     /// <summary>Reads the decisions in a results folder; returns <see cref="None"/> if the file is missing or empty.</summary>
     /// <param name="seen">The record of earlier runs, which gives each decision its <see cref="Decision.Round"/>: a number that is higher
     /// if the decision was made after more work had arrived. Pass null to treat all decisions as equally old.</param>
-    /// <param name="deadline">The lab's deadline, which helps to tell day from month in an ambiguous date; null if there is none.</param>
+    /// <param name="deadline">The lab's deadline, which tells day from month in an ambiguous date, and supplies a missing year; null if
+    /// there is none.</param>
     /// <exception cref="InputException">A required column is missing, a time is invalid or misplaced, or two rows contradict each
     /// other.</exception>
     public static Decisions Read(UserPath folder, VersionRounds? seen = null, Moment? deadline = null) =>
-        Read(folder, seen ?? VersionRounds.None, times => Moment.InferDateOrder(times, deadline));
+        Read(folder, seen ?? VersionRounds.None, deadline, times => Moment.InferDateOrder(times, deadline));
 
     /// <summary>Reads the decisions for uses in which the exact times don't matter, such as detecting that the file has changed.</summary>
     /// <remarks>This needs no deadline: if no date shows the order of day and month, the month is assumed to come first.</remarks>
     public static Decisions ReadToCompare(UserPath folder) =>
-        Read(folder, VersionRounds.None,
+        Read(folder, VersionRounds.None, AnyDeadline,
             times => Moment.InferDateOrder(times) == DateOrder.DayFirst ? DateOrder.DayFirst : DateOrder.MonthFirst);
 
-    private static Decisions Read(UserPath folder, VersionRounds seen, Func<IEnumerable<string>, DateOrder> dateOrderOf)
+    private static Decisions Read(UserPath folder, VersionRounds seen, Moment? deadline, Func<IEnumerable<string>, DateOrder> dateOrderOf)
     {
         var path = ResultsLayout.PathOf(folder, FileName);
         if (folder.Combine(Path.ChangeExtension(FileName, "xlsx")) is var workbook && File.Exists(workbook))
@@ -75,7 +79,7 @@ internal sealed class Decisions
         TableValidator.Check(path.Shown, columns, Header);
         var decisions = new Decisions(columns);
         var dateOrder = dateOrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
-        foreach (var row in columns.Rows) decisions.ReadRow(path.Shown, row, dateOrder, seen);
+        foreach (var row in columns.Rows) decisions.ReadRow(path.Shown, row, dateOrder, deadline, seen);
         return decisions;
     }
 
@@ -169,7 +173,7 @@ internal sealed class Decisions
         return cells.Select(CsvFile.EscapeFormula);
     }
 
-    private void ReadRow(string path, TableRow row, DateOrder dateOrder, VersionRounds seen)
+    private void ReadRow(string path, TableRow row, DateOrder dateOrder, Moment? deadline, VersionRounds seen)
     {
         string name = _columns.UnescapedCell(row, "submission");
         string studentCell = _columns.UnescapedCell(row, "student");
@@ -178,7 +182,7 @@ internal sealed class Decisions
         if (time.Length == 0) RefuseMisplacedTime(row, place, hasStudentCell: studentCell.Length > 0);
         if (studentCell.Length == 0 && time.Length == 0) return;
 
-        var decision = new Decision(place, name, studentCell, time.Length == 0 ? null : ReadTime(time, dateOrder, place))
+        var decision = new Decision(place, name, studentCell, time.Length == 0 ? null : ReadTime(time, dateOrder, deadline, place))
         {
             AnswersWithTime = studentCell.Length == 0 && _columns.Cell(row, "question").Length > 0,
         };
@@ -203,14 +207,14 @@ internal sealed class Decisions
             throw new InputException($"{place}: '{PlainText.Line(cell)}' would not count in its column; write a time in a column 'submitted', an extension in the roster, and points in {ResultsLayout.Adjustments}");
 
         static bool IsTime(string cell) =>
-            (Moment.TryParse(cell, DateOrder.DayFirst) ?? Moment.TryParse(cell, DateOrder.MonthFirst)) is not null;
+            (Moment.TryParse(cell, DateOrder.DayFirst, AnyDeadline) ?? Moment.TryParse(cell, DateOrder.MonthFirst)) is not null;
     }
 
-    private Moment ReadTime(string time, DateOrder dateOrder, string place)
+    private Moment ReadTime(string time, DateOrder dateOrder, Moment? deadline, string place)
     {
-        var at = InputException.WrapFormatErrors($"{place}: ", () => Moment.Parse(time, dateOrder));
+        var at = InputException.WrapFormatErrors($"{place}: ", () => Moment.Parse(time, dateOrder, deadline));
         // Without a date order, TryParse returns null for an ambiguous date.
-        bool needsDateOrder = Moment.TryParse(time) is null;
+        bool needsDateOrder = Moment.TryParse(time, deadline: deadline) is null;
         if (needsDateOrder) _ambiguousTimes.Add($"'{time}' as {at}");
         return at;
     }

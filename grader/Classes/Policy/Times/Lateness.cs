@@ -122,6 +122,12 @@ internal sealed class Lateness(
     public string DescribeTime(DateTimeOffset at) =>
         classDeadline is null ? Moment.Format(at) : $"{Write(at, classDeadline)}, {InWords(DaysAt(at))}";
 
+    /// <summary>Says in a few words when the version was handed in: "2 days late", or else the time; null if the time is unknown.</summary>
+    public string? InBrief() => At is not { } at ? null
+        : Days > 0 ? InWords(Days)
+        : classDeadline is null ? Time!.Clock.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)
+        : Write(at, classDeadline);
+
     /// <summary>Explains for the gradebook how late the version is, citing where the time and the extension come from.</summary>
     /// <returns>The text and, if the instructor should review the score, the reason. Null if there is no deadline and Canvas doesn't mark
     /// the work as late.</returns>

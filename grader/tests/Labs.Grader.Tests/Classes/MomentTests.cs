@@ -6,6 +6,28 @@ namespace Labs.Grader.Tests;
 /// <summary>Tests the spellings of times in deadlines, rosters and exports.</summary>
 public sealed class MomentTests
 {
+    [TestCase("Oct 17 at 9:30am", "2026-10-15", "2026-10-17 09:30")]
+    [TestCase("Oct 17 at 11pm", "2026-10-15", "2026-10-17 23:00")]
+    [TestCase("Oct  7 at  9:05pm", "2031-10-15", "2031-10-07 21:05")]
+    [TestCase("Oct 17 at 12am", "2026-10-15", "2026-10-17 00:00")]
+    [TestCase("Sat Oct 17 by 11:59pm", "2026-10-15", "2026-10-17 23:59")]
+    [TestCase("17 Oct at 21:30", "2026-10-15", "2026-10-17 21:30")]
+    [TestCase("Oct 17 at 9:30am UTC", "2026-10-15", "2026-10-17 09:30 +00:00")]
+    [TestCase("Jan 2 at 9:30am", "2026-12-31", "2027-01-02 09:30")]
+    [TestCase("Dec 31 at 11pm", "2027-01-02", "2026-12-31 23:00")]
+    [TestCase("Feb 29 at 1pm", "2028-02-27", "2028-02-29 13:00")]
+    [TestCase("Oct 17, 2025 at 9:30am", "2026-10-15", "2025-10-17 09:30")]
+    public void A_time_from_Canvas_gets_the_year_that_is_nearest_to_the_deadline(string text, string deadline, string time) =>
+        Assert.That($"{Moment.Parse(text, deadline: Moment.Parse(deadline))}", Is.EqualTo(time));
+
+    [TestCase("Feb 29 at 1pm", "2027-02-27", "there is no day")]
+    [TestCase("Oct 17 at 9", "2026-10-15", "'9'")]
+    [TestCase("Oct 17", "2026-10-15", "has no date with a year")]
+    [TestCase("Oct 17 at 11pm", null, "has no year, and no deadline shows it")]
+    public void A_time_without_a_year_is_otherwise_refused(string text, string? deadline, string message) => Assert.That(
+        () => Moment.Parse(text, deadline: deadline is null ? null : Moment.Parse(deadline)),
+        Throws.TypeOf<FormatException>().With.Message.Contains(message));
+
     [TestCase("2026-10-15", "2026-10-15 23:59")]
     [TestCase("2026-10-15 11:59 PM", "2026-10-15 23:59")]
     [TestCase("2026-10-15 12:05 a.m.", "2026-10-15 00:05")]

@@ -53,7 +53,7 @@ public sealed class UnresolvedTests
 
         var outcome = Run(echo, "--dry-run");
 
-        Assert.That(outcome.Output + outcome.Error, Does.Match($"(?m){pattern}"));
+        Assert.That(WithMatches(echo, outcome), Does.Match($"(?m){pattern}"));
         Assert.That(outcome.Status, Is.EqualTo(status));
     }
 
@@ -72,7 +72,7 @@ public sealed class UnresolvedTests
 
         var outcome = RunUntimed(echo, hasGroups ? ["--dry-run", "--teams", "yes"] : ["--dry-run"]);
 
-        Assert.That(outcome.Output + outcome.Error, Does.Match($"(?m){pattern}"));
+        Assert.That(WithMatches(echo, outcome), Does.Match($"(?m){pattern}"));
         Assert.That(outcome.Status, Is.EqualTo(status));
     }
 
@@ -83,7 +83,7 @@ public sealed class UnresolvedTests
         using var echo = ClassOf(Roster, OnTime);
         Add(echo, $"{OnTime[..^8]}.txt", $"Name: Ana Rivera (ana)\nAssignment: Lab 2\nDate Submitted: {time}\n");
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
+        Assert.That(WithMatches(echo, Run(echo, "--dry-run")), Does.Match($"(?m){pattern}"));
     }
 
     [TestCase("commit 15 && commit 25", "there is earlier work in commit [0-9a-f]{7} .15 Oct 08:00, on time.")]
@@ -109,7 +109,7 @@ public sealed class UnresolvedTests
             git init --quiet --initial-branch main && {{commits}}
             """);
 
-        Assert.That(Run(echo, "--dry-run").Output, Does.Match($"(?m){pattern}"));
+        Assert.That(WithMatches(echo, Run(echo, "--dry-run")), Does.Match($"(?m){pattern}"));
     }
 
     [Test]
@@ -152,7 +152,7 @@ public sealed class UnresolvedTests
 
         var outcome = RunUntimed(echo, "--dry-run", "--teams", "yes");
 
-        Assert.That(outcome.Output, Does.Match("(?m)^replaced +echo-ana .*\ngraded +echo-team-7.zip +ana; ben "));
+        Assert.That(WithMatches(echo, outcome), Does.Match("(?m)^replaced +echo-ana .*\ngraded +echo-team-7.zip +ana; ben\n"));
     }
 
     [Test]
@@ -171,7 +171,7 @@ public sealed class UnresolvedTests
         string[] entries = ["1-55 - Ana Rivera - 16 loka 2026 0930/lab.zip", $"2-55 - Ben Okafor - Oct {day}, 2026 930 AM/lab.zip"];
         using var echo = ClassOf("login,name,team\nana,Ana Rivera,Red\nben,Ben Okafor,Red\n", entries);
 
-        Assert.That(Run(echo, "--dry-run", "--teams", "yes").Output, Does.Match(pattern));
+        Assert.That(WithMatches(echo, Run(echo, "--dry-run", "--teams", "yes")), Does.Match(pattern));
     }
 
     [Test]
@@ -219,8 +219,8 @@ public sealed class UnresolvedTests
         Assert.That(Run(echo, "--dry-run").Output, Does.Contain("an extension until 2026-10-18 23:59 (roster.csv, line 2)").And.Not.Contain("days late"));
     }
 
-    [TestCase("gus,counts", "graded +gus.zip +gus; hal; ivy ")]
-    [TestCase("gus,gus\nhal,hal ivy", "graded +gus.zip +gus .*\ngraded +hal.zip +hal; ivy ")]
+    [TestCase("gus,counts", "graded +gus.zip +gus; hal; ivy\n")]
+    [TestCase("gus,gus\nhal,hal ivy", "graded +gus.zip +gus\ngraded +hal.zip +hal; ivy\n")]
     public void A_team_with_two_versions_has_one_score_unless_the_instructor_splits_it(string decisions, string pattern)
     {
         using var echo = ClassOf("login,team\ngus,Red\nhal,Red\nivy,Red\n", "gus.zip");
@@ -231,7 +231,7 @@ public sealed class UnresolvedTests
         var decided = RunUntimed(echo, "--dry-run", "--teams", "yes");
 
         Assert.That(asked.Output, Does.Contain("1 case is unresolved").And.Contain("gus and hal and ivy may have several submissions: "));
-        Assert.That(decided.Output, Does.Match(pattern));
+        Assert.That(WithMatches(echo, decided), Does.Match(pattern));
         Assert.That(decided.Status, Is.Zero);
     }
 
@@ -290,6 +290,15 @@ public sealed class UnresolvedTests
         Assert.That(scores, Is.EqualTo(new[] { "4 unresolved ", "0 graded 5", "1 graded 0" }));
         Assert.That(echo.Read("out/decisions.csv"), Does.Not.Contain("ana"));
         Assert.That(Directory.GetFiles(echo.PathOf("out/ana"), "candidate*"), Has.Length.EqualTo(2), "no run has replaced a result");
+    }
+
+    // Returns the rows of matching.csv as lines of text, followed by all that the batch has printed.
+    private static string WithMatches(EchoClass echo, LabsProcess.Outcome outcome)
+    {
+        string[] names = File.Exists(echo.PathOf("out/matching.csv")) ? ["outcome", "item", "students", "handed_in", "note"] : [];
+        var columns = names.Select(name => SampleGradebook.Column(echo.Read("out/matching.csv"), name).Index());
+        var rows = columns.SelectMany(column => column).GroupBy(cell => cell.Index, cell => cell.Item);
+        return string.Concat(rows.Select(cells => $"{string.Join("  ", cells).TrimEnd()}\n")) + outcome.Output + outcome.Error;
     }
 
     private static string Scores(EchoClass echo) => string.Join(", ", SampleGradebook.Column(echo.Read("out/gradebook.csv"), "state")

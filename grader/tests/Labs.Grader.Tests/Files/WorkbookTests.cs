@@ -39,9 +39,40 @@ public sealed class WorkbookTests
     public void The_lower_row_of_a_merged_header_is_not_a_student()
     {
         using var folder = new ScratchFolder();
-        string path = Save(folder, [Row("login", "extension"), Row("", "in days"), Row("ana", "2")], "A1:A2");
+        string path = Save(folder, [Row("login", "section"), Row("", "weekday"), Row("ana", "Mo")], "A1:A2");
 
         Assert.That(RosterFile.Read(path).Members.Select(student => student.Login), Is.EqualTo(["ana"]));
+    }
+
+    [TestCase("extension", "in hours", "line 2: 'in hours' in the column 'extension'")]
+    [TestCase("raft", "extension", "line 1: 'raft' in the column 'extension'")]
+    public void A_merged_header_of_two_rows_is_refused_above_extensions(string upper, string lower, string message)
+    {
+        using var folder = new ScratchFolder();
+        string path = Save(folder, [Row("login", upper), Row("", lower), Row("ana", "2")], "A1:A2");
+
+        Assert.That(() => RosterFile.Read(path), Throws.TypeOf<InputException>().With.Message.Contains(message));
+    }
+
+    [Test]
+    public void An_empty_row_at_the_end_of_the_sheet_does_not_count()
+    {
+        string wide = Row([.. Enumerable.Repeat("text", 30)]);
+        byte[] book = TableTests.Book($"<row r='2'/><row>{wide}</row><row r='1048576' ht='15.75' customHeight='true'><c s='1'/></row>");
+
+        Assert.That(Table.Parse("t.xlsx", book).Rows.Where(row => !row.IsBlank).Select(row => row.Line), Is.EqualTo([3]));
+    }
+
+    [Test]
+    public void A_hidden_sheet_is_named_until_it_is_ignored()
+    {
+        using var folder = new ScratchFolder();
+        string path = Path.Combine(folder.Path, "roster.xlsx");
+        byte[] book = TableTests.Book($"<row>{Row("login")}</row><row>{Row("ana")}</row>", cover: $"<row>{Row("ana", "2")}</row>");
+        File.WriteAllBytes(path, Edited(book, xml => xml.Replace("name='Empty'", "name='Days' state='hidden'", StringComparison.Ordinal)));
+
+        Assert.That(RosterFile.Read(path).SkippedText().Single(), Does.EndWith("roster.xlsx that are not read: 'Days'."));
+        Assert.That(RosterFile.Read(path, RosterOptions.Parse(["ignore=sheet Days"])).SkippedText(), Is.Empty);
     }
 
     // Style 4 is a date, and style 5 a date with a time.
@@ -124,6 +155,14 @@ public sealed class WorkbookTests
 
     private static byte[] AsStrict(byte[] book)
     {
+        return Edited(book, xml => InStrict(InStrict(xml, "spreadsheetml"), "officeDocument"));
+
+        static string InStrict(string xml, string space) =>
+            xml.Replace($"schemas.openxmlformats.org/{space}/2006", $"purl.oclc.org/ooxml/{space}", StringComparison.Ordinal);
+    }
+
+    private static byte[] Edited(byte[] book, Func<string, string> edit)
+    {
         var result = new MemoryStream();
         using (var source = new ZipArchive(new MemoryStream(book)))
         using (var target = new ZipArchive(result, ZipArchiveMode.Create))
@@ -132,13 +171,10 @@ public sealed class WorkbookTests
             {
                 using var reader = new StreamReader(entry.Open());
                 using var writer = new StreamWriter(target.CreateEntry(entry.FullName).Open());
-                writer.Write(InStrict(InStrict(reader.ReadToEnd(), "spreadsheetml"), "officeDocument"));
+                writer.Write(edit(reader.ReadToEnd()));
             }
         }
 
         return result.ToArray();
-
-        static string InStrict(string xml, string space) =>
-            xml.Replace($"schemas.openxmlformats.org/{space}/2006", $"purl.oclc.org/ooxml/{space}", StringComparison.Ordinal);
     }
 }

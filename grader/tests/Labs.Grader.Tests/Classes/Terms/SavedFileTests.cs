@@ -53,14 +53,15 @@ public sealed class SavedFileTests
     {
         using var ana = WithReplacedAttempt();
         ana.Folder.Write("secret.txt", string.Concat(Enumerable.Repeat("0123456789abcdef", 4)));
-        string fewTrials = ana.Output;
+        string otherTrials = Batch(ana, "out", "--trials", "2").Error;
         string otherSeeds = Batch(ana, "out", "--seed-secret", "secret.txt").Error;
         ana.Folder.Write("out/dropped.csv", "option,value,path\nseed-secret,,../secret.txt\n");
         ana.Grade();
         string droppedSecret = ana.Output.Split('\n').First(line => line.StartsWith("Secret seeds need", StringComparison.Ordinal));
         ana.Folder.Write("out/batch.txt", "damaged");
 
-        Assert.That(new[] { fewTrials, otherSeeds, droppedSecret, Batch(ana, "out").Error }, Is.All.Contain(ResultsLayout.CopyAdvice));
+        Assert.That(new[] { otherTrials, otherSeeds, droppedSecret, Batch(ana, "out").Error },
+            Is.All.Contain(ResultsLayout.CopyAdvice));
     }
 
     [Test]

@@ -1,0 +1,174 @@
+using CsCheck;
+using Labs.Grader.Classes;
+
+namespace Labs.Grader.Tests;
+
+/// <summary>Tests that the text of a roster is read, refused or shown, and never dropped in silence.</summary>
+[Parallelizable(ParallelScope.Children)]
+public sealed class SkippedRowTests
+{
+    private const string Late = "2026-10-17 10:00";
+    private const string Canvas = "Student,ID,SIS Login ID,Section,kv-server (101),Current Score,Extension\n";
+
+    // A marker with a digit can be an id. One with a space can be a remark. One that is a duration can be an extension.
+    private static readonly string[] Markers = ["zq7marker", "zq marker", "4711h"];
+
+    private static readonly (string Heading, Func<int, string> Cell)[] Columns =
+    [
+        ("name", i => $"Given{(char)('a' + i)} Family"),
+        ("email", i => $"s{i}@north.example"),
+        ("section", i => i % 2 == 0 ? "A" : "B"),
+        ("Team", i => $"Team {i / 2}"),
+        ("Extension", i => i % 3 == 0 ? "2" : ""),
+        ("submitted", _ => Late),
+        ("Major", _ => "Physics"),
+        ("", _ => ""),
+    ];
+
+    [Test]
+    public void A_marker_in_any_cell_is_read_refused_or_shown()
+    {
+        var layouts = Gen.Select(Gen.Shuffle(Columns, 0, Columns.Length), Gen.Int[0, Columns.Length], Gen.Int[1, 4], Gen.Int[0, 2]);
+        var marks = Gen.Select(Gen.Int[0, Markers.Length - 1].Select(i => Markers[i]), Gen.Int[0, 99], Gen.Int[0, 99], Gen.Enum<Place>());
+        int refused = 0, quoted = 0;
+
+        Seeded.Check(Gen.Select(layouts, marks), Check, count: 2000);
+
+        Assert.That(new[] { refused, quoted }, Is.All.GreaterThan(200));
+
+        void Check((((string Heading, Func<int, string> Cell)[], int, int, int) Layout, (string, int, int, Place) Mark) sample)
+        {
+            var ((others, loginAt, students, titleRows), (marker, row, column, place)) = sample;
+            var columns = others.ToList();
+            columns.Insert(loginAt % (others.Length + 1), ("login", i => $"s{i}"));
+            string[] header = [.. columns.Select(one => one.Heading)];
+            List<string[]> rows = [.. new[] { ["Distributed systems"], Array.Empty<string>() }.Take(titleRows), header];
+            rows.AddRange(Enumerable.Range(0, students).Select(i => columns.Select(one => one.Cell(i)).ToArray()));
+            string[] marked = place switch
+            {
+                Place.Student => rows[^(1 + (row % students))],
+                Place.EmptyRow => Array.ConvertAll(header, _ => ""),
+                Place.RepeatedHeader => [.. header],
+                _ => [.. header.Select(heading => heading == "login" ? "s0" : "")],
+            };
+            if (place != Place.Student) rows.Insert(row % (rows.Count + 1), marked);
+            marked[column % header.Length] = marker;
+            string text = string.Join('\n', rows.Select(cells => string.Join(',', cells)));
+
+            try
+            {
+                var roster = Read(text);
+                Assert.That(AllThatIsReadOrShown(roster), Does.Contain(marker.Replace("4711h", "4711")), text);
+                if (roster.SkippedText().Any(line => line.Contains(marker))) quoted++;
+            }
+            catch (InputException error)
+            {
+                Assert.That(error.Message, Does.Match(@"roster\.csv(, lines? \d| has no)"), text);
+                refused++;
+            }
+        }
+    }
+
+    [TestCase($"login,submitted,Extension\n,,(hours)\nbo,{Late},12", "line 2: '(hours)' in the column 'Extension'")]
+    [TestCase($"login,submitted,Extension\nlogin,submitted,raft\nbo,{Late},2", "line 2: 'raft' in the column 'Extension'")]
+    [TestCase($",,raft,kv-server\nlogin,submitted,Extension,Extension\nbo,{Late},2,", "line 1: 'raft' in the column 'Extension'")]
+    [TestCase(",Lab 1,Lab 2\n,days,days\nlogin,Extension,Major\nbo,2,", "line 1: 'Lab 1' in the column 'Extension'")]
+    [TestCase("Student,Lab 1,Lab 2\nlogin,Extension,Extension\nbo,2,", "line 1: 'Lab 1' in the column 'Extension'")]
+    [TestCase("Who,raft\nlogin,Extension\nbo,2", "line 1: 'raft' in the column 'Extension'")]
+    [TestCase($"bo,,47h\nlogin,submitted,Extension\nbo,{Late},", "line 1: this row of bo is above the header in line 2")]
+    [TestCase("login,Extension\nbo,2\n\nname,login,Section\nBo Berg,bo,A", "line 2: this row of bo is above the header in line 4")]
+    [TestCase($"login,submitted,Extension\nbo,{Late},\n,,47h", "line 3: '47h' in the column 'Extension'")]
+    [TestCase($"login,name,submitted\nbo,Bo Berg,\n,Cy Chen,{Late}", $"line 3: '{Late}' in the column 'submitted'")]
+    [TestCase("Team,login\nHerons,\n,ana\nOwls,\n,bo", "line 2: 'Herons' in the column 'Team' belongs to no student. The same holds for line 4.")]
+    [TestCase($"{Canvas}    Points Possible,,,,30,(read only),hours\nBo Berg,11,bo,A,,,12", "line 2: 'hours' in the column 'Extension'")]
+    [TestCase("login,Extension\nbo,\n\nlogin,Quiz\nbo,7", "line 4: a second table begins here, with 'Quiz' in the column 'Extension'")]
+    [TestCase("login,Section\nbo,A\n\nlogin,Extra hours\nbo,48", "line 4: a second table begins here, with 'Extra hours'")]
+    [TestCase("login,Section\nbo,A\n\nUsername,Extra hours\nbo,48", "line 4: a second table begins here, with 'Extra hours'")]
+    [TestCase("login,Section,,login,Extension\nana,A,,bo,2\nbo,A,,,", "line 2: the two columns 'login' have 'ana' and 'bo'")]
+    public void A_row_that_could_change_a_score_is_refused(string roster, string message) =>
+        Assert.That(() => Read(roster), Throws.TypeOf<InputException>().With.Message.Contains(message));
+
+    [TestCase("Distributed systems,,Fall 2026\nlogin,submitted,Extension\nbo,,", "'Distributed systems', 'Fall 2026'")]
+    [TestCase("Teams for raft\nTeam,login\nOwls,bo", "'Teams for raft'")]
+    [TestCase(",Class list\n\nlogin,submitted\nbo,", "'Class list'")]
+    [TestCase("login,Section\nlogin,weekday\nbo,Mo", "'weekday'")]
+    [TestCase("Section,login\nWednesday (due later),\n,bo", "'Wednesday (due later)'")]
+    [TestCase("login,Notes\nbo,\n,Bo has until Saturday", "'Bo has until Saturday'")]
+    [TestCase("login,name\nbo,Bo Berg\nBo has until Saturday,", "'Bo has until Saturday'")]
+    [TestCase($"{Canvas}Bo has more time,,,,Manual Posting\nPoints Possible,,,,30,(read only)\nBo Berg,11,bo,A", "'Bo has more time'")]
+    public void Any_other_skipped_text_is_quoted(string roster, string quote) =>
+        Assert.That(Read(roster).SkippedText().Single(), Does.StartWith("roster.csv, line ").And.EndWith($"says {quote}."));
+
+    [TestCase("login,Extension\nbo,1\nLogin,extension\nsid,\n,0\n,-\nTotal,1")]
+    [TestCase("login,role,Status,section\nbo,Student,,A\nsid,Student,Submitted,A")]
+    [TestCase($"{Canvas},,,,Manual Posting,,\n    Points Possible,,,,30,(read only),\nBo Berg,11,bo,A,,,\nSid Orr,12,sid,A,,,")]
+    public void Rows_that_say_nothing_need_no_attention(string text)
+    {
+        var roster = Read(text);
+
+        Assert.That(roster.Members.Select(student => student.Login), Is.EqualTo(["bo", "sid"]));
+        Assert.That(roster.SkippedText(), Is.Empty);
+    }
+
+    [Test]
+    public void Rows_that_are_only_numbered_do_not_crowd_out_a_remark()
+    {
+        string numbered = string.Concat(Enumerable.Range(2, 50).Select(number => $"{number},,\n"));
+
+        var quotes = Read($"No.,login,Notes\n1,bo,\n{numbered},,Bo has until Saturday").SkippedText();
+
+        Assert.That(quotes, Has.One.Contains("until Saturday").And.One.StartsWith("Further skipped rows: 31."));
+    }
+
+    [TestCase("Partner", "Bo Tarn", "Ana Vell", "")]
+    [TestCase("Team", "bo", "ana", "")]
+    [TestCase("Team", "Bo", "Ana", "")]
+    [TestCase("Team", "with Bo Tarn", "", "Owls")]
+    [TestCase("Team", "\"Tarn, Bo\"", "", "")]
+    [TestCase("Team", "Bo and Cy", "Ana and Cy", "Ana and Bo")]
+    [TestCase("Team", "", "Ana Vell", "Ana Vell")]
+    [TestCase("Partner", "Bobby", "Annie", "")]
+    public void Entries_that_name_partners_are_refused(string heading, string ana, string bo, string cy) =>
+        Assert.That(() => PartnerEntries.RefuseIn(WithTeams(heading, ana, bo, cy)),
+            Throws.TypeOf<InputException>().With.Message.Contains("the name of a partner makes no team"));
+
+    [TestCase("Team", "ana", "ana", "cy")]
+    [TestCase("Partner", "Ana and Bo", "Ana and Bo", "")]
+    [TestCase("Team", "3", "2", "1")]
+    [TestCase("Team", "Orr", "Orr", "Owls")]
+    public void A_team_may_be_named_after_its_members_or_like_a_student(string heading, string ana, string bo, string cy) =>
+        Assert.That(() => PartnerEntries.RefuseIn(WithTeams(heading, ana, bo, cy)), Throws.Nothing);
+
+    [Test]
+    public void Two_columns_for_one_field_are_refused()
+    {
+        Assert.That(() => RosterOptions.Parse(["extra-days=Tokens", "ignore=Major", "extra days=Doctor"]),
+            Throws.TypeOf<InputException>().With.Message.Contains("both 'Tokens' and 'Doctor' for extra days"));
+        Assert.That(RosterOptions.Parse(["group=Team", "group=team"]).Columns, Has.Count.EqualTo(1));
+    }
+
+    private static Roster WithTeams(string heading, string ana, string bo, string cy) =>
+        Read($"login,id,name,{heading}\nana,1,Ana Vell,{ana}\nbo,2,Bo Tarn,{bo}\ncy,3,Cy Orr,{cy}", $"group={heading}");
+
+    private static Roster Read(string text, params string[] columns)
+    {
+        using var folder = new ScratchFolder();
+        folder.Write("roster.csv", text);
+        var options = RosterOptions.Parse(columns) with { Labs = new LabNames("kv-server", ["kv-server", "raft"]) };
+        return RosterFile.Read(Path.Combine(folder.Path, "roster.csv"), options);
+    }
+
+    // A cell in an unknown column is kept for the questions and the checklist. Facts has the headings.
+    private static string AllThatIsReadOrShown(Roster roster) => string.Join('\n', roster.SkippedText().Concat(roster.Facts).Concat(
+        from student in roster.Members.SelectMany(member => member.Rows())
+        select $"{student.Login} {student.Name} {student.Email} {student.Section} {student.Group} {string.Join(' ', student.Extensions)} "
+            + student.QuoteUnreadCells(withUnknown: true)));
+
+    private enum Place
+    {
+        Student,
+        EmptyRow,
+        RepeatedHeader,
+        RepeatedStudent,
+    }
+}
