@@ -337,7 +337,7 @@ def batch(side: Side) -> Cost:
     sample = ["--sample", str(STUDENTS), "--sample-key", side.sample.seed]
     side.run(clone, ["./lab", "mutants", LAB, *sample, "--write", str(students)])
     side.run(clone, [*GRADE, "--submission", "solutions-private"])
-    for student in students.iterdir():
+    for student in filter(Path.is_dir, students.iterdir()):
         edit(student, f"{LAB}/src")
     command = ["./lab", "batch", LAB, str(students), "--out", str(results), "--trials", "3"]
     return side.run(clone, command, expected=1)
