@@ -37,12 +37,20 @@ internal static class FirstChanceExceptions
         if (!_isRecording)
             StepBudget.Charge(Steps);
         // Current is the node whose code is running:
-        // - The tester runs the scenario. For the report, remember the phase in which it threw, such as "the leader is cut off".
+        // - The tester runs the scenario. For the report, remember the phase in which it threw, such as "the leader is cut off", and what
+        //   a failed check was about.
         // - For any other node, ignore the exception after the node's crash, and while its state is only being read (IsObserving).
         if (kernel.Current is { IsTester: true })
-            kernel.Announcer?.RememberPhaseOf(args.Exception);
+            OnThrownInScenario(kernel, args.Exception);
         else if (!_isRecording && kernel is { Current: { IsAlive: true } node, Checks.IsObserving: false })
             OnThrownInNode(kernel, node, args.Exception);
+    }
+
+    private static void OnThrownInScenario(Kernel kernel, Exception error)
+    {
+        kernel.Announcer?.RememberPhaseOf(error);
+        if (error is FailureException failure)
+            kernel.WaitRecorders?.Checks.NoteThrow(failure);
     }
 
     private static void OnThrownInNode(Kernel kernel, Incarnation node, Exception error)

@@ -82,6 +82,9 @@ internal sealed class Trace
         return number;
     }
 
+    /// <summary>Returns a recorded event; null if the list doesn't have it.</summary>
+    public TraceEvent? Find(int number) => _events.Events.FindLast(happened => happened.Id == number);
+
     /// <summary>Adds details to a recorded event. If the list doesn't have that event, nothing happens.</summary>
     public void Amend(int number, Func<TraceEvent, TraceEvent> addDetails) => _events.Amend(number, addDetails);
 

@@ -143,6 +143,9 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     {
         // If the failure is a timeout, tell the trace which of the scenario's waits has caused it.
         kernel.WaitRecorders?.Scenario.MarkOverdueByError(failure);
+        // If the run has already failed, a mark for this check would mislead the report.
+        if (_end is null)
+            kernel.WaitRecorders?.Checks.MarkResultOf(failure);
         string? leftOutEarlier = failure.DependsOnEarlierFaults ? kernel.DeviationFilter?.FirstSuppressedFault : null;
         string? leftOut = leftOutEarlier ?? SuppressedFault?.ToString();
         if (leftOut is null)
@@ -234,7 +237,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         if (kind == FailureKind.Liveness)
             kernel.WaitRecorders?.InsertAtStall();
         if (kind == FailureKind.Safety)
-            kernel.WaitRecorders?.Calls.InsertCheckedCall();
+            kernel.WaitRecorders?.Calls.InsertCheckedCall(kernel.Now, kernel.Trace.Causes.Current);
         kernel.Trace.Record(kernel.Now, "world", EventKind.Failure, violation.ToString());
         QueuedCalls.RecordInTrace(kernel);
         return Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(kernel.Now), ExceptionText.Shorten(details));

@@ -79,11 +79,13 @@ internal sealed class ScenarioCalls(Kernel kernel)
     }
 
     /// <summary>After a failed check, adds the call whose result was being checked to the trace, if there is one.</summary>
-    /// <remarks>That is the call that returned at this instant, and whose return is the cause of the running code.</remarks>
-    public void InsertCheckedCall()
+    /// <remarks>That is the call that returned at the instant of the check, and whose return led to the check.</remarks>
+    /// <param name="checkedAt">The time of the check, in ticks.</param>
+    /// <param name="cause">The number of the event that led to the check.</param>
+    public void InsertCheckedCall(long checkedAt, int cause)
     {
-        var (call, events) = _ended.FirstOrDefault(ended => ended.Value.Returned.Id == kernel.Trace.Causes.Current);
-        if (call is not null && events.Returned.At.Ticks == kernel.Now)
+        var (call, events) = _ended.FirstOrDefault(ended => ended.Value.Returned.Id == cause);
+        if (call is not null && events.Returned.At.Ticks == checkedAt)
             Insert(call);
     }
 

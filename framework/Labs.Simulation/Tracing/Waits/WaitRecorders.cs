@@ -25,6 +25,9 @@ internal sealed class WaitRecorders(Kernel kernel)
     /// <summary>Which of the unfinished calls are <i>late</i>, that is, to blame for the stall.</summary>
     public LateCalls Late { get; } = new(kernel);
 
+    /// <summary>The scenario's failed checks whose exceptions have not ended the run yet.</summary>
+    public LateChecks Checks { get; } = new(kernel);
+
     /// <summary>The nodes that don't yet satisfy the condition that the scenario waits for.</summary>
     public LaggingNodes Lagging { get; } = new(kernel);
 

@@ -208,6 +208,29 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
     }
 
     [Test]
+    public void A_check_in_a_background_task_is_about_the_result_that_it_has_followed([Values] bool isOperation, [Values] bool isAwaited)
+    {
+        var run = Run(async client =>
+        {
+            var checks = Task.WhenAll(CheckAsync(client, "locked"), CheckAsync(client, "resent"));
+            await client.World.Tester.Delay(60.Seconds());
+            if (isAwaited)
+                await checks;
+        });
+
+        Assert.That(AnswerOf(run), isAwaited ? Does.Contain("returns null") : Does.Not.Contain("GetAsync"));
+
+        async Task CheckAsync(SimulatedNode client, string way)
+        {
+            int begin = isOperation ? client.World.NoteOperation(client, "invoke", "gets", way) : 0;
+            await GetAsync(client, way);
+            if (isOperation)
+                client.World.NoteOperation(client, "return", "an answer", way, begin);
+            throw new FailureException(FailureKind.Safety, $"the answer for {way} is wrong");
+        }
+    }
+
+    [Test]
     public void A_call_of_a_plain_object_is_named_by_its_class() => Assert.That(
         Run(client => client.InvokeAsync((object _) => Task.FromException(new FormatException()))).Failure?.Reason,
         Does.Contain("from a call of Toy:"));
