@@ -126,9 +126,9 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     {
         ExtraCost += builder.Length / FieldLimits.CharactersPerCost;
         string content = builder.ToString();
-        return place.Before?.BuilderText == content
+        return place.Before?.BuilderText == content && place.Before.Source == builder
             ? place.Before
-            : new FieldValue(place.Name, FieldText.Quote(content), []) { BuilderText = content };
+            : new FieldValue(place.Name, FieldText.Quote(content), []) { Source = builder, BuilderText = content };
     }
 
     private FieldValue ReadScalar(Place place, object value)

@@ -46,8 +46,10 @@ public sealed record FieldStep(string Node, TimeSpan At, IReadOnlyDictionary<int
     /// <summary>A line that ran in this step; <see langword="null"/> if none is known.</summary>
     public SourceLine? Source { get; init; }
 
-    /// <summary>The source line that changed each field or collection, where known, by its index in <see cref="FieldLog.Paths"/>.</summary>
-    public IReadOnlyDictionary<int, SourceLine> Lines { get; init; } = ReadOnlyDictionary<int, SourceLine>.Empty;
+    /// <summary>For each of the <see cref="Changes"/>, the source line that made it, or all the lines that may have. A change is left out
+    /// if its lines are unknown.</summary>
+    public IReadOnlyDictionary<int, IReadOnlyList<SourceLine>> Lines { get; init; } =
+        ReadOnlyDictionary<int, IReadOnlyList<SourceLine>>.Empty;
 
     /// <summary>Whether this is the node's final step after the log became full, which sums up all changes since
     /// <see cref="FieldLog.FullAt"/>.</summary>

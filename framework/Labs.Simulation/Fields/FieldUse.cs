@@ -5,6 +5,7 @@ namespace Labs.Simulation;
 /// <param name="Owner">The object that has the field, or the collection.</param>
 /// <param name="Member">The field's name, or the item's key or index; null if the use concerns a whole collection.</param>
 /// <param name="File">The source file of a write; null for a read.</param>
+/// <param name="Line">The line of a write; 0 if it is unknown.</param>
 internal readonly record struct FieldUse(UseKind Kind, object Owner, object? Member, string? File, int Line)
 {
     /// <summary>The number of the next trace event, which places the use in the trace.</summary>
@@ -14,7 +15,7 @@ internal readonly record struct FieldUse(UseKind Kind, object Owner, object? Mem
     /// collection, and for a key that is not a scalar, because formatting such a key could run the submission's code.</summary>
     public string? PartName => Kind switch
     {
-        UseKind.ReadsField or UseKind.WritesField => (string?)Member,
+        UseKind.ReadsField or UseKind.WritesField or UseKind.InitializesField => (string?)Member,
         UseKind.ReadsItem when Member is not null && FieldText.IsScalar(Member.GetType()) => FieldText.OfKey(Member),
         _ => null,
     };
@@ -27,6 +28,12 @@ internal enum UseKind
     ReadsItem,
     ReadsCount,
     WritesField,
+
+    /// <summary>Sets a field in a constructor.</summary>
+    InitializesField,
+
+    /// <summary>Takes a field's address, through which a line may change the field, or a part of it.</summary>
+    MayWriteField,
 
     /// <summary>Adds, replaces or removes items. Which items is not recorded.</summary>
     WritesItems,

@@ -63,6 +63,24 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
         return _partsByName.GetValueOrDefault(partName);
     }
 
+    /// <summary>Pairs the parts of two snapshots of a value by their names, and leaves out the parts that both share. A part that only one
+    /// snapshot has is paired with null. The parts that are gone come last.</summary>
+    public static IEnumerable<(FieldValue? Before, FieldValue? Now)> DifferentParts(FieldValue? before, FieldValue? now)
+    {
+        foreach (var (index, part) in (now?.Parts ?? []).Index())
+        {
+            var old = before?.Find(part.Name, index);
+            if (old != part)
+                yield return (old, part);
+        }
+
+        foreach (var (index, old) in (before?.Parts ?? []).Index())
+        {
+            if (now?.Find(old.Name, index) is null)
+                yield return (old, null);
+        }
+    }
+
     /// <summary>Whether this snapshot is certainly still accurate for an object, which then needn't be read again.</summary>
     public bool StillDescribes(object? value) => IsFrozen && ReferenceEquals(Source, value) && AreBuffersUnchanged();
 

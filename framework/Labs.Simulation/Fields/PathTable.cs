@@ -9,7 +9,7 @@ namespace Labs.Simulation;
 /// </remarks>
 internal sealed class PathTable
 {
-    private const int NoParent = -1;
+    public const int NoParent = -1;
 
     private readonly List<FieldPath> _paths = [];
     private readonly Dictionary<(int Parent, string Name), int> _numbers = [];
@@ -73,26 +73,12 @@ internal sealed class PathTable
 
     private void CompareParts(int parent, FieldValue? before, FieldValue? now, Dictionary<int, FieldValue?> changes)
     {
-        foreach (var (index, part) in (now?.Parts ?? []).Index())
+        foreach (var (old, part) in FieldValue.DifferentParts(before, now))
         {
-            // Find matches by name. The index is only a hint that saves a lookup.
-            var old = before?.Find(part.Name, index);
-            // Snapshots share their unchanged subtrees.
-            if (old == part)
-                continue;
-            int path = InternPath(parent, part);
-            if (old?.Text != part.Text)
+            int path = InternPath(parent, (part ?? old)!);
+            if (old?.Text != part?.Text)
                 changes[path] = part;
             CompareParts(path, old, part, changes);
-        }
-
-        foreach (var (index, old) in (before?.Parts ?? []).Index())
-        {
-            if (now?.Find(old.Name, index) is not null)
-                continue;
-            int path = InternPath(parent, old);
-            changes[path] = null;
-            CompareParts(path, old, now: null, changes);
         }
     }
 

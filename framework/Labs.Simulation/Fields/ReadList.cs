@@ -31,7 +31,7 @@ internal sealed class ReadList(PathTable paths, IReadOnlySet<int> changed)
         int? part = paths.Find(owner, use.PartName);
         switch (use.Kind)
         {
-            case UseKind.WritesField when part is { } field:
+            case UseKind.WritesField or UseKind.InitializesField when part is { } field:
                 _written.Add(field);
                 break;
             // The collection was written, yet ends up unchanged, as when an item is added and removed again. Fields are recorded only

@@ -43,7 +43,23 @@ public static class FieldMarks
             Add(UseKind.WritesField, owner, field, file, line);
     }
 
+    /// <summary>Marks a line of a constructor, or a field's initializer, that is about to set a field of an object.</summary>
+    public static void Initializes(object? owner, string field, string file, int line)
+    {
+        if (AreNeeded)
+            Add(UseKind.InitializesField, owner, field, file, line);
+    }
+
+    /// <summary>Marks that code is about to take the address of a field, through which the given line may change it.</summary>
+    /// <remarks>Line 0 means that any line may do so.</remarks>
+    public static void MayWrite(object? owner, string field, string file, int line)
+    {
+        if (AreNeeded)
+            Add(UseKind.MayWriteField, owner, field, file, line);
+    }
+
     /// <summary>Marks a line that is about to add, replace or remove items of a collection.</summary>
+    /// <remarks>Line 0 means that, from now on, code can change the collection without a mark, for example through a delegate.</remarks>
     public static void WritesItems(object? collection, string file, int line)
     {
         if (AreNeeded)

@@ -48,8 +48,23 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     public IReadOnlyList<string> DetailLines =>
         [.. Details.Append(Reads).Append(Changes.Count == 0 ? null : FieldChange.Describe(Changes)).OfType<string>()];
 
-    /// <summary>The line of the submission that the row points to; null if none is known.</summary>
-    public SourceLine? Source { get; init; } = Event.Source;
+    /// <summary>The line of the submission that the row points to; null if none is known, or if there are <see
+    /// cref="Candidates"/>.</summary>
+    public SourceLine? Source { get; init => (field, Candidates) = (value, []); } = Event.Source;
+
+    /// <summary>If any of several lines may have made the row's change, all of them; otherwise empty.</summary>
+    public IReadOnlyList<SourceLine> Candidates { get; private init; } = [];
+
+    /// <summary>The <see cref="Source"/> or the <see cref="Candidates"/>, whichever the row has.</summary>
+    public IReadOnlyList<SourceLine> Sources
+    {
+        get => Source is null ? Candidates : [Source];
+        init
+        {
+            Source = value is [var only] ? only : null;
+            Candidates = value.Count > 1 ? value : [];
+        }
+    }
 
     /// <summary>The line that called the method of <see cref="Source"/>; null if none is known.</summary>
     public SourceLine? Caller { get; init; } = Event.Caller;

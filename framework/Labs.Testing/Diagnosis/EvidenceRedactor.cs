@@ -15,7 +15,8 @@ internal sealed class EvidenceRedactor(RunIndex index, Func<SourceLine, bool> is
     /// <summary>Returns what the student may see of a fact; null if the whole fact must be hidden.</summary>
     public Evidence? Redact(Evidence fact)
     {
-        var redacted = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller), OuterCaller = IfOwn(fact.OuterCaller) };
+        var sources = fact.Sources.All(isOwn) ? fact.Sources : [];
+        var redacted = fact with { Sources = sources, Caller = IfOwn(fact.Caller), OuterCaller = IfOwn(fact.OuterCaller) };
         // With any origin but AnyLab, the default, the fact's creator promises that the text names only the student's code or the test's.
         if (fact.Origin != EvidenceOrigin.AnyLab || !QuotesForeignCode(fact))
             return redacted;
@@ -28,7 +29,7 @@ internal sealed class EvidenceRedactor(RunIndex index, Func<SourceLine, bool> is
         var happened = fact.Event;
         // Only the events of messages have a peer. A message is foreign if foreign code is at either end of its call.
         if (happened.Peer is null)
-            return IsForeign(fact.Source) || IsForeign(happened.Source);
+            return !fact.Sources.All(isOwn) || IsForeign(happened.Source);
         if (index.CallOf(happened) is { } call)
             return IsForeign(call.Send.Source) || IsForeign(call.Reply?.Source) || IsForeign(happened.Source);
         // A long trace has dropped the request, so judge by other requests of the same type. Without any, assume that it is foreign.

@@ -53,7 +53,7 @@ internal static class Ranking
     {
         var kinds = KindsThatExplain(scene);
         // Drop rows that would say only that some code ran, without even naming a line.
-        var informative = facts.Where(fact => fact is not { IsBlankTurn: true, Source: null }).ToList();
+        var informative = facts.Where(fact => fact is not { IsBlankTurn: true, Sources: [] }).ToList();
         var adjusted = IsExplainedByRestart(scene, informative) ? informative.ConvertAll(SetAsideIfOtherOrFailingTurn) : informative;
         var withCauses = WithCauses(scene, adjusted, kinds);
 

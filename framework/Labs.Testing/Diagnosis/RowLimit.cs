@@ -45,7 +45,7 @@ internal static class RowLimit
     private static int EstimatePrintedLines(List<Evidence> facts)
     {
         var texts = facts.SelectMany(fact => fact.DetailLines.Append(fact.Text + fact.TextSuffix));
-        int linesOfCode = facts.Where(fact => fact.Source is not null).DistinctBy(fact => fact.Source).Count();
+        int linesOfCode = facts.SelectMany(fact => fact.Sources).Distinct().Count();
         return texts.Sum(text => 1 + (text.Length / LineLength)) + linesOfCode;
     }
 

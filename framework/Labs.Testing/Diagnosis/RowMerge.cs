@@ -48,8 +48,8 @@ internal static class RowMerge
             FieldPaths = [.. facts.SelectMany(fact => fact.FieldPaths).Distinct()],
         };
         // A reader takes the source line below a list of changes for the line that made them, so show the line of the first change.
-        bool listsChanges = row is { DescribesTurn: true, Source: not null, Details: [], Changes: [_, ..] };
-        return listsChanges ? row with { Source = row.Changes[0].Line } : row;
+        bool listsChanges = row is { DescribesTurn: true, Sources.Count: > 0, Details: [], Changes: [_, ..] };
+        return listsChanges ? row with { Sources = row.Changes[0].Lines } : row;
     }
 
     // Collects the details (free text), and the paths (numbers that identify fields) that they describe. We assume that a fact's details

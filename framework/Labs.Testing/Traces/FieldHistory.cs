@@ -121,10 +121,29 @@ internal sealed class FieldHistory
     public List<int> StepsThatChange(string node, int path) =>
         [.. TreeOf(path).SelectMany(inner => _stepIndexesByPath.GetValueOrDefault((node, inner), [])).Distinct().Order()];
 
-    /// <summary>Returns the source line at which a step changed one of the paths, or a value that contains it; null if none is
-    /// known.</summary>
-    public SourceLine? LineThatSets(int stepIndex, IEnumerable<int> paths) =>
-        paths.SelectMany(AncestryOf).Select(Steps[stepIndex].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
+    /// <summary>Lists the source line at which a step changed a path, or all the lines at which it may have. The list is empty if they are
+    /// unknown, or if the step didn't change the path.</summary>
+    /// <remarks>If only values inside the path have changed, their lines count.</remarks>
+    public IReadOnlyList<SourceLine> LinesThatChange(int stepIndex, int path)
+    {
+        var step = Steps[stepIndex];
+        if (step.Changes.ContainsKey(path))
+            return step.Lines.GetValueOrDefault(path, []);
+        var inside = step.Changes.Keys.Where(changed => AncestryOf(changed).Contains(path));
+        return AllOrNone(inside.Select(changed => LinesThatChange(stepIndex, changed)));
+    }
+
+    /// <summary>Like <see cref="LinesThatChange(int, int)"/>, for the first of the paths whose lines are known.</summary>
+    public IReadOnlyList<SourceLine> LinesThatChange(int stepIndex, IEnumerable<int> paths) =>
+        paths.Select(path => LinesThatChange(stepIndex, path)).FirstOrDefault(lines => lines.Count > 0, defaultValue: []);
+
+    /// <summary>Joins the lines of several changes. If those of one change are unknown, the others would mislead, so none is
+    /// returned.</summary>
+    public static IReadOnlyList<SourceLine> AllOrNone(IEnumerable<IReadOnlyList<SourceLine>> linesOfChanges)
+    {
+        var lists = linesOfChanges.ToList();
+        return lists.Exists(lines => lines.Count == 0) ? [] : SourceLine.InOrder(lists.SelectMany(lines => lines));
+    }
 
     /// <summary>Returns the displayed text of a node's path just after a step of any node; null if the path didn't exist then.</summary>
     public string? TextAt(string node, int path, int stepIndex) =>

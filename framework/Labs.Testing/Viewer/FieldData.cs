@@ -31,9 +31,8 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
         var log = scene.Fields.Log;
         // The page navigates by events. A step's Event is the Id of the event at which its changes appear, and StepEvents adjusts it so
         // that the fields change together with the node's other displayed state, such as its role.
-        var changing = log.Steps.Index().Where(step => step.Item.Changes.Count > 0).ToList();
-        var steps = new StepEvents(_index).MoveToShownEvents(changing.Select(step => step.Item)).ToList();
-        var lines = changing.SelectMany(step => step.Item.Changes.Select(change => scene.Fields.LineThatSets(step.Index, [change.Key])));
+        var steps = new StepEvents(_index).MoveToShownEvents(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
+        var lines = steps.SelectMany(step => step.Changes.Keys.Select(path => step.Lines.GetValueOrDefault(path, []))).ToList();
         var changes = steps.SelectMany(step => step.Changes).ToList();
         var previousEvents = steps.Select(step => step.Event).Prepend(_firstEvent);
         // The page first shows the fields of a node that is involved in the failure, or else of any node with recorded fields.
@@ -56,8 +55,9 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
             // One entry per change, in the order of the steps. "count" says how many changes belong to each step.
             ["path"] = Column(changes.Select(change => change.Key)),
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textIndex(change.Value))),
-            // The line that made the change, if that is known.
-            ["source"] = Column(lines.Select(excerpts.NumberOf)),
+            // The number of the lines that may have made the change, and then these lines in a column of their own.
+            ["sourceCount"] = Column(lines.Select(candidates => candidates.Count)),
+            ["source"] = Column(lines.SelectMany(candidates => candidates).Select(excerpts.NumberOf)),
             // The rest are single values. A set is recorded like a dictionary, and the page recognizes its items by this dummy value.
             ["member"] = textIndex(FieldText.SetItemValue),
             // The time at which the recording reached its limit, if it did. After that, only the final values are known.

@@ -125,13 +125,24 @@ internal static partial class PageData
     /// <param name="Details">The lines below the text, such as the changes of fields.</param>
     /// <param name="Event">The event that a click on the row selects.</param>
     /// <param name="Source">The submission's source line that the row points to.</param>
+    /// <param name="Candidates">In place of <paramref name="Source"/>, the several lines that may have made the row's change.</param>
     /// <param name="Outer">The source line shown as "called from". For example, if a lock sends a request through a client stub,
     /// <paramref name="Source"/> is in the stub, and this line is in the lock.</param>
     /// <param name="Paths">The student's fields that the row names, as indexes into the paths in <see cref="Panels.Fields"/>.</param>
     /// <param name="Depth">The row's level of indentation.</param>
     /// <param name="IsLead">Whether the report marks this row as the likely cause.</param>
     public sealed record EvidenceRow(
-        string At, int Node, string Text, string[] Details, int Event, int Source, int Outer, int[] Paths, int Depth, bool IsLead);
+        string At,
+        int Node,
+        string Text,
+        string[] Details,
+        int Event,
+        int Source,
+        int[] Candidates,
+        int Outer,
+        int[] Paths,
+        int Depth,
+        bool IsLead);
 
     // The JSON source generator completes this class, which is why both it and PageData are partial.
     [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

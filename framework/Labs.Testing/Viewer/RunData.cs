@@ -235,6 +235,7 @@ internal sealed class RunData
             Details: [.. evidence.DetailLines],
             Event: PositionOf(EventOf(evidence)),
             Source: _excerpts.NumberOf(evidence.Source),
+            Candidates: [.. evidence.Candidates.Select(_excerpts.NumberOf)],
             // Shown as "called from ..." after the Source line, so it makes no sense without that line.
             Outer: _excerpts.NumberOf(evidence.Source is null ? null : evidence.OuterCaller),
             Paths: [.. evidence.FieldPaths],

@@ -8,4 +8,8 @@ public sealed record SourceLine(string File, int Line)
 {
     /// <summary>Formats the line as <c>FILE:LINE</c>.</summary>
     public override string ToString() => $"{File}:{Line}";
+
+    /// <summary>Sorts lines by file and number, and removes repetitions.</summary>
+    internal static SourceLine[] InOrder(IEnumerable<SourceLine> lines) =>
+        [.. lines.Distinct().OrderBy(line => line.File, StringComparer.Ordinal).ThenBy(line => line.Line)];
 }

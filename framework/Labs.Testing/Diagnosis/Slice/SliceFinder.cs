@@ -26,7 +26,7 @@ namespace Labs.Testing;
 /// <item><c>Undoing</c>, which <see cref="SliceRows"/> gives to the late message above, outranks all three, except after an
 /// exception.</item>
 /// </list>
-/// <para>Check a change with <c>SliceTests</c>. If a run fails to record some kind of read, add it to <see cref="FieldWeaver"/> and to
+/// <para>Check a change with <c>SliceTests</c>. If a run fails to record some kind of read, add it to <see cref="AccessFinder"/> and to
 /// <c>FieldUseTests</c>.</para>
 /// </remarks>
 internal sealed class SliceFinder(FailureScene scene)
@@ -115,7 +115,7 @@ internal sealed class SliceFinder(FailureScene scene)
         {
             Changes = [.. changes.OrderByDescending(change => setByShown.Contains(change.Path))],
             // The report quotes the throwing line elsewhere.
-            Source = failing.Event == EventKind.Throw ? null : row.Source,
+            Sources = failing.Event == EventKind.Throw ? [] : row.Sources,
         };
     }
 

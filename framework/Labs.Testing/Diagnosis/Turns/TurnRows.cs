@@ -46,7 +46,7 @@ internal sealed class TurnRows(FailureScene scene)
             DescribesTurn = true,
             Changes = changes,
             FieldPaths = [.. changes.Take(PathsMax).Select(change => change.Path)],
-            Source = changes.Count > 0 ? changes[0].Line : LineWithoutChange(turn),
+            Sources = changes.Count > 0 ? changes[0].Lines : LineWithoutChange(turn) is { } line ? [line] : [],
             // By default, a row also shows two lines from the call stack of its event. They would mislead here, because they need not be
             // callers of the line in Source.
             Caller = null,
@@ -65,7 +65,7 @@ internal sealed class TurnRows(FailureScene scene)
         var rowOfTurn = RowOf(scene.Turns.OfEvent(clue.Event));
         if (rowOfTurn.Changes.Count == 0)
             return clue with { DescribesTurn = false };
-        return clue with { Changes = rowOfTurn.Changes, FieldPaths = rowOfTurn.FieldPaths, Source = rowOfTurn.Source };
+        return clue with { Changes = rowOfTurn.Changes, FieldPaths = rowOfTurn.FieldPaths, Sources = rowOfTurn.Sources };
     }
 
     /// <summary>Describes a single step, usually with the text of the step's turn.</summary>
@@ -82,7 +82,7 @@ internal sealed class TurnRows(FailureScene scene)
         {
             Details = [.. details],
             FieldPaths = paths,
-            Source = _fields.LineThatSets(stepIndex, paths),
+            Sources = _fields.LinesThatChange(stepIndex, paths),
         };
         return ExecutesCommand(_fields.Steps[stepIndex]) ? AsRowOfCommand(row, stepIndex) : row;
     }

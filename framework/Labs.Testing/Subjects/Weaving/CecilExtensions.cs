@@ -15,6 +15,15 @@ internal static class CecilExtensions
     public static MethodReference ImportMethod(this ModuleDefinition module, Type type, string name) =>
         module.ImportReference(type.GetMethod(name));
 
+    /// <summary>Returns a sequence point that gives another instruction the same source position.</summary>
+    public static SequencePoint CopyTo(this SequencePoint point, Instruction instruction) => new(instruction, point.Document)
+    {
+        StartLine = point.StartLine,
+        StartColumn = point.StartColumn,
+        EndLine = point.EndLine,
+        EndColumn = point.EndColumn,
+    };
+
     public static VariableDefinition AddVariable(this MethodBody body, TypeReference type)
     {
         var variable = new VariableDefinition(type);

@@ -95,8 +95,9 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
     }
 
     // A debug build has sequence points for "{" and "}", recognized here by their width of one character. The closing brace must not
-    // replace the line of the return statement.
-    private static bool IsBrace(SequencePoint point) => point.StartLine == point.EndLine && point.EndColumn == point.StartColumn + 1;
+    // replace the line of the return statement. An arm of a switch expression can be as short, but lies inside its statement.
+    private static bool IsBrace(SequencePoint point, SequencePoint? statement) =>
+        point.StartLine == point.EndLine && point.EndColumn == point.StartColumn + 1 && statement?.Encloses(point) != true;
 
     // A finally block runs after the return statement, and must not overwrite its line. This check compares offsets, and a newly inserted
     // instruction has offset 0. So TrackLine lists all statements before it inserts anything.
@@ -105,18 +106,24 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
         && instruction.Offset >= handler.HandlerStart.Offset && instruction.Offset < (handler.HandlerEnd?.Offset ?? int.MaxValue));
 
     // Lists the instructions at which the line variable must be set: the start of each statement, and each GetResult, where a statement
-    // resumes after an await. A resumed method is a new call of MoveNext, so its local variables have been reset.
+    // resumes after an await. A resumed method is a new call of MoveNext, so its local variables have been reset. Each arm of a switch
+    // expression counts as a statement. Where the arms join, the variable keeps the line of the arm that ran.
     private static IEnumerable<(Instruction Start, int Line)> StatementsOf(MethodDefinition method)
     {
         var points = method.DebugInformation.GetSequencePointMapping();
+        SequencePoint? statement = null;
         int line = 0;
         foreach (var instruction in method.Body.Instructions)
         {
-            if (points.TryGetValue(instruction, out var point) && !point.IsHidden && !IsBrace(point))
+            bool setsLine = instruction.Operand is MethodReference { Name: "GetResult" };
+            if (points.TryGetValue(instruction, out var point) && !point.IsHidden && !IsBrace(point, statement))
+            {
                 line = point.StartLine;
-            else if (instruction.Operand is not MethodReference { Name: "GetResult" })
-                continue;
-            if (!IsInFinally(method.Body, instruction))
+                setsLine |= statement is null || !point.Encloses(statement);
+                statement = statement?.Encloses(point) == true ? statement : point;
+            }
+
+            if (setsLine && !IsInFinally(method.Body, instruction))
                 yield return (instruction, line);
         }
     }

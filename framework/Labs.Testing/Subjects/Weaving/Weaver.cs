@@ -69,6 +69,7 @@ internal sealed class Weaver(ModuleDefinition target)
     // added instructions have no offsets. So the passes that look up lines by offset come first.
     private static SubmissionAssembly Rewrite(ModuleDefinition module, bool isReference)
     {
+        StatementPoints.Restore(module);
         // These two add calls that tell a failure report which line caused a trace event, and which line returned a result.
         SourceMarkWeaver.Weave(module);
         new ReturnWeaver(module).MarkAsyncMethods();
@@ -168,13 +169,7 @@ internal sealed class Weaver(ModuleDefinition target)
         // 0, where the call now is. Without a line there, the stack trace would show none.
         if (method.DebugInformation.SequencePoints is not [{ IsHidden: false } first, ..] points)
             return;
-        points.Insert(0, new SequencePoint(call, first.Document)
-        {
-            StartLine = first.StartLine,
-            StartColumn = first.StartColumn,
-            EndLine = first.EndLine,
-            EndColumn = first.EndColumn,
-        });
+        points.Insert(0, first.CopyTo(call));
     }
 
     // System.Text.Json writes all public members of any object, and some of these differ between runs, such as a task's Id. So

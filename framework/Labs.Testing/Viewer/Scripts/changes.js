@@ -1,6 +1,6 @@
 // The part of the details with the changes of the value that the reader has clicked.
 /* exported changesPart */
-/* global describe, element, listAt, placeElement */
+/* global candidateElements, describe, element, listAt */
 
 const ListedStepsMax = 40;
 const ChangesOfStepMax = 5;
@@ -59,7 +59,8 @@ function stepElement(page, tree, path, changes) {
     page.select(event, true);
     tree.show(node[step]);
   };
-  const sources = new Set(changes.slice(0, ChangesOfStepMax).map(change => change.source).filter(source => source > 0));
-  const places = [...sources].map(source => element('div', {}, placeElement(run.code[source - 1])));
+  // The changes often have the same lines.
+  const lists = new Map(changes.slice(0, ChangesOfStepMax).map(({ sources }) => [sources.join(), sources]));
+  const places = [...lists.values()].flatMap(sources => candidateElements(run, sources));
   return element('li', {}, element('button', { id: `step${step}`, click: go }, ...lines, occasion), ...places);
 }

@@ -1,5 +1,6 @@
 // The lines of the submission's code that an event comes from.
-/* exported codeElements, placeElement */
+/* exported candidateElements, codeElements, placeElement */
+/* global element */
 
 /**
  * @typedef {object} CodeLine
@@ -80,6 +81,14 @@ function placeElement(code) {
   place.href = `vscode://file/${path}:${code.line}`;
   place.title = 'Open in Visual Studio Code';
   return place;
+}
+
+/**
+ * Links to the line that made a change, or to each of the lines that may have.
+ * @type {(run: ShownRun, sources: number[]) => HTMLElement[]}
+ */
+function candidateElements(run, sources) {
+  return sources.map((source, at) => element('div', {}, at > 0 ? element('small', {}, 'or ') : null, placeElement(run.code[source - 1])));
 }
 
 /**

@@ -4,7 +4,7 @@
 
 /**
  * @typedef {{ at: string, node: number, text: string, details: string[], event: number, source: number, paths: number[],
- *   outer: number, depth: number, isLead: boolean }} Evidence
+ *   candidates: number[], outer: number, depth: number, isLead: boolean }} Evidence
  * @typedef {{ name: string, text: string, role: number }} StateValue
  * @typedef {StateValue & { since: number, before: string }} StatePart
  *

@@ -1,6 +1,6 @@
 // The evidence of the report, as a list whose rows lead to their events.
 /* exported evidencePart */
-/* global element, placeElement */
+/* global candidateElements, element, placeElement */
 
 /** @param {ShownPage} page */
 function evidencePart(page) {
@@ -26,6 +26,6 @@ function evidenceElement(page, row) {
     element('button', { id: `fact${run.evidence.indexOf(row)}`, click: show },
       row.isLead ? element('b', { class: 'start', role: 'img', 'aria-label': 'Start here:', title: 'Start here' }, '> ') : null,
       element('small', {}, `${row.at} `), element('b', {}, run.texts[row.node]), ` ${row.text}`, ...details),
-    code && placeElement(code),
+    code && placeElement(code), ...candidateElements(run, row.candidates),
     outer && element('small', {}, ', called from ', placeElement(outer)));
 }

@@ -5,7 +5,7 @@
 const PreviewPartsMax = 6;
 
 /**
- * @typedef {{ step: number, path: number, before: string | null, after: string | null, source: number }} FieldChange
+ * @typedef {{ step: number, path: number, before: string | null, after: string | null, sources: number[] }} FieldChange
  *
  * @typedef {object} FieldColumns
  * @property {number[]} parent For each path, the one that contains it; -1 for a main object.
@@ -19,7 +19,8 @@ const PreviewPartsMax = 6;
  * @property {number[]} count The number of a step's changes in the next three columns.
  * @property {number[]} path
  * @property {number[]} value The new text; -1 if the path is gone.
- * @property {number[]} source The line that made the change; 0 if it is unknown.
+ * @property {number[]} sourceCount The number of a change's lines in the next column; 0 if they are unknown.
+ * @property {number[]} source The lines that may have made the change.
  * @property {number} member The text of each member of a set.
  * @property {number | null} fullAt The time after which only the end of the run was recorded.
  * @property {number} focus The node that the failure is about.
@@ -57,18 +58,19 @@ class FieldHistory {
     /** @type {{ event: number, path: number, text: string }[] | undefined} The first search lists them. */
     this.previews = undefined;
     columns.parent.forEach((parent, path) => listAt(this.parts, parent).push(path));
-    let next = 0;
+    let [next, nextSource] = [0, 0];
     columns.count.forEach((count, step) => {
       this.eventOf.push((this.eventOf.at(-1) ?? 0) + columns.event[step]);
-      for (const end = next + count; next < end; next++) this.add(step, next);
+      for (const end = next + count; next < end; next++)
+        this.add(step, next, columns.source.slice(nextSource, nextSource += columns.sourceCount[next]));
     });
   }
 
-  /** @type {(step: number, at: number) => void} */
-  add(step, at) {
-    const [path, after, source] = [this.columns.path[at], this.texts[this.columns.value[at]] ?? null, this.columns.source[at]];
+  /** @type {(step: number, at: number, sources: number[]) => void} */
+  add(step, at, sources) {
+    const [path, after] = [this.columns.path[at], this.texts[this.columns.value[at]] ?? null];
     const earlier = listAt(this.byPath, `${this.columns.node[step]} ${path}`);
-    const change = { step, path, before: earlier.at(-1)?.after ?? null, after, source };
+    const change = { step, path, before: earlier.at(-1)?.after ?? null, after, sources };
     earlier.push(change);
     listAt(this.byEvent, this.eventOf[step]).push(change);
   }

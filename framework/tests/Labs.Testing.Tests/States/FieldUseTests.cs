@@ -91,8 +91,8 @@ public sealed class FieldUseTests(OptimizationLevel level)
     }
 
     [TestCase("set first", "_term")]
-    [TestCase("store", "_next")]
-    [TestCase("increment", "_next")]
+    [TestCase("store", "_next[2]")]
+    [TestCase("increment", "_next[0]")]
     [TestCase("setter", "_peers[0].Next")]
     [TestCase("cut", "_log")]
     [TestCase("put", "_table")]
@@ -101,8 +101,7 @@ public sealed class FieldUseTests(OptimizationLevel level)
     {
         var fields = FieldHistory.Of(Run(Toy, question).Fields!);
 
-        var (path, line) = fields.Steps[^1].Lines.Single();
-        Assert.That(fields.NameOf(path), Is.EqualTo(name));
+        var line = fields.Steps[^1].Lines.Single(change => fields.NameOf(change.Key) == name).Value.Single();
         Assert.That(Source.Split('\n')[line.Line - 1], Does.Contain($"case \"{question}\""));
     }
 
@@ -111,7 +110,7 @@ public sealed class FieldUseTests(OptimizationLevel level)
     {
         var fields = FieldHistory.Of(Run(Toy, "generic").Fields!);
 
-        Assert.That(string.Join(' ', fields.Steps[^1].Lines.Keys.Select(fields.NameOf)), Is.EqualTo("_box.Value _box.Many"));
+        Assert.That(string.Join(' ', fields.Steps[^1].Lines.Keys.Select(fields.NameOf)), Is.EqualTo("_box.Value.A _box.Many[1].A"));
     }
 
     [Test]
