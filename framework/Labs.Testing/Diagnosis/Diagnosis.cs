@@ -85,8 +85,9 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         WaitChain? chain = null;
         Guarded(() => chain = follow(run));
         var scene = new FailureScene(run, chain);
-        // There is nothing to explain if the run passed, or failed only because the student hasn't written the code yet.
-        if (run.Failure is null || run.Failure.Violation.IsUnwritten())
+        // There is nothing to explain if the run passed, or failed only because the student hasn't written the code yet. And nothing
+        // can be explained without the event that the check objects to.
+        if (run.Failure is null || run.Failure.Violation.IsUnwritten() || scene.Loss == EventLoss.Subject)
             return new Diagnosis(scene, []);
 
         List<Evidence> found = [];

@@ -30,6 +30,7 @@ internal sealed class FailureLocator
         Citations = [.. FindCitations()];
         WrongOperation = FindWrongOperation();
         FirstSymptom = FindFirstSymptom();
+        Loss = FindLoss();
     }
 
     /// <summary>The event that records the failure or, if there is none, the last event of the trace.</summary>
@@ -45,13 +46,16 @@ internal sealed class FailureLocator
     /// failure event itself.</summary>
     public TraceEvent FirstSymptom { get; }
 
+    /// <summary>How many of the events that the check is about have been dropped from a long trace.</summary>
+    public EventLoss Loss { get; }
+
     private bool HasEarlierSymptom => FirstSymptom != FailureEvent;
 
     /// <summary>Returns the event on a server or client that led to the first symptom, or null if there is none. A run that merely exceeded
     /// a budget, such as a limit on messages, has no single event to blame.</summary>
     public TraceEvent? FindOffendingEvent()
     {
-        if (_run.Failure is null || (_run.Failure.Kind == FailureKind.Budget && !HasEarlierSymptom))
+        if (_run.Failure is null || Loss == EventLoss.Subject || (_run.Failure.Kind == FailureKind.Budget && !HasEarlierSymptom))
             return null;
         if (!HasEarlierSymptom && Citations.Count > 0)
             return Citations[0].Event;
@@ -84,12 +88,30 @@ internal sealed class FailureLocator
     // A check cites an event by recording a note whose cause is that event. The command or value in question is normally in the note. But a
     // Declared event, which belongs to a protocol whose tests are generated from a specification, has the value in its own Type.
     private IEnumerable<Citation> FindCitations() =>
-        from note in _index.Events
-        where note.Variant == EventVariant.Citation && note.At == FailureEvent.At && note.Id < FailureEvent.Id
+        from note in CitingNotes()
         let cited = _index.CauseOf(note)
         where cited is not null && cited.IsAtNode()
         orderby cited.Id descending
         select new Citation(cited, cited.Variant == EventVariant.Declared ? cited.Type : note.Value);
+
+    private IEnumerable<TraceEvent> CitingNotes() =>
+        _index.Events.Where(note => note.Variant == EventVariant.Citation && note.At == FailureEvent.At && note.Id < FailureEvent.Id);
+
+    // A check's markers and notes are recorded when it fails, so they are kept, but what they refer to may be gone.
+    private EventLoss FindLoss()
+    {
+        if (_run.Failure is null || !_index.Events.Any(happened => happened.Variant == EventVariant.Gap))
+            return EventLoss.None;
+        bool lacksOperation = _index.Events.Any(marker => marker.Event == EventKind.Conflict && OperationOf(marker) is null);
+        bool lacksCitation = CitingNotes().Any(note => _index.CauseOf(note) is null);
+        bool lacksWrongState = _run.Failure.Cause is not null && _index.Last(EventKind.Explanation) is null;
+        // The two ends of a direct call are inserted afterwards, even if all the events between them were dropped.
+        bool lacksCall = WrongOperation is { Begin.Event: EventKind.Called } call && call.End?.Id == call.Begin.Id + 1;
+        if (!lacksOperation && !lacksCitation && !lacksWrongState && !lacksCall)
+            return EventLoss.None;
+        bool hasSubject = (WrongOperation is { IsWrong: true } && !lacksCall) || Citations.Count > 0 || HasEarlierSymptom;
+        return hasSubject ? EventLoss.Some : EventLoss.Subject;
+    }
 
     private TracedOperation? FindWrongOperation()
     {
@@ -138,6 +160,18 @@ internal sealed class FailureLocator
             return wrongResult;
         return FailureEvent;
     }
+}
+
+/// <summary>How much a long trace has dropped of the events that a failed check is about.</summary>
+internal enum EventLoss
+{
+    None,
+
+    /// <summary>Some are gone, such as an earlier put, but the event that the check objects to is there.</summary>
+    Some,
+
+    /// <summary>The event that the check objects to is gone, so no remaining event is known to be related to the failure.</summary>
+    Subject,
 }
 
 /// <summary>An event that a failed check cited, with the command or value in question, if there is one.</summary>

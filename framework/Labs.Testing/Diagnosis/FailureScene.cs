@@ -116,6 +116,9 @@ internal sealed class FailureScene
     /// <summary>Whether a check rejected a result or a state, or timed out, as opposed to an exception or an exceeded limit.</summary>
     public bool IsFailedCheck => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
+    /// <inheritdoc cref="FailureLocator.Loss"/>
+    public EventLoss Loss => _locator.Loss;
+
     /// <inheritdoc cref="FailureLocator.FailureEvent"/>
     public TraceEvent FailureEvent => _locator.FailureEvent;
 
@@ -188,6 +191,25 @@ internal sealed class FailureScene
     /// <summary>Whether the scenario may be to blame for a stall, because its call was still queued and never reached the
     /// submission.</summary>
     public bool MayBeFaultOfScenario => IsStall && QueuedCalls.Count > 0;
+
+    // The returns of the student's methods that may have given the wrong result.
+    private List<TraceEvent> Returns => field ??= Operation is { End: not null } ? new ActionExtractor(Index).ReturnsOf(Operation) : [];
+
+    /// <summary>Whether an event is part of the wrong operation, but may belong to another, correct result of the same call.</summary>
+    public bool MayBeOfCorrectResult(TraceEvent happened) => Returns is [_, .., var last]
+        && happened.Node == last.Node && happened.Id >= Operation!.Begin.Id && happened.Id <= last.Id;
+
+    /// <summary>Returns the event at which to show a fact, and whether that event is merely near it.</summary>
+    /// <remarks>Some facts have no event of their own, such as a timer's callback that only changes fields. Their event can be any node's,
+    /// so prefer one that the fact's node has at the same instant.</remarks>
+    public (TraceEvent Event, bool IsNearby) PlaceOf(Evidence fact)
+    {
+        if (fact.Node.Length == 0 || fact.Event.Node == fact.Node)
+            return (fact.Event, IsNearby: fact.DescribesTurn && fact.Event.At != fact.At);
+        var sameInstant = Index.Events.Skip(fact.Event.Id - Index.Events[0].Id).TakeWhile(later => later.At == fact.At);
+        var own = fact.DescribesTurn ? sameInstant.FirstOrDefault(later => later.Node == fact.Node && later.IsAtNode()) : null;
+        return (own ?? fact.Event, IsNearby: true);
+    }
 
     /// <summary>Returns a node's fields at the focus event.</summary>
     public NodeState StateOf(string node) => Fields.StateAt(node, FocusEvent);

@@ -110,7 +110,7 @@ internal static class Ranking
 
         bool IsCause(Evidence fact) =>
             causalKinds.Contains(fact.Kind) && IsWorthBlaming(fact) && scene.Past.Includes(fact.Node, fact.At)
-                && !Bystander.IsUnrelated(scene, fact);
+                && !Bystander.IsUnrelated(scene, fact) && !scene.MayBeOfCorrectResult(fact.Event);
     }
 
     // Returns the facts of one kind that move to the front. From a chain of waits, only the last link that is worth blaming does, because

@@ -36,7 +36,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
             // A fact about several nodes has no node column. A fact inside nested request handlers is indented by its depth.
             if (fact.Node.Length > 0)
                 head += $"{NameOf(fact).PadRight(nodeWidth + (2 * fact.Depth))}  ";
-            string eventNumber = IsVerbose ? $" (event {fact.Event.Id})" : "";
+            string eventNumber = IsVerbose ? NameEvent(fact) : "";
             // Facts can contain a student's text, so Plain reduces them to one line without control characters.
             string sentence = TraceText.Plain(fact.Text + fact.TextSuffix);
             lines.Add(new ReportLine(head, sentence + eventNumber, isLead ? LineStyle.Lead : LineStyle.Plain));
@@ -72,6 +72,12 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         SourceLine?[] callers = [IsVerbose ? fact.Caller : null, fact.OuterCaller];
         foreach (var caller in callers.OfType<SourceLine>().Except(lines))
             yield return $"called from {code.Place(caller)}";
+    }
+
+    private string NameEvent(Evidence fact)
+    {
+        var (happened, isNearby) = diagnosis.Scene.PlaceOf(fact);
+        return $" ({(isNearby ? "near " : "")}event {happened.Id})";
     }
 
     private string NameOf(Evidence fact) => diagnosis.Scene.Formatter.NameNode(fact.Node);

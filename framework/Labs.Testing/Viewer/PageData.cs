@@ -75,6 +75,7 @@ internal static partial class PageData
     /// it just repeats <paramref name="Violation"/>.</param>
     /// <param name="IsBrokenByEvent">Whether there is such an event on a node. A timeout, for example, has none.</param>
     /// <param name="IsBreakingCited">Whether the failed check named that event. Otherwise, the page must not blame it.</param>
+    /// <param name="Missing">Says which events a long run has lost; empty if the reader needn't know of any.</param>
     /// <param name="Thrown">The event at which the student's code threw; <see cref="NoEvent"/> without a stack trace of that code.</param>
     /// <param name="Accused">The operations that the page retraces, such as those that returned a wrong result or never finished.</param>
     /// <param name="Silent">After a timeout, shows who has stopped calling whom: for each such pair of nodes, the event that sent the last
@@ -89,6 +90,7 @@ internal static partial class PageData
         int Breaking,
         bool IsBrokenByEvent,
         bool IsBreakingCited,
+        string Missing,
         int Thrown,
         Suspect[] Accused,
         int[] Silent,
@@ -124,6 +126,7 @@ internal static partial class PageData
     /// <param name="Text">What the node does, without a subject, such as <c>restarts</c>.</param>
     /// <param name="Details">The lines below the text, such as the changes of fields.</param>
     /// <param name="Event">The event that a click on the row selects.</param>
+    /// <param name="IsNearby">Whether that event is merely near the row, which has none of its own.</param>
     /// <param name="Source">The submission's source line that the row points to.</param>
     /// <param name="Candidates">In place of <paramref name="Source"/>, the several lines that may have made the row's change.</param>
     /// <param name="Outer">The source line shown as "called from". For example, if a lock sends a request through a client stub,
@@ -137,6 +140,7 @@ internal static partial class PageData
         string Text,
         string[] Details,
         int Event,
+        bool IsNearby,
         int Source,
         int[] Candidates,
         int Outer,

@@ -143,7 +143,7 @@ internal sealed class RunData
             result.Console,
             Hash: Run.TraceHash.ToString("x16"),
             // The page may include a second run, which passes because one fault or step was left out. This says which one.
-            Without: _page.Passing?.MissingDeviation ?? "",
+            Without: _wording.Reword(_page.Passing?.MissingDeviation ?? ""),
             Replays: [.. _page.Replays],
             // The last sentence gives the run's outcome, which the head already has.
             Story: [.. StoryOf(Run).SkipLast(1).Select(EncodeSentence)],
@@ -213,6 +213,7 @@ internal sealed class RunData
             Breaking: PositionOf(scene.OffendingEvent ?? scene.FirstSymptom),
             IsBrokenByEvent: scene.OffendingEvent is not null,
             IsBreakingCited: scene.IsOffenceCited,
+            Missing: DescribeMissingEvents(scene),
             Thrown: PositionOfThrow(scene),
             Accused: [.. scene.SuspectOperations().Take(SuspectsMax).Select(EncodeSuspect)],
             Silent: [.. focus.SilentLinks(DiagramLanes.AllNodes(scene.Index)).Take(SilentLinksMax).Select(PositionOf)],
@@ -234,6 +235,7 @@ internal sealed class RunData
             Text: evidence.Text + evidence.TextSuffix,
             Details: [.. evidence.DetailLines],
             Event: PositionOf(EventOf(evidence)),
+            scene.PlaceOf(evidence).IsNearby,
             Source: _excerpts.NumberOf(evidence.Source),
             Candidates: [.. evidence.Candidates.Select(_excerpts.NumberOf)],
             // Shown as "called from ..." after the Source line, so it makes no sense without that line.
@@ -244,7 +246,22 @@ internal sealed class RunData
 
         // A "turn" is a node's whole reaction to an input, such as a message. For a turn, link to the event that shows the resulting state,
         // which may be a separate event at the same instant.
-        TraceEvent EventOf(Evidence evidence) => evidence.DescribesTurn ? stepEvents.ResultOf(evidence.Event) : evidence.Event;
+        TraceEvent EventOf(Evidence evidence)
+        {
+            var happened = scene.PlaceOf(evidence).Event;
+            return evidence.DescribesTurn ? stepEvents.ResultOf(happened) : happened;
+        }
+    }
+
+    // Repetitions that were dropped from the middle of the trace have a row that says so, and usually don't matter.
+    private static string DescribeMissingEvents(FailureScene scene)
+    {
+        const string Advice = "To get a shorter run, use ./lab shrink.";
+        if (scene.Loss != EventLoss.None)
+            return $"The run is too long, so events that the check is about are missing. {Advice}";
+        return scene.Index.Events is [{ Variant: EventVariant.Gap }, var first, ..]
+            ? $"The run is too long, so the events before {PhraseFormatter.FormatTime(first)} are missing. {Advice}"
+            : "";
     }
 
     // Returns the position of the event at which the student's code threw the exception that failed the run, or NoEvent.

@@ -57,6 +57,22 @@ internal sealed class ActionExtractor(RunIndex index)
         return [begin, .. events.Where(happened => happened.Id > begin.Id && happened.Id <= end.Id)];
     }
 
+    /// <summary>Lists the returns of the student's methods that may have given an operation its result.</summary>
+    /// <remarks>That is usually just the last return. But a scenario can call several methods in one operation, such as <c>Find</c> and
+    /// then <c>Put</c>, and the trace doesn't say which of them returned a given result.</remarks>
+    public List<TraceEvent> ReturnsOf(TracedOperation operation)
+    {
+        var events = EventsOf(operation);
+        var exits = events.FindAll(happened => happened is { Event: EventKind.Exit, Variant: EventVariant.None });
+        // The scenario has made a further call if a method is entered after the first one has returned a value. Other calls are nested.
+        var entries = events.FindAll(happened => happened.Event == EventKind.Enter);
+        var firstResult = exits.Find(exit => exit.Type == entries.FirstOrDefault()?.Type);
+        bool hasSeveralCalls = firstResult is { Value: not null } && entries[^1].Id > firstResult.Id;
+        // Only the last method can have returned the last of several results.
+        bool isLastResult = operation.Results.Count > 1 && operation.End == operation.Results[^1];
+        return hasSeveralCalls && !isLastResult ? exits.FindAll(exit => exit.Id >= firstResult!.Id) : [.. exits.TakeLast(1)];
+    }
+
     /// <summary>Converts a single call to an action, without the facts that depend on its context, such as the pause after it.</summary>
     public OperationAction OfCall(TracedCall call) => ActionOf(call.Send, end: null);
 

@@ -52,8 +52,8 @@ internal sealed class ResultOriginFinder(FailureScene scene)
 
     // Shows how an operation ended, without blame. An operation that has not returned is shown by its beginning.
     private IEnumerable<Evidence> OutcomeRow(TracedOperation operation) =>
-        operation.End is not null && _actions.EventsOf(operation).FindLast(IsExitOfStudent) is { } exit
-            ? [new($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit)]
+        operation.End is not null && _actions.ReturnsOf(operation) is [_, ..] exits
+            ? exits.Select(exit => new Evidence($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit))
             : Title(operation);
 
     // For example: begins its put of "k", which takes 2 s. A direct call of the scenario or a worker's task gets no title.
@@ -73,9 +73,7 @@ internal sealed class ResultOriginFinder(FailureScene scene)
         var actions = _actions.OfOperation(operation);
         var events = _actions.EventsOf(operation);
         var lastCall = LastAnswered(actions);
-        List<Evidence> rows = [];
-        if (events.FindLast(IsExitOfStudent) is { } exit)
-            rows.Add(ReturnRow(operation, exit, hasReply: lastCall is not null));
+        var rows = _actions.ReturnsOf(operation).ConvertAll(exit => ReturnRow(operation, exit, hasReply: lastCall is not null));
         if (actions.Count == 0)
             return [.. rows, .. events.Where(IsExitOfSuite).TakeLast(1).Select(SuiteReturnRow)];
         if (lastCall is not null)

@@ -4,6 +4,7 @@
 
 const StepsMax = 16;
 const EffectsMax = 8;
+const DetailLines = { first: 4, last: 6 };
 
 /** @param {ShownPage} page */
 function detailElements(page) {
@@ -14,7 +15,7 @@ function detailElements(page) {
   const isTimeout = isStart && run.isStall;
   // A stack trace names the line of code to look at first.
   const isTrace = isStart && run.thrown >= 0;
-  const details = textPart('Details of the failure', run.details);
+  const details = detailsPart(run.details);
   // Other details define the names that the reason uses, such as T1, so at the failure they come first.
   const isReason = isStart && !isTrace;
   const code = codeElements(run, isTrace ? run.thrown : isStart && run.isBrokenByEvent ? run.breaking : selected, selected);
@@ -33,6 +34,22 @@ function detailElements(page) {
 
 /** @type {(title: string, text: string) => HTMLElement[]} */
 const textPart = (title, text) => text ? [element('h2', {}, title), element('p', { class: 'text mono', tabindex: 0 }, text)] : [];
+
+/**
+ * Folds the middle of long details, because a stack trace begins with what matters most, and a check's reasoning ends with it.
+ * @param {string} details
+ */
+function detailsPart(details) {
+  if (!details) return [];
+  const lines = details.trimEnd().split('\n');
+  const middle = lines.slice(DetailLines.first, -DetailLines.last);
+  const parts = middle.length < 3 ? [details] : [
+    lines.slice(0, DetailLines.first).join('\n'),
+    element('details', {}, element('summary', { class: 'link' }, `${middle.length} more lines`), middle.join('\n')),
+    lines.slice(-DetailLines.last).join('\n'),
+  ];
+  return [element('h2', {}, 'Details of the failure'), element('div', { class: 'text mono' }, ...parts)];
+}
 
 /** @type {(title: string, heads: string[], rows: HTMLElement[], kind?: string) => HTMLElement[]} */
 const tablePart = (title, heads, rows, kind) => rows.length ? [element('h2', {}, title), element('table', { class: kind },

@@ -4,7 +4,7 @@
 
 /**
  * @typedef {{ at: string, node: number, text: string, details: string[], event: number, source: number, paths: number[],
- *   candidates: number[], outer: number, depth: number, isLead: boolean }} Evidence
+ *   candidates: number[], outer: number, depth: number, isNearby: boolean, isLead: boolean }} Evidence
  * @typedef {{ name: string, text: string, role: number }} StateValue
  * @typedef {StateValue & { since: number, before: string }} StatePart
  *
@@ -34,6 +34,7 @@
  * @property {boolean} hasFailed
  * @property {boolean} isBrokenByEvent
  * @property {boolean} isBreakingCited Whether the failed check named the breaking event, which is otherwise a guess.
+ * @property {string} missing Says which events a long run has lost; otherwise empty.
  * @property {Evidence[]} evidence The rows of the report, in the order of time.
  * @property {boolean} isStall
  * @property {{ title: string, steps: number[] }[]} accused

@@ -27,5 +27,7 @@ function evidenceElement(page, row) {
       row.isLead ? element('b', { class: 'start', role: 'img', 'aria-label': 'Start here:', title: 'Start here' }, '> ') : null,
       element('small', {}, `${row.at} `), element('b', {}, run.texts[row.node]), ` ${row.text}`, ...details),
     code && placeElement(code), ...candidateElements(run, row.candidates),
-    outer && element('small', {}, ', called from ', placeElement(outer)));
+    outer && element('small', {}, ', called from ', placeElement(outer)),
+    row.isNearby && row.event === page.selected
+      ? element('div', {}, element('small', {}, 'This row has no event of its own, so a nearby one is selected.')) : null);
 }

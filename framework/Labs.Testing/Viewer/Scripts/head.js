@@ -20,6 +20,7 @@ function headElement(page) {
     // After a wrong state, the rule is about what has followed it.
     run.after ? element('div', { class: 'after', title: run.after }, run.after) : ruleElement(run),
     testElement(run),
+    run.missing ? element('div', { class: 'notice' }, run.missing) : null,
     element('p', {},
       element('span', { class: 'title', title: run.title }, run.title),
       element('span', {}, ` · ${run.hasFailed ? `failed (${run.verdict})` : run.verdict} at ${timeText(run.end)} s${wrong} · `,

@@ -50,7 +50,7 @@ function listenToKeys(keys) {
  */
 function needsKey(focused, key) {
   if (focused.closest('select')) return true;
-  if (focused.matches('input')) return key !== 'Escape';
+  if (focused.matches('input:not([type=checkbox])')) return key !== 'Escape';
   if (focused.matches('p')) return key.startsWith('Arrow') && focused.scrollHeight > focused.clientHeight;
   return key === 'Enter' && focused.matches('a, button, summary');
 }

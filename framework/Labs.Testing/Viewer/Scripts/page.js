@@ -13,6 +13,7 @@ class Page {
     this.selected = run.opening;
     app.replaceChildren();
     app.className = run.hasFailed ? 'failed' : run.verdict;
+    if (run.idOf(run.count - 1) >= 1e5) app.style.setProperty('--number-width', '54px');
     const overview = element('canvas', { 'aria-hidden': 'true' });
     this.overview = new Overview(overview, run);
     app.append(headElement(this), element('div', { class: 'overview' }, overview));
@@ -30,15 +31,28 @@ class Page {
     this.showLanes(run.firstLanes);
     this.fitList();
     this.listen();
-    this.select(this.addressedEvent() ?? run.opening, true);
+    this.followAddress();
   }
 
-  // Returns null unless the address names an event of this run. After a reload, the file may have another run.
-  addressedEvent() {
+  // Selects the event that the address names, or else says why not. After a reload, the file may have another run.
+  followAddress() {
     const { run } = this;
-    const [, number, hash = run.hash] = /^#e=(\d+)(?:&run=(\w+))?$/.exec(location.hash) ?? [];
+    // An address that is copied from a message may end with that sentence's punctuation.
+    const address = location.hash.replace(/[.,;:!?)\]']+$/, '');
+    const [, number, hash = run.hash] = /^#e=(\d+)(?:&run=(\w+))?$/.exec(address) ?? [];
     const event = Number(number) - run.first;
-    return hash === run.hash && event >= 0 && event < run.count ? event : null;
+    const isFound = hash === run.hash && event >= 0 && event < run.count;
+    this.select(isFound ? event : this.selected, true);
+    if (isFound || address.length <= 1) return;
+    this.notify(hash === run.hash
+      ? 'The address names no event that this picture has, so it was ignored.'
+      : `The address belongs to another run, so its event ${number} was not selected. A later run may have replaced this file.`);
+  }
+
+  // The notice stays until the next selection.
+  notify(text) {
+    this.notice.textContent = text;
+    this.fitList();
   }
 
   get hits() { return this.finder.hits; }
@@ -48,6 +62,7 @@ class Page {
     this.search = element('input', { type: 'search', placeholder: 'Search', 'aria-label': 'Search events', title: SearchKeys });
     this.menu = this.makeFilters();
     this.count = element('span', { class: 'count', role: 'status' });
+    this.notice = element('div', { class: 'notice', role: 'alert' });
     this.why = element('button', { click: () => this.showOnlyPath(!this.list.only), 'aria-pressed': 'false' }, 'Only related events');
     this.box = element('div', { class: 'list', role: 'listbox', tabindex: 0, 'aria-label': 'Events' });
     const canvas = element('canvas', { 'aria-hidden': 'true' });
@@ -60,7 +75,7 @@ class Page {
         this.search, this.menu, this.allNodes, this.why,
         element('button', { click: () => this.select(this.run.violation, true) }, 'Go to the failure'),
         element('button', { click: () => this.compareWithFile(), title: 'Shows where another picture of this scenario begins to differ' }, 'Compare…'),
-        element('button', { click: () => this.help.showModal() }, 'Keys'), this.count),
+        element('button', { click: () => this.help.showModal() }, 'Keys'), this.count, this.notice),
       this.heads, this.box));
   }
 
@@ -130,9 +145,14 @@ class Page {
     const chooser = element('input', { type: 'file', accept: '.html' });
     chooser.addEventListener('change', async () => {
       const [file] = chooser.files;
-      const [, packed] = / id="run">([^<]+)</.exec(await file.text()) || [];
-      if (packed) this.comparison.show(new Run(await unpack(packed)), file.name);
-      else this.count.textContent = `${file.name} is not a picture of a run; choose another file`;
+      const [, packed] = / id="run">([^<]*)/.exec(await file.text()) || [];
+      if (packed === undefined) return this.notify(`${file.name} is not a picture of a run; choose another file`);
+      try {
+        this.comparison.show(new Run(await unpack(packed)), file.name);
+        this.notify('');
+      } catch {
+        this.notify(`${file.name} is damaged or has no events; choose another file`);
+      }
     });
     chooser.click();
   }
@@ -149,7 +169,9 @@ class Page {
     if (this.run.evidence.some(shown => shown.event === i)) this.list.build();
     this.list.open(i);
     this.list.build();
-    if (this.list.rowOf[i] < 0) this.showAll();
+    const isHidden = this.list.rowOf[i] < 0;
+    if (isHidden) this.showAll();
+    this.notice.textContent = isHidden ? `The filters hid event ${this.run.idOf(i)}, so all events are shown again.` : '';
     this.fitList(isCentered);
     try {
       history.replaceState(null, '', `#e=${this.run.idOf(i)}&run=${this.run.hash}`);
@@ -304,9 +326,7 @@ class Page {
       });
     };
     box.addEventListener('scroll', drawSoon);
-    window.addEventListener('hashchange', () => {
-      if (this.addressedEvent() !== null) this.select(this.addressedEvent(), true);
-    });
+    window.addEventListener('hashchange', () => this.followAddress());
     window.addEventListener('resize', () => {
       this.showLanes(this.lanes.nodes);
       this.fitList();

@@ -54,9 +54,19 @@ class EventSearch {
       if (i === this.numbered || isHit[run.kind[i]] || isHit[run.type[i]] || this.isInRow(i, wanted, pieces)) found.add(i);
     for (const fold of list.folds)
       if (!fold.events.some(i => found.has(i)) && searchForm(list.foldText(fold)).includes(wanted)) found.add(fold.events[0]);
-    for (const { at, node, text, details, event: shown } of run.evidence)
-      if (searchForm([this.numbered < 0 ? at : '', run.texts[node], text, ...details].join(' ')).includes(wanted)) found.add(shown);
+    for (const row of run.evidence) if (this.textOfEvidence(row).includes(wanted)) found.add(row.event);
+    // The headings of the operations are shown with the failure.
+    if (run.accused.some(({ title }) => searchForm(title).includes(wanted)) && this.numbered < 0) found.add(run.violation);
     this.hits = [...found].sort((one, other) => one - other);
+  }
+
+  /** @param {Evidence} row */
+  textOfEvidence({ at, node, text, details, source, candidates, outer }) {
+    const { run } = this;
+    const lines = [source, ...candidates, outer].filter(number => number > 0).map(number => run.code[number - 1]);
+    // The digits of an event's number are also in many times and lines.
+    const [time, places] = this.numbered < 0 ? [at, lines.map(({ file, line }) => `${file}:${line}`)] : ['', []];
+    return searchForm([time, run.texts[node], text, ...details, ...places].join(' '));
   }
 
   /**

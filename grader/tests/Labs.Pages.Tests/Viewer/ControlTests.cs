@@ -25,7 +25,9 @@ public sealed class ControlTests
         _page = await Browser.NewPageAsync();
         await _page.SetViewportSizeAsync(683, 650);
         var result = new SampleRun(10) { IsCrowded = true }.Run();
-        var failure = result.Run.Failure! with { Details = string.Join('\n', Enumerable.Repeat("one of many operations", 30)) };
+        string operations = string.Concat(Enumerable.Repeat("one of many operations\n", 30));
+        var failure = result.Run.Failure! with { Details = $"{operations}so it fails" };
+        result = result with { Console = string.Join('\n', Enumerable.Repeat("one of many printed lines", 30)) };
         await using var file = File.Create(Picture);
         new RunPage("Servers hear few rumors", result with { Run = result.Run with { Failure = failure } }).Write(file);
     }
@@ -227,10 +229,21 @@ public sealed class ControlTests
     {
         var options = new AxeRunOptions { RunOnly = new RunOnlyOptions { Type = "rule", Values = ["scrollable-region-focusable"] } };
         Assert.That((await _page.RunAxe(options)).Violations, Is.Empty);
-        var details = _page.GetByText("one of many operations");
+        var printed = _page.GetByText("one of many printed lines");
 
-        await details.PressAsync("ArrowDown");
+        await printed.PressAsync("ArrowDown");
 
-        await Expect(details).Not.ToHaveJSPropertyAsync("scrollTop", 0);
+        await Expect(printed).Not.ToHaveJSPropertyAsync("scrollTop", 0);
+    }
+
+    [Test]
+    public async Task Long_details_show_their_conclusion_and_fold_their_middle()
+    {
+        var details = _page.Locator("h2:has-text('Details of the failure') + .text");
+
+        Assert.That(await details.EvaluateAsync<bool>("text => text.scrollHeight <= text.clientHeight"), Is.True);
+        Assert.That((await details.InnerTextAsync()).Split('\n'), Has.Length.LessThan(15).And.Member("so it fails"));
+        await details.GetByText("more lines").ClickAsync();
+        Assert.That((await details.InnerTextAsync()).Split('\n'), Has.Exactly(30).EqualTo("one of many operations"));
     }
 }

@@ -145,6 +145,61 @@ public sealed class MutantPageTests
         }
     }
 
+    [Test]
+    public async Task A_wrong_result_is_not_blamed_on_a_later_result_of_the_same_call()
+    {
+        await Open(Draw("eventual", "deletion-removes-the-key", "A_deleted_key_stays_deleted", 0xcad9670321bc261d));
+
+        await Expect(_page.Locator(".evidence li", new() { HasText = "Find returns" })).Not.ToHaveCountAsync(0);
+        await Expect(_page.Locator(".evidence .lead", new() { HasText = "Put" })).ToHaveCountAsync(0);
+        await _page.Locator("header button", new() { HasText = "broken by" }).ClickAsync();
+        await Expect(Selected).ToContainTextAsync("nothing, stamp 0");
+    }
+
+    [Test]
+    public async Task A_row_without_an_event_selects_one_of_its_own_server_and_says_so()
+    {
+        await Open(Draw("paxos", "kv-doubles-executed", "A_request_that_waits_at_every_server_is_executed_once", 0x2a0c46de953a2503));
+        var row = _page.Locator(".evidence li", new() { HasText = "1.588 s server 0" });
+
+        await row.GetByRole(AriaRole.Button).ClickAsync();
+
+        await Expect(Selected.Locator(".node")).ToHaveTextAsync("server 0");
+        await Expect(row).ToContainTextAsync("no event of its own");
+    }
+
+    [Test]
+    public async Task A_change_of_a_collection_links_to_each_line_that_wrote_it()
+    {
+        await Open(_secondVote);
+
+        await _page.EvaluateAsync("""
+            () => {
+              const { tree } = window.page;
+              const changes = [...tree.history.byEvent.values()].flat();
+              const { step, path } = changes.find(change => /_votes\[\d\]$/.test(tree.history.longNameOf(change.path)));
+              tree.picked = { node: tree.history.columns.node[step], path };
+              window.page.showDetails();
+            }
+            """);
+
+        var places = await _page.Locator(".steps > li").Last.Locator(".place").AllInnerTextsAsync();
+        var lines = places.Select(_secondVote.TextOfLine);
+        Assert.That(lines, Has.Exactly(2).Items.And.One.Contains("_votes.Clear").And.One.Contains("_votes.Add"));
+    }
+
+    [Test]
+    public async Task The_search_finds_the_source_lines_of_the_timeline()
+    {
+        await Open(_secondVote);
+        var row = _page.Locator(".evidence li:has(.place)").First;
+
+        await _page.GetByRole(AriaRole.Searchbox).FillAsync(Path.GetFileName(await row.Locator(".place").First.InnerTextAsync()));
+        await _page.GetByRole(AriaRole.Searchbox).PressAsync("Enter");
+
+        await Expect(row).ToHaveAttributeAsync("aria-current", "true");
+    }
+
     private async Task Open(Picture picture)
     {
         await _page.GotoAsync(new Uri(picture.File).AbsoluteUri);

@@ -43,13 +43,17 @@ internal sealed class SampleRun(int rumors)
     /// <summary>The names of further groups of three servers.</summary>
     public IReadOnlyList<string> OtherGroups { get; init; } = [];
 
+    /// <summary>The number of events at which the trace drops its older half.</summary>
+    public int TraceLimit { get; init; } = new WorldOptions().TraceLimit;
+
     /// <summary>The failure's reason.</summary>
     public string Reason => $"server 1 has heard {rumors} rumors: {Text}";
 
     /// <summary>Runs the servers.</summary>
     public TrialResult Run()
     {
-        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true, Explains = true, Schedule = Schedule.Everything });
+        var options = new WorldOptions { Seed = 1, KeepTrace = true, Explains = true, Schedule = Schedule.Everything };
+        var world = new World(options with { TraceLimit = TraceLimit });
         world.AddGroup("server", IsCrowded ? 5 : 3, Start);
         foreach (string group in OtherGroups)
             world.AddGroup(group, 3, Start);
