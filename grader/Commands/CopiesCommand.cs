@@ -50,32 +50,38 @@ internal sealed partial class CopiesCommand(CommandContext context)
         var pagesFolder = new OwnedFolder(output, _out.Name, PagesOfEarlierRelease);
         var sourcesFolder = PathOf(parsed, _sources) is { } path ? new OwnedFolder(path, _sources.Name) : null;
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
-        var skeletonHashes = Fingerprints.HashAllPieces(skeleton);
-        var compared = ReadClasses(parsed, lab, input, output, skeletonHashes);
-        var solutions = ReadSolutions(lab, skeletonHashes, compared.Unread);
-        var pairs = SimilarPair.RankPairs(compared.Submissions, solutions);
-        var listed = SimilarPair.ChooseToList(pairs);
+        var starter = new StarterCode(skeleton);
+        var compared = ReadClasses(parsed, lab, input, output, starter);
+        var solutions = ReadSolutions(lab, starter, compared.Unread);
+        var pairs = new PairList(PairFinder.Pairs(compared.Submissions, solutions));
         string[] notes = [.. compared.Notes, .. NoteOnTeams(compared.Submissions), NoteOnSolutions(solutions.Count)];
         SourceFile[] pages =
         [
-            .. listed.Select((pair, i) => new SourceFile(CopyPages.NameOf(i), Encoding.UTF8.GetBytes(CopyPages.Pair(pair)))),
-            new(IndexName, Encoding.UTF8.GetBytes(CopyPages.List(lab.Title, pairs, listed, notes, [.. compared.Unread]))),
+            .. pairs.Listed.Select((pair, i) => new SourceFile(CopyPages.NameOf(i), Encoding.UTF8.GetBytes(CopyPages.Pair(pair)))),
+            new(IndexName, Encoding.UTF8.GetBytes(CopyPages.List(lab.Title, pairs, notes, [.. compared.Unread]))),
         ];
-        SourceFile[] sources =
-            [.. compared.Submissions.SelectMany(one => In($"submissions/{one.Folder}", one.Files)), .. In("skeleton", skeleton)];
+        SourceFile[] sources = sourcesFolder is null ? [] : ExportedSources.Of(compared.Submissions, skeleton);
 
         pagesFolder.CheckRoomFor(pages);
         sourcesFolder?.CheckRoomFor(sources);
         pagesFolder.Replace(pages);
         sourcesFolder?.Replace(sources);
         foreach (string unread in compared.Unread) Context.Error.WriteLine($"labs: not compared: {unread}");
-        Context.Print($"Submissions compared: {compared.Submissions.Count:N0}. Pairs to look at: {listed.Count:N0}, in {output.Combine(IndexName)}.");
+        Context.Print($"Submissions compared: {compared.Submissions.Count:N0}. Pairs to look at: {pairs.Listed.Count:N0}, in {output.Combine(IndexName)}.");
         foreach (string note in notes) Context.Print(note);
         return ExitStatus.Passed;
     }
 
-    private static IEnumerable<SourceFile> In(string folder, IEnumerable<SourceFile> files) =>
-        files.Select(file => file with { Path = SafeName.OfPath($"{folder}/{file.Path}") });
+    // Returns the shortest end of a folder's path that no other folder has, such as '2025/results' beside '2024/results'.
+    private static string NameAmong(UserPath[] folders, UserPath folder)
+    {
+        string[] parts = PartsOf(folder);
+        return string.Join('/', Enumerable.Range(1, parts.Length).Select(parts.TakeLast)
+            .FirstOrDefault(end => folders.Count(other => PartsOf(other).TakeLast(end.Count()).SequenceEqual(end)) == 1, parts));
+
+        static string[] PartsOf(UserPath path) =>
+            Path.GetFullPath(path).Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries);
+    }
 
     private static IEnumerable<string> NoteOnTeams(List<ComparedSubmission> submissions) =>
         submissions.CountBy(one => one.Group).Any(team => team.Value > 1) ? ["Teammates were not compared with each other."] : [];
@@ -116,32 +122,22 @@ internal sealed partial class CopiesCommand(CommandContext context)
         return (Catalog.LabOf(name), input);
     }
 
-    private ComparedClass ReadClasses(ParseResult parsed, Lab lab, UserPath input, UserPath output, IReadOnlySet<ulong> skeletonHashes)
+    private ComparedClass ReadClasses(ParseResult parsed, Lab lab, UserPath input, UserPath output, StarterCode starter)
     {
         // Only this lab's files are compared, so a submission needn't contain the labs that this lab builds on.
         var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(lab.Name, Catalog.Labs()))
             .WithLab(Catalog, lab, withReference: lab.BuildsOn);
         var compared = Read(input, settings);
-        foreach (var folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given)))
-        {
-            // This class's roster and platform don't apply to outside work. The prefix separates its names from those of the class.
-            var outside = Read(folder, settings with { Roster = Roster.None, Platform = null });
-            string prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)));
-            compared.Unread.AddRange(outside.Unread.Select(unread => $"{prefix}/{unread}"));
-            compared.Submissions.AddRange(outside.Submissions.Select(other => other with
-            {
-                Name = $"{prefix}/{other.Name}",
-                Group = $"outside {folder}/{other.Folder}",
-                Folder = $"{prefix}-{other.Folder}",
-                IsFromOutsideClass = true,
-            }));
-        }
-
+        UserPath[] outside =
+            [.. (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given)).DistinctBy(path => RealPath.Of(path))];
+        // This class's roster and platform don't apply to outside work.
+        foreach (var folder in outside)
+            compared.AddOutsideWork(Read(folder, settings with { Roster = Roster.None, Platform = null }), NameAmong(outside, folder));
         return compared;
 
         ComparedClass Read(UserPath folder, ImportSettings import)
         {
-            var read = new ComparedClass(lab, skeletonHashes);
+            var read = new ComparedClass(lab, starter);
             if (ComparedClass.IsResults(folder)) read.ReadResults(folder);
             else read.ReadDownload(folder, output, import);
             return read;
@@ -150,7 +146,7 @@ internal sealed partial class CopiesCommand(CommandContext context)
 
     // Reads the reference solution and its variants, the other correct solutions with which the lab's author checks the tests. Students
     // could copy these, because anyone who can read the repository of Labs has them.
-    private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> skeletonHashes, List<string> unread)
+    private List<ComparedSubmission> ReadSolutions(Lab lab, StarterCode starter, List<string> unread)
     {
         List<ComparedSubmission> solutions = [];
         if (!Directory.Exists(Path.Combine(Catalog.SolutionsFolder, lab.Name))) return solutions;
@@ -168,6 +164,6 @@ internal sealed partial class CopiesCommand(CommandContext context)
         return solutions;
 
         void Add(string name, IReadOnlyList<SourceFile> files) =>
-            solutions.Add(new(name, Group: name, files, new Fingerprints(files, skeletonHashes)));
+            solutions.Add(new(name, Group: name, [new ComparedVersion(name: "", files, starter)]));
     }
 }

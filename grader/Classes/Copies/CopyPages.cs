@@ -9,19 +9,21 @@ namespace Labs.Grader.Classes;
 internal static class CopyPages
 {
     /// <summary>Returns the page that lists the most similar pairs, with the median similarity of all pairs for comparison.</summary>
-    /// <param name="pairs">All pairs, the most similar first.</param>
-    /// <param name="listed">The pairs to list, each of which must get a page of its own.</param>
+    /// <param name="pairs">Each of the listed pairs must get a page of its own.</param>
     /// <param name="unread">What could not be compared.</param>
-    public static string List(string lab, IReadOnlyList<SimilarPair> pairs, List<SimilarPair> listed, string[] notes, string[] unread) =>
+    public static string List(string lab, PairList pairs, string[] notes, string[] unread) =>
         HtmlPage.RenderPage($"{lab}: similar submissions", template: "copies", new
         {
             Notes = notes,
             Unread = unread,
-            Count = $"{pairs.Count:N0}",
-            Median = pairs.Count == 0 ? "" : $"{pairs[pairs.Count / 2].Percent}",
+            Count = $"{pairs.Compared:N0}",
+            Median = $"{pairs.MedianPercent()}",
             Least = SimilarPair.PercentMin,
-            LeftOut = pairs.Count(pair => pair.Percent >= SimilarPair.PercentMin) - listed.Count,
-            Pairs = listed.Select((pair, i) => new { pair.Percent, Link = NameOf(i), First = pair.First.Name, Second = pair.Second.Name }),
+            pairs.LeftOut,
+            pairs.SharingTooLittle,
+            HasVersions = pairs.Listed.Any(pair => VersionsOf(pair).Length > 0),
+            Pairs = pairs.Listed
+                .Select((pair, i) => new { pair.Percent, Link = NameOf(i), Names = NamesOf(pair), Versions = VersionsOf(pair) }),
         });
 
     /// <summary>Returns the file name of the page for the pair with this index in the list.</summary>
@@ -29,21 +31,24 @@ internal static class CopyPages
 
     /// <summary>Returns the page that shows the sources of a pair side by side, with the shared lines marked.</summary>
     public static string Pair(SimilarPair pair) => HtmlPage.RenderPage(
-        $"{pair.First.Name} and {pair.Second.Name}: {pair.Percent} %",
+        $"{NamesOf(pair)}: {pair.Percent} %",
         template: "pair",
         new { Sides = new[] { Side(pair.First, pair.Second), Side(pair.Second, pair.First) } });
 
-    private static object Side(ComparedSubmission own, ComparedSubmission other)
+    private static string NamesOf(SimilarPair pair) => $"{pair.First.Submission.Name} and {pair.Second.Submission.Name}";
+
+    private static string VersionsOf(SimilarPair pair) =>
+        string.Join(" and ", new[] { pair.First.Version.Name, pair.Second.Version.Name }.Where(name => name.Length > 0));
+
+    private static object Side(PairSide own, PairSide other)
     {
-        var shared = own.Prints.SharedWith(other.Prints).SelectMany(own.Prints.PlacesOf)
-            .SelectMany(place => Enumerable.Range(place.First, place.Last - place.First + 1), (place, line) => (place.File, line))
-            .ToHashSet();
-        var files = own.Files.Select((file, index) => new
+        var files = own.Version.Files.Select((file, index) =>
         {
-            file.Path,
-            Lines = RoslynCompiler.TextOf(file).Lines
-                .Select(line => new { Code = line.ToString(), IsShared = shared.Contains((index, line.LineNumber)) }),
+            var shared = own.Version.Prints.LinesSharedWith(other.Version.Prints, index);
+            var lines = RoslynCompiler.TextOf(file).Lines
+                .Select(line => new { Code = line.ToString(), IsShared = shared.Contains(line.LineNumber) });
+            return new { file.Path, Lines = lines };
         });
-        return new { own.Name, Files = files };
+        return new { own.Submission.Name, Version = own.Version.Name, Files = files };
     }
 }

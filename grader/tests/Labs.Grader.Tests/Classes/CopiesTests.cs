@@ -6,9 +6,29 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks that copies are found despite disguises, and that other solutions don't count as copies.</summary>
 public sealed class CopiesTests
 {
-    private const string Loop = "var heard = new Dictionary<string, int>(); foreach (var one in text) { if (one > 3) heard[text] = one + 1; else heard.Clear(); } return text;";
+    /// <summary>The body of a method, long enough for a copy of it to be listed.</summary>
+    public const string Loop = """
+        var heard = new Dictionary<string, int>();
+        foreach (var one in text) { if (one > 3) heard[text] = one + 1; else heard.Clear(); }
+        int[] widths = [.. text.Split(' ').Select(word => word.Length * 2 + 1)];
+        for (int at = widths.Length; at-- > 1;) (widths[at], widths[0]) = (widths[0], widths[at] % 7);
+        string mood = widths switch { [] => "quiet", [< 5, ..] => "short", _ => "long" };
+        if (mood is not ("quiet" or "short") && heard.Count >= widths.Sum() << 4) heard.Remove(mood);
+        return text;
+        """;
 
-    private static readonly IReadOnlySet<ulong> NoFingerprints = new HashSet<ulong>();
+    private const string Other = """
+        int sum = 0;
+        do { sum ^= text.Length << 2; } while (sum % 5 != 0 && sum < 9);
+        switch (sum) { case 0: sum++; break; default: throw new Exception(); }
+        Stack<(char Letter, bool IsOpen)> marks = new();
+        while (marks.TryPop(out var top) && !top.IsOpen) marks.Push((text[^1], sum-- == -1));
+        checked { sum += (int)Math.Floor(marks.Count / 2.5) | ~sum; }
+        text ??= marks.Any(mark => mark.Letter != default) ? string.Empty : text?.ToUpperInvariant()!;
+        return text;
+        """;
+
+    private static readonly StarterCode NoStarterCode = new([]);
 
     private static IReadOnlyList<ComparedSubmission> Solutions
     {
@@ -24,7 +44,7 @@ public sealed class CopiesTests
     public void Copies_with_changed_names_order_and_layout_are_found()
     {
         var pairs = Solutions.SelectMany(original => Enumerable.Range(0, 10).Select(seed =>
-            Compare(original, Compared("copy", [.. original.Files.Select(file => Disguise.Of(file, seed))])))).ToList();
+            Compare(original, Compared("copy", [.. original.Versions[0].Files.Select(file => Disguise.Of(file, seed))])))).ToList();
 
         Assert.That(pairs.Select(pair => pair.Percent), Is.All.GreaterThan(40));
     }
@@ -32,7 +52,7 @@ public sealed class CopiesTests
     [Test]
     public void Solutions_of_different_labs_share_little_code()
     {
-        var pairs = SimilarPair.RankPairs(Solutions);
+        var pairs = PairFinder.Pairs(Solutions, solutions: []);
 
         Assert.That(pairs.Select(pair => pair.Percent), Is.All.LessThan(40));
     }
@@ -40,10 +60,82 @@ public sealed class CopiesTests
     [Test]
     public void Code_that_was_handed_out_does_not_count_as_copied()
     {
-        var solution = Solutions[0];
-        var known = Fingerprints.HashAllPieces(solution.Files);
+        var files = Solutions[0].Versions[0].Files;
+        var edited = files.Select(file => file.WithText(file.Text().Replace("public ", "public async "))).ToList();
+        var starter = new StarterCode(files);
 
-        Assert.That(new Fingerprints(solution.Files, known).Count, Is.Zero);
+        Assert.That(new Fingerprints(files, starter).Count, Is.Zero);
+        Assert.That(new Fingerprints(edited, starter).Count, Is.Zero);
+    }
+
+    [Test]
+    public void The_code_that_comments_dictate_is_not_a_students_own()
+    {
+        const string Handlers = "node.Handle((Ask ask) => OnAsk(ask)); node.Every(Pace.Tick, () => Tick(node.Clock));";
+        var starter = new StarterCode([SourceFile.OfText("Server.cs", $"// Don't forget the handlers: {Handlers}")]);
+        SourceFile[] work = [SourceFile.OfText("Server.cs", $"void Start() {{ {Handlers} {Handlers} }}")];
+
+        Assert.That(new Fingerprints(work, starter).Count, Is.Zero);
+        Assert.That(new Fingerprints(work, new StarterCode([])).Count, Is.Positive);
+    }
+
+    [Test]
+    public void Identical_work_has_100_percent_and_is_left_out_if_it_is_too_little()
+    {
+        using var course = new EchoClass();
+        foreach (string name in (string[])["ana", "bo"]) course.Add(name, Loop);
+        foreach (string name in (string[])["cy", "di"]) course.Add(name, Other[..Other.IndexOf("Stack", StringComparison.Ordinal)]);
+
+        var outcome = Copies(course, "echo", "class");
+
+        Assert.That(outcome.Output, Does.Contain("Pairs to look at: 1,"), outcome.Error);
+        Assert.That(course.Read("copies/index.html"), Does.Match(">100 %.*>ana and bo</a>").And.Contain("they share too little: 1."));
+    }
+
+    [Test]
+    public void A_pair_has_its_most_similar_versions_among_those_that_share_enough()
+    {
+        string tiny = Other[..Other.IndexOf("Stack", StringComparison.Ordinal)];
+        ComparedSubmission ana = new("ana", "ana", [VersionOf("tiny", tiny), VersionOf("original", Loop + Other[tiny.Length..])]);
+        string copy = Loop.Replace("int[]", "text += 1; int[]") + Loop;
+        ComparedSubmission bo = new("bo", "bo", [VersionOf("tiny", tiny), VersionOf("copy", copy)]);
+
+        var pair = Compare(ana, bo);
+
+        Assert.That((pair.First.Version.Name, pair.Second.Version.Name), Is.EqualTo(("original", "copy")));
+        Assert.That(pair.Percent, Is.LessThan(100));
+    }
+
+    [Test]
+    public void The_index_lists_the_same_pairs_as_a_comparison_of_all_pairs()
+    {
+        var random = new Random(1);
+        string[] lines = [.. Loop.Split('\n'), .. Other.Split('\n')];
+        ComparedSubmission[] all = [.. Enumerable.Range(0, 80).Select(i => new ComparedSubmission(
+            $"s{i:00}", Group: $"{random.Next(60)}", [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => RandomVersion())])
+        { IsFromOutsideClass = i >= 70 })];
+        var ranked = (
+            from one in all.Index()
+            from other in all.Skip(one.Index + 1)
+            where one.Item.Group != other.Group && !one.Item.IsFromOutsideClass
+            let versions =
+                from first in one.Item.Versions
+                from second in other.Versions
+                let shared = first.Prints.Hashes.Intersect(second.Prints.Hashes).Count()
+                select new SimilarPair(new(one.Item, first), new(other, second), shared)
+            select versions.MaxBy(pair => pair.Similarity)).OrderByDescending(pair => pair.Similarity).ToList();
+        var worthALook = ranked.FindAll(pair => pair.IsWorthALook);
+        var named = new HashSet<string>();
+        var expected = worthALook
+            .Where((pair, i) => named.Add(pair.First.Submission.Name) | named.Add(pair.Second.Submission.Name) | i < 50).ToList();
+
+        var list = new PairList(PairFinder.Pairs(all, solutions: []));
+
+        Assert.That(expected, Has.Count.InRange(51, worthALook.Count - 1));
+        Assert.That(list.Listed.SequenceEqual(expected));
+        Assert.That((list.Compared, list.LeftOut), Is.EqualTo((ranked.Count, worthALook.Count - expected.Count)));
+
+        ComparedVersion RandomVersion() => VersionOf("", string.Concat(lines.Where(_ => random.Next(4) > 0)));
     }
 
     [Test]
@@ -84,7 +176,6 @@ public sealed class CopiesTests
     [Test]
     public void A_large_group_hides_no_other_pair_and_the_list_says_what_it_leaves_out()
     {
-        const string Other = "int sum = 0; do { sum ^= text.Length << 2; } while (sum % 5 != 0 && sum < 9); switch (sum) { case 0: sum++; break; default: throw new Exception(); } return text;";
         using var course = new EchoClass();
         for (int i = 10; i < 22; i++) course.Add($"s{i}", Loop + Loop);
         course.Add("yan", Other);
@@ -93,6 +184,7 @@ public sealed class CopiesTests
         Copies(course, "echo", "class");
 
         Assert.That(course.Read("copies/index.html"), Does.Contain(">yan and zed</a>").And.Match("leaves out [0-9]+ more pairs"));
+        Assert.That(Enumerable.Range(10, 12).Where(i => !course.Read("copies/index.html").Contains($"s{i}")), Is.Empty);
     }
 
     [Test]
@@ -107,7 +199,7 @@ public sealed class CopiesTests
 
         Assert.That(
             course.Read("copies/index.html"),
-            Does.Contain("<li>bo: bo.zip is damaged").And.Contain("<li>cy.cs: ").And.Contain("No pair shares 20 % or more."));
+            Does.Contain("<li>bo: bo.zip is damaged").And.Contain("<li>cy.cs: ").And.Contain("No pair shares enough code"));
     }
 
     [Test]
@@ -135,6 +227,28 @@ public sealed class CopiesTests
 
         Assert.That(outcome.Error, Is.Empty);
         Assert.That(course.Read("copies/index.html"), Does.Contain(">alice and class/alice</a>"));
+    }
+
+    [Test]
+    public void Two_outside_folders_of_one_name_stay_apart()
+    {
+        using var course = new EchoClass();
+        foreach (var (year, code) in new[] { ("2024", Loop), ("2025", Other) })
+        {
+            course.Add("ana", code);
+            Directory.CreateDirectory(course.PathOf(year));
+            Directory.Move(course.PathOf("class"), course.PathOf($"{year}/results"));
+        }
+
+        course.Add("bo", Loop + Other);
+
+        var outcome = Copies(
+            course, "echo class --sources sources --against 2024/results --against 2025/results --against 2025/results/".Split(' '));
+
+        Assert.That(outcome.Output, Does.StartWith("Submissions compared: 3."), outcome.Error);
+        Assert.That(course.Read("copies/index.html"), Does.Contain(">bo and 2024/results/ana<").And.Contain(">bo and 2025/results/ana<"));
+        Assert.That(course.Read("sources/submissions/2024-results-ana/echo/src/Theirs.cs"), Does.Contain(Loop));
+        Assert.That(course.Read("sources/submissions/2025-results-ana/echo/src/Theirs.cs"), Does.Contain(Other));
     }
 
     [TestCase("--out")]
@@ -224,7 +338,10 @@ public sealed class CopiesTests
         LabsProcess.RunIn(course.Folder, ["copies", .. arguments, "--out", "copies"]);
 
     private static ComparedSubmission Compared(string name, IReadOnlyList<SourceFile> files) =>
-        new(name, name, files, new Fingerprints(files, NoFingerprints));
+        new(name, name, [new ComparedVersion(name: "", files, NoStarterCode)]);
 
-    private static SimilarPair Compare(ComparedSubmission one, ComparedSubmission other) => SimilarPair.RankPairs([one, other]).Single();
+    private static ComparedVersion VersionOf(string name, string code) =>
+        new(name, [SourceFile.OfText("Code.cs", $"void Run() {{ {code} }}")], NoStarterCode);
+
+    private static SimilarPair Compare(ComparedSubmission one, ComparedSubmission other) => PairFinder.Pairs([one, other], []).Single();
 }
