@@ -69,9 +69,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Alike = similarFailures.Take(SimilarFailuresMax).ToArray(),
             // Negative if all fit. The template shows only a positive number.
             AlikeLeftOut = similarFailures.Count - SimilarFailuresMax,
-            // The authors of each set of submissions with exactly the same files.
-            Identical = _resultsThatRan.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
-                .Select(same => same.Select(result => _authorsBySubmission[result.Submission]).ToArray()).ToArray(),
+            Identical = IdenticalFiles().ToArray(),
         };
         return HtmlPage.RenderPage(lab.Title, template: "overview", model, script: "class.js");
     }
@@ -119,6 +117,16 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Height = count * TallestBarPixels / Math.Max(1, counts.Max()),
         });
     }
+
+    // Lists the authors of each set of submissions with exactly the same files. Untouched starter code is no copy, and teammates may each
+    // hand in their common work. But if anybody else has a team's files, all of them are named.
+    private IEnumerable<string[]> IdenticalFiles() =>
+        from row in _graded
+        where row.Result!.Refusal is null && !row.CountedVersion.IsUnchanged
+        group row by row.Result!.SubmissionHash into same
+        let names = same.Select(row => row.Submission.Name).ToHashSet()
+        where !same.Any(row => names.IsSubsetOf(rules.Authorship.CopiesOf(row.Submission).Select(ofTeam => ofTeam.Name)))
+        select same.Select(row => row.Names).ToArray();
 
     // Finds the failures that several submissions share, the most widespread first. MarkOf reduces a failure to its kind and the rule that
     // was broken, without source lines, so equal marks suggest the same bug. Each student's name links to their first scenario with that

@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// A line has a colored cell for each scenario. The cell of a failed scenario links to the <see cref="FailuresPage"/>.</para>
 /// <para><c>overview.liquid</c> reads the properties of the anonymous objects below by name, so the compiler won't notice if a renamed
 /// property breaks the page. The template also compares the strings of a cell's <c>Outcome</c>. In the browser, <c>class.js</c> filters the
-/// lines by <c>Section</c>, <c>State</c>, <c>Share</c> and <c>Fails</c>.</para>
+/// lines by <c>Section</c>, <c>State</c>, <c>Share</c> and <c>Fails</c>, and also searches <c>Ids</c> and <c>AllNames</c>.</para>
 /// </remarks>
 /// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class StudentTable(
@@ -37,7 +37,7 @@ internal sealed class StudentTable(
             Parts = _parts,
             Sections = lines.Select(line => line.Section).Except([""]).Order().ToArray(),
             // The most common states, such as "not started", get a filter button each.
-            States = lines.CountBy(line => line.State).Where(state => state.Key.Length > 0)
+            States = lines.CountBy(line => line.State).Where(state => state.Key != GradeState.Graded)
                 .OrderByDescending(state => state.Value).Take(StateFiltersMax)
                 .Select(state => new { Name = state.Key, Count = state.Value }),
             HasLogins = lines.Any(line => line.Login.Length > 0 && line.Login != line.Name),
@@ -79,7 +79,7 @@ internal sealed class StudentTable(
             // A state that explains the whole result, such as "not started". Unless it is empty, it is shown instead of the cells.
             Words = work is not null ? StatusNotes.StateOf(work).Words
                 : grade!.State == GradeState.Unresolved ? grade.Recipient.Question?.Problem ?? grade.Explanation
-                : grade.Score is null ? "" : GradeState.NoSubmission,
+                : grade.Score is null ? "" : $"{GradeState.Graded} by an adjustment, without a submission",
             Notes = work is null ? SumOrReason(grade) : StatusNotes.Describe(work, state: "", [SumOrReason(grade)]),
         };
     }
@@ -111,9 +111,16 @@ internal sealed class StudentTable(
 
         public string Section => Grade?.Recipient.Member?.Section ?? "";
 
-        // The name by which the line can be filtered: why there is no score, or else what is unusual about the work, such as "not started".
-        public string State => Grade?.Score is null ? Grade?.State ?? GradeState.Unresolved
-            : Work is null ? GradeState.NoSubmission : StatusNotes.StateOf(Work).Name;
+        public string AllNames => string.Join(' ', (Grade?.Recipient.Person.OtherNames ?? []).Prepend(Name));
+
+        // Such as the email address and the student number.
+        public string Ids => string.Join(' ', Grade?.Recipient.Person.Ids.Select(id => id.Value) ?? []);
+
+        // The name by which the line can be filtered: what is unusual about graded work, such as "not started", or else the gradebook's
+        // state.
+        public string State => Grade?.Score is not null && Work is not null && StatusNotes.StateOf(Work).Name is [_, ..] unusual
+            ? unusual
+            : Grade?.State ?? GradeState.Unresolved;
     }
 }
 

@@ -125,8 +125,16 @@ public sealed partial class ClassPageTests
     [TestCase("Jiri Nova\u0301k", "Jiří Novák")]
     [TestCase("lucja woz", "Łucja Woźniak")]
     [TestCase("team 10", "Cy Chen", "Dev Desai")]
+    [TestCase("team 2", "Ana Roth", "Łucja Woźniak")]
     [TestCase("excused", "Gen Ito")]
-    public async Task A_search_finds_students_in_any_case_and_without_accents(string text, params string[] names)
+    [TestCase("U4@example.edu", "Bo Berg")]
+    [TestCase("77109", "Hana Kim")]
+    [TestCase("roth ana", "Ana Roth")]
+    [TestCase("Faure,  Emile", "Émile Faure")]
+    [TestCase("o'shea", "Niamh O’Shea")]
+    [TestCase("O’Shea Niamh", "Niamh O’Shea")]
+    [TestCase("title=’pwned’> min", "Min <img src=x onerror=document.title='pwned'>")]
+    public async Task A_search_finds_students_by_any_id_and_any_spelling_of_their_name(string text, params string[] names)
     {
         await _page.Locator("#text").FillAsync(text);
 
@@ -137,7 +145,7 @@ public sealed partial class ClassPageTests
     public async Task The_filters_select_single_students()
     {
         await _page.Locator("#section").SelectOptionAsync("Tuesday");
-        await Expect(_page.Locator("#count")).ToHaveTextAsync("6 of 11 shown");
+        await Expect(_page.Locator("#count")).ToHaveTextAsync("6 of 12 shown");
         await ExpectAfterClick(_page.Locator("th.map button").First, "Dev Desai", "Émile Faure");
         await ExpectAfterClick(_page.Locator(".bars button", new() { HasText = "30 %" }), "Dev Desai");
         await ExpectAfterClick(_page.GetByRole(AriaRole.Button, new() { Name = "excused: 1" }), "Gen Ito");
@@ -154,11 +162,11 @@ public sealed partial class ClassPageTests
     [Test]
     public async Task Names_are_sorted_from_A_to_Z_and_points_from_the_top()
     {
-        const string Initials = "ABCDÉGHJŁMZ";
+        const string Initials = "ABCDÉGHJŁMNZ";
         Assert.That(string.Concat((await Columns("Student")).Select(name => name[0])), Is.EqualTo(Initials));
 
         await SortBy("Points");
-        Assert.That((await Columns("Points"))[..7], Is.EqualTo(["5", "5", "2", "2", "1.5", "1", "0"]));
+        Assert.That((await Columns("Points"))[..8], Is.EqualTo(["5", "5", "4", "2", "2", "1.5", "1", "0"]));
         await SortBy("Team");
         Assert.That((await Columns("Team"))[..4], Is.EqualTo(["Team 2", "Team 2", "Team 10", "Team 10"]));
         await SortBy("Student");
@@ -168,19 +176,81 @@ public sealed partial class ClassPageTests
     }
 
     [Test]
-    public async Task Back_returns_to_the_same_filters_and_order()
+    public async Task A_student_without_work_has_the_state_of_the_gradebook()
+    {
+        Assert.That(_class.Gradebook().Single(cell => cell("login") == "noshea")("state"), Is.EqualTo("graded"));
+        await Expect(_page.Locator("#students tr", new() { HasText = "noshea" }).Locator(".map")).ToHaveTextAsync(new Regex("^graded"));
+
+        await _page.GetByRole(AriaRole.Button, new() { Name = "no submission: 1" }).ClickAsync();
+
+        await Expect(Names).ToHaveTextAsync(["Hana Kim"]);
+    }
+
+    [Test]
+    public async Task A_click_on_a_scenario_shows_who_fails_it_and_names_it()
+    {
+        var scenario = _page.Locator("#scenarios tbody tr").First;
+        string title = await scenario.Locator("td").First.InnerTextAsync();
+        await _page.Locator("#section").SelectOptionAsync("Tuesday");
+
+        await scenario.ClickAsync();
+
+        await Expect(Names).ToHaveTextAsync(["Dev Desai", "Émile Faure"]);
+        await Expect(_page.Locator("#chosen")).ToHaveTextAsync($"Fails: {title}");
+        await Expect(_page.Locator("#chosen")).ToBeInViewportAsync();
+        await _page.Locator("#chosen").ClickAsync();
+        await Expect(_page.Locator("#count")).ToHaveTextAsync("6 of 12 shown");
+        await Expect(_page.Locator("#chosen")).ToBeHiddenAsync();
+        await _page.Locator("th.map button").First.ClickAsync();
+        await Expect(_page.Locator("#chosen")).ToHaveTextAsync($"Fails: {title}");
+    }
+
+    [Test]
+    public async Task The_filters_and_the_order_survive_reloads_and_any_number_of_Back_and_Forward()
     {
         await _page.Locator("#text").FillAsync("team");
         await _page.Locator("#section").SelectOptionAsync("Tuesday");
         await SortBy("Points");
+        await ExpectAfter(() => _page.ReloadAsync());
 
         await _page.Locator("#students td.n a:visible").ClickAsync();
         await _page.WaitForURLAsync("**/failures.html");
-        await _page.GoBackAsync();
+        for (int round = 0; round < 3; round++)
+        {
+            await ExpectAfter(() => _page.GoBackAsync());
+            await _page.GoForwardAsync();
+        }
 
-        await Expect(Names).ToHaveTextAsync(["Łucja Woźniak", "Dev Desai"]);
-        await Expect(_page.Locator("#text")).ToHaveValueAsync("team");
-        await Expect(_page.Locator("#section")).ToHaveValueAsync("Tuesday");
+        await _page.GoBackAsync();
+        // The first click adds an entry to the history, and the second one replaces that entry.
+        for (int click = 0; click < 2; click++)
+        {
+            await _page.Locator("a[href='#similar']").ClickAsync();
+            await ExpectAfter(() => _page.ReloadAsync());
+        }
+
+        async Task ExpectAfter(Func<Task> navigate)
+        {
+            await navigate();
+            await Expect(Names).ToHaveTextAsync(["Łucja Woźniak", "Dev Desai"]);
+            await Expect(_page.Locator("#text")).ToHaveValueAsync("team");
+            await Expect(_page.Locator("#section")).ToHaveValueAsync("Tuesday");
+        }
+    }
+
+    [Test]
+    public async Task A_reload_drops_only_the_filters_that_a_rewritten_page_lacks()
+    {
+        string page = await File.ReadAllTextAsync(_class.PathOf("results/index.html"));
+        await File.WriteAllTextAsync(_class.PathOf("rewritten.html"), page);
+        await _page.GotoAsync(_class.UrlOf("rewritten.html"));
+        await _page.Locator("#section").SelectOptionAsync("Tuesday");
+        await _page.GetByRole(AriaRole.Button, new() { Name = "excused: 1" }).ClickAsync();
+        await File.WriteAllTextAsync(_class.PathOf("rewritten.html"), page.Replace("=\"excused\"", "=\"not started\""));
+
+        await _page.ReloadAsync();
+
+        await Expect(_page.Locator("#count")).ToHaveTextAsync("6 of 12 shown");
     }
 
     [Test]
@@ -200,6 +270,7 @@ public sealed partial class ClassPageTests
 
         await Expect(cell).ToHaveAttributeAsync("title", "It comes back within a second");
         Assert.That((await _page.Locator("#tools").RunAxe()).Violations.Select(violation => violation.Id), Is.Empty);
+        Assert.That((await _page.Locator("#scenarios").RunAxe()).Violations.Select(violation => violation.Id), Is.Empty);
     }
 
     [Test]
