@@ -136,7 +136,7 @@ public sealed class FieldPageTests
             Step(events[31], new() { [2] = Hostile, [3] = "time 1.000 s" }) with
             {
                 Source = new SourceLine("Store.cs", 30),
-                Lines = new Dictionary<int, SourceLine> { [1] = new("Store.cs", 12) },
+                Lines = new Dictionary<int, IReadOnlyList<SourceLine>> { [2] = [new("Store.cs", 12)] },
             },
         ];
         var run = new RunResult(new Failure(FailureKind.Safety, "it is wrong", at), null, at, 0, 0, 0, 0, [], events);

@@ -44,7 +44,7 @@ internal sealed class SampleRun(int rumors)
     public IReadOnlyList<string> OtherGroups { get; init; } = [];
 
     /// <summary>The number of events at which the trace drops its older half.</summary>
-    public int TraceLimit { get; init; } = new WorldOptions().TraceLimit;
+    public int TraceLimit { get; init; } = new WorldOptions { Seed = 1 }.TraceLimit;
 
     /// <summary>The failure's reason.</summary>
     public string Reason => $"server 1 has heard {rumors} rumors: {Text}";
