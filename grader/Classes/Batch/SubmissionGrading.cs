@@ -39,12 +39,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         if (chosen.StandInResult is not null) chosen = ChooseVersion(submission, cache);
 
         // This runs trials only if the choice above didn't already need this version's result.
-        var (outcome, origin) = cache.GetOrGrade(chosen);
+        var (outcome, origin) = GetOrGrade(submission, chosen, cache);
         wasReused = origin == ResultOrigin.CountedInLastRun;
         if (chosen.IsCommitNotCheckedOut) WriteSourcesOfCommit(chosen);
-        // The next pull may replace the checkout, but 'labs copies' must still find the sources that got the points.
-        else if (chosen is { Git: not null, Hash.Length: > 0 })
-            AttemptCopies.Write(results.Layout.CopiesFolder, $"{submission.Name}~checkout", chosen);
         if (!wasReused) WriteFiles(submission, chosen, outcome, cancel);
 
         File.Delete(journal);
@@ -90,8 +87,16 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
     private SubmittedVersion ChooseVersion(ClassSubmission submission, ResultCache cache) =>
-        request.Rules.GradeAndChoose(submission, version => cache.GetOrGrade(version).Graded.Result, cache.LastResult)
+        request.Rules.GradeAndChoose(submission, version => GetOrGrade(submission, version, cache).Graded.Result, cache.LastResult)
             .Counted.LoadSources();
+
+    // The sources are saved first, so that no result lacks them. They are also saved for a stored result, which an earlier release may
+    // have left without them.
+    private CachedResult GetOrGrade(ClassSubmission submission, SubmittedVersion version, ResultCache cache)
+    {
+        new GradedSources(results.Layout).Save(submission.Name, version);
+        return cache.GetOrGrade(version);
+    }
 
     private void WriteFiles(ClassSubmission submission, SubmittedVersion chosen, GradingOutcome outcome, CancellationToken cancel)
     {

@@ -38,6 +38,7 @@ internal sealed class ScoreExplanation(CourseRules rules, GradedSubmission grade
             yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor still has to confirm whose work this is, which version counts, or how late it is.";
         // Arithmetic is the sum with the facts behind it, as in "24 = 30 - 6 (2 days late)".
         if (_grade is { Score: not null, Facts.Count: > 0 }) yield return $"{_grade.Recipient.Name}: {_grade.Arithmetic}.";
+        if (_grade?.Recipient.ScoreOverride is { Excuses: true } excuse) yield return $"{_grade.Recipient.Name}: {excuse.Fact}.";
         if (graded.TeamGrade is not null)
             yield return "This is the team's score. A team's report never shows changes for a single member, so look up your own score in the course's gradebook.";
         if (result.Commit is { } id) yield return $"The commit that was graded is {id[..Math.Min(12, id.Length)]}.";

@@ -307,7 +307,7 @@ public sealed partial class BatchTests
         }
 
         Assert.That(_class.GradeStudent(compiler, "alice", "out").Score, Is.EqualTo(5));
-        Assert.That(_class.Files("out").Keys, Is.EqualTo(new[] { "alice/log.txt", "alice/report.txt", "alice/result.json" }));
+        Assert.That(_class.Files("out/alice").Keys, Is.EqualTo(["log.txt", "report.txt", "result.json"]));
     }
 
     [TestCase("")]

@@ -187,6 +187,14 @@ public sealed partial class ClassPageTests
     }
 
     [Test]
+    public async Task The_report_of_an_excused_student_shows_the_reason()
+    {
+        string report = await File.ReadAllTextAsync(_class.PathOf("results/gito/report.txt"));
+
+        Assert.That(report, Does.Contain("Gen Ito: excused: In hospital"));
+    }
+
+    [Test]
     public async Task A_click_on_a_scenario_shows_who_fails_it_and_names_it()
     {
         var scenario = _page.Locator("#scenarios tbody tr").First;
