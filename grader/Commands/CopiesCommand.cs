@@ -51,15 +51,21 @@ internal sealed partial class CopiesCommand(CommandContext context)
         var sourcesFolder = PathOf(parsed, _sources) is { } path ? new OwnedFolder(path, _sources.Name) : null;
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
         var starter = new StarterCode(skeleton);
-        var compared = ReadClasses(parsed, lab, input, output, starter);
-        var solutions = ReadSolutions(lab, starter, compared.Unread);
-        var pairs = new PairList(PairFinder.Pairs(compared.Submissions, solutions));
-        string[] notes = [.. compared.Notes, .. NoteOnTeams(compared.Submissions), NoteOnSolutions(solutions.Count)];
-        SourceFile[] pages =
-        [
-            .. pairs.Listed.Select((pair, i) => new SourceFile(CopyPages.NameOf(i), Encoding.UTF8.GetBytes(CopyPages.Pair(pair)))),
-            new(IndexName, Encoding.UTF8.GetBytes(CopyPages.List(lab.Title, pairs, notes, [.. compared.Unread]))),
-        ];
+        var (compared, pairs, notes, pages) = Screen.Open(Context).RunWithSpinner("Reading the submissions", showStep =>
+        {
+            var compared = ReadClasses(parsed, lab, input, output, starter);
+            var solutions = ReadSolutions(lab, starter, compared.Unread);
+            showStep($"Comparing {Quantity.Count(compared.Submissions.Count, "submission")}");
+            var pairs = new PairList(PairFinder.Pairs(compared.Submissions, solutions));
+            string[] notes = [.. compared.Notes, .. NoteOnTeams(compared.Submissions), NoteOnSolutions(solutions.Count)];
+            showStep($"Making the pages of {Quantity.Count(pairs.Listed.Count, "pair")}");
+            SourceFile[] pages =
+            [
+                .. pairs.Listed.Select((pair, i) => new SourceFile(CopyPages.NameOf(i), Encoding.UTF8.GetBytes(CopyPages.Pair(pair)))),
+                new(IndexName, Encoding.UTF8.GetBytes(CopyPages.List(lab.Title, pairs, notes, [.. compared.Unread]))),
+            ];
+            return (compared, pairs, notes, pages);
+        });
         SourceFile[] sources = sourcesFolder is null ? [] : ExportedSources.Of(compared.Submissions, skeleton);
 
         pagesFolder.CheckRoomFor(pages);
