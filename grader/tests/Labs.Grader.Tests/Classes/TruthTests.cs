@@ -2,7 +2,6 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text;
 using Labs.Grader.Classes;
-using Labs.Grader.Commands;
 using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
