@@ -29,9 +29,9 @@ internal sealed class RunFocus(FailureScene scene)
     /// <summary>Returns the event that the page shows as an event's cause; null if there is none.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
-        // If the check's events are gone, whatever came just before the check is unrelated. Only its own markers are not.
+        // If the check's events are gone, whatever came just before the check is unrelated.
         if (happened == scene.FailureEvent && scene.Loss == EventLoss.Subject)
-            return _index.CauseOf(happened) is { Event: EventKind.Conflict } marker ? marker : null;
+            return null;
         // A failed check can cite earlier events as its proof. The latest of them, which is listed first, counts as the failure's cause.
         bool hasCitations = happened == scene.FailureEvent && scene.Citations.Count > 0;
         var cause = hasCitations ? scene.Citations[0].Event : _index.CauseOf(happened);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Labs.Framework;
 using Labs.Simulation;
 using Labs.Testing;
@@ -174,7 +173,7 @@ public sealed class StallPageTests
         var link = _page.Locator(".side a[href]").First;
         await link.EvaluateAsync("link => link.href = '#followed'");
         await link.PressAsync("Enter");
-        await Expect(_page).ToHaveURLAsync(new Regex("#followed$"));
+        await Expect(_page.Locator(".tools .notice")).ToContainTextAsync("The address names no event");
     }
 
     private ILocator Selected => _page.Locator(".row[aria-selected=true]");
