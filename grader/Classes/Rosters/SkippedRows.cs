@@ -152,8 +152,8 @@ internal sealed class SkippedRows
         return new InputException(
             $"{_path}, line {first.Row.Line}: '{PlainText.Line(first.Row.WholeTextIn(column))}' in the column {_columns.Heading(column)} "
             + $"belongs to no student.{others} If the text describes the column, put it into the heading, as in 'Extension (hours)' or "
-            + "'Extension (LAB)', because the header must be one row. If it is about students, put it "
-            + "into each of their rows, which need an id. Then delete the line");
+            + "'Extension (LAB)', because the header must be one row. If it is about students, put it into each of their rows, which need "
+            + "an id. Then delete the line");
     }
 
     /// <summary>A row that is not a student.</summary>

@@ -26,9 +26,9 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
         var (header, options) = (columns.Header, columns.Options);
         var accountedFor = columns.Used.Concat(Superseded(columns)).Concat(columns.OfPlatform);
         var assignments = columns.Sheet?.Assignments.ToDictionary(assignment => assignment.Index, assignment => assignment.Name) ?? [];
+        // columns.Assignment is the column for this lab's scores. Ignores tests for the instructor's 'ignore=HEADING'.
         return
             from column in columns.All.Except(accountedFor)
-            // columns.Assignment is the column for this lab's scores. Ignores tests for the instructor's 'ignore=HEADING'.
             where column != columns.Assignment && !options.Ignores(header[column])
             let isAssignment = assignments.ContainsKey(column)
             let name = assignments.GetValueOrDefault(column, header[column])
