@@ -42,7 +42,7 @@ def measure(clone: Path, students: Path, pages: Path) -> str:
     """Runs the command of a clone, and returns a line with its costs."""
     # This builds the grader if necessary, which must not be measured.
     subprocess.run([clone / "lab", "--version"], cwd=clone, stdout=subprocess.DEVNULL, check=True)
-    command = [clone / "lab", "copies", "raft", students, "--out", pages]
+    command: list[str | Path] = [clone / "lab", "copies", "raft", students, "--out", pages]
     with subprocess.Popen(command, cwd=clone, stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if status != 0:

@@ -122,7 +122,11 @@ public sealed class KeptResultsTests
         File.WriteAllText(_class.PathOf(file), _class.Read(file).Replace(old, text, StringComparison.Ordinal));
 
     private string[] Results(string folder) =>
-        [.. _class.Files(folder).Keys.Where(file => file.EndsWith(".json", StringComparison.Ordinal)).Select(file => _class.Read($"{folder}/{file}"))];
+    [
+        .. from file in _class.Files(folder).Keys
+           where file.EndsWith(".json", StringComparison.Ordinal) && !file.StartsWith("submissions/", StringComparison.Ordinal)
+           select _class.Read($"{folder}/{file}"),
+    ];
 
     private string[] Column(string folder, string name) => SampleGradebook.Column(_class.Read($"{folder}/gradebook.csv"), name);
 }
