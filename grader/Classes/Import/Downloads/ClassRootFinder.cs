@@ -149,7 +149,8 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     {
         if (IsExport(inner, canvasAuthorsMin: 2)) return true;
         if (Roster.Knows(wrapper.NameWithoutArchiveEnding)) return false;
-        if (CountKnownAuthors(inner) > 0) return true;
+        // A name in a platform's scheme that fits a student is evidence even with a doubt. The instructor is then asked about that doubt.
+        if (CountKnownAuthors(inner, mayBeDoubtful: IsExport(inner, canvasAuthorsMin: 1)) > 0) return true;
 
         // No name settles it. Fall back on the shape only if the wrapper is inside an archive, or is a folder and there is no roster.
         bool mayDecideByShape = wrapper.IsInArchive || (wrapper.IsFolder && Roster.Members.Count == 0);
@@ -164,7 +165,7 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         && !entries.Any(entry => entry is { IsFolder: true, Name: "labs" or "src" or "framework" } || entry.Name == settings.Lab);
 
     // Counts the students and groups of the roster that have a folder or an archive in the listing.
-    private int CountKnownAuthors(EntryListing listing)
+    private int CountKnownAuthors(EntryListing listing, bool mayBeDoubtful = false)
     {
         if (Roster.Members.Count == 0) return 0;
         // The platform parses each entry's name into an upload with authors. All uploads of one student or group have the same Key.
@@ -173,7 +174,8 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
             .DistinctBy(upload => upload.Key)
             .Count();
 
-        bool IsKnown(Person author) => Roster.Index.Find(author).IsCertain || Roster.MembersOfGroup(author.Label).Count > 0;
+        bool IsKnown(Person author) => Roster.MembersOfGroup(author.Label).Count > 0
+            || (Roster.Index.Find(author) is { Candidates.Count: > 0 } match && (match.IsCertain || mayBeDoubtful));
     }
 
     // Whether the entries are named in a learning platform's scheme. Detect returns a FolderPlatform if it recognizes no scheme.

@@ -76,6 +76,18 @@ public sealed class TruthTests
         Assert.That(open * 3, Is.LessThan(students), "asking about everybody would be right, too, but useless");
     }
 
+    // This class has an extra folder around a single file from Canvas, whose id and name are those of two students. The folder was taken
+    // for a submission without a time, so the batch asked for times, and not about the author.
+    [Test]
+    public void A_lone_upload_in_an_extra_folder_is_found_although_its_author_is_in_doubt()
+    {
+        const int Seed = 628036024;
+
+        var (_, questions) = Grade(new TrueClass(Seed, isDisturbed: true), Seed);
+
+        Assert.That(questions, Has.Some.StartsWith("vanderbergan_13 "));
+    }
+
     // A refusal's own message doesn't say which class it is about.
     private static (StudentGrade[] Grades, string[] Questions) GradeOrFail(TrueClass truth, int seed)
     {
