@@ -26,6 +26,9 @@ internal sealed class SkippedRows
     // The first line of the block of filled rows that ends with the header.
     private readonly int _topOfHeader;
 
+    // The first line below the header that has an id.
+    private readonly int _topOfStudents;
+
     /// <summary>Prepares to judge the rows of a table.</summary>
     /// <param name="rows">All rows but the header and the blank ones.</param>
     public SkippedRows(string path, Table table, RosterColumns columns, RosterRow[] rows)
@@ -33,6 +36,7 @@ internal sealed class SkippedRows
         (_path, _columns, _rows) = (path, columns, rows);
         _scoreColumns = [.. columns[RosterField.ExtraDays], .. columns[RosterField.Submitted], .. columns[RosterField.Group]];
         _topOfHeader = table.Rows.Where(row => row.Line <= columns.Header.Line).Reverse().TakeWhile(row => !row.IsBlank).Last().Line;
+        _topOfStudents = Array.Find(rows, row => row.Line > Header.Line && row.AllIds().Length > 0)?.Line ?? int.MaxValue;
     }
 
     private TableRow Header => _columns.Header;
@@ -78,12 +82,14 @@ internal sealed class SkippedRows
         && (letters.Length > 0 || row.Raw[column].Trim() == Header[column].Trim());
 
     // Below its header, Canvas has a row with the maximum points, and above that perhaps rows with the assignments' settings. What stands
-    // there in a column that the instructor has added, such as a unit, is not Canvas's.
+    // there in a column that the instructor has added, such as a unit, is not Canvas's. If sorting has moved the maximum points below a
+    // student, any row above them may be the instructor's.
     private IEnumerable<int> WrittenByPlatform(RosterRow row)
     {
         if (_columns.Sheet is not { SecondRow.Line: var last } sheet || row.Line < Header.Line || row.Line > last) return [];
         var assignments = sheet.Assignments.Select(assignment => assignment.Index);
-        return row.Line == last ? assignments.Concat(sheet.OwnColumns) : assignments;
+        if (row.Line == last) return assignments.Concat(sheet.OwnColumns);
+        return last < _topOfStudents ? assignments : [];
     }
 
     // The header of a second table may call its ids something else, as in 'Username,Extra hours'. But 'sid' is both a heading and a login,
@@ -131,14 +137,18 @@ internal sealed class SkippedRows
     private int? ScoreColumnIn(Skip skip) =>
         skip.Filled.Intersect(_scoreColumns).ToArray() is [var first, ..] && !IsTitle(skip) ? first : null;
 
-    // Unlike the upper row of a header, a title stands apart from the header or begins at the table's left edge. And its later cells don't
-    // tell columns apart, as 'raft' and 'paxos' do above two columns 'Extension'.
+    // Unlike the upper row of a header, a title stands apart from the header or begins at the table's left edge. And it doesn't change what
+    // a column means, as 'hours' does above 'Extension', or as 'raft' and 'paxos' do above two such columns.
     private bool IsTitle(Skip skip)
     {
         var row = skip.Row;
         if (row.Line > Header.Line) return false;
         return (row.Line < _topOfHeader || skip.Filled[0] <= _columns.Used[0])
-            && !skip.Filled[1..].Intersect(_scoreColumns).Any(NamesColumn);
+            && !skip.Filled[1..].Intersect(_scoreColumns).Any(NamesColumn)
+            && !skip.Filled.Intersect(_columns[RosterField.ExtraDays]).Any(ChangesUnit);
+
+        bool ChangesUnit(int column) => ExtensionHeading.Read(row.Raw[column]) is { NamesUnit: true, Unit: var unit }
+            && unit != ExtensionHeading.Read(Header[column]).Unit;
 
         bool NamesColumn(int column) => _columns.Options.Labs.MentionsOnlyOtherWork(row.Raw[column])
             || _scoreColumns.Count(other => _columns.Heading(other) == _columns.Heading(column)) > 1;
@@ -149,11 +159,12 @@ internal sealed class SkippedRows
         int column = ScoreColumnIn(first)!.Value;
         string others = more.Length == 0 ? "" : $" The same holds for {(more.Length == 1 ? "line" : "lines")} "
             + $"{NameList.JoinShortened(more.Select(skip => $"{skip.Row.Line}"), ", ")}.";
+        string asTitle = first.Row.Line < Header.Line ? ". If it is only a title, just delete it" : "";
         return new InputException(
             $"{_path}, line {first.Row.Line}: '{PlainText.Line(first.Row.WholeTextIn(column))}' in the column {_columns.Heading(column)} "
             + $"belongs to no student.{others} If the text describes the column, put it into the heading, as in 'Extension (hours)' or "
             + "'Extension (LAB)', because the header must be one row. If it is about students, put it into each of their rows, which need "
-            + "an id. Then delete the line");
+            + $"an id. Then delete the line{asTitle}");
     }
 
     /// <summary>A row that is not a student.</summary>

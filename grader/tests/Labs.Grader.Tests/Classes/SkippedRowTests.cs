@@ -75,6 +75,9 @@ public sealed class SkippedRowTests
     [TestCase(",Lab 1,Lab 2\n,days,days\nlogin,Extension,Major\nbo,2,", "line 1: 'Lab 1' in the column 'Extension'")]
     [TestCase("Student,Lab 1,Lab 2\nlogin,Extension,Extension\nbo,2,", "line 1: 'Lab 1' in the column 'Extension'")]
     [TestCase("Who,raft\nlogin,Extension\nbo,2", "line 1: 'raft' in the column 'Extension'")]
+    [TestCase($"Students,,hours\nlogin,submitted,Extension\nbo,{Late},12", "line 1: 'hours' in the column 'Extension'")]
+    [TestCase("in hours\nExtension,login\n12,bo", "line 1: 'in hours' in the column 'Extension'")]
+    [TestCase(",Class list\nlogin,submitted\nbo,", "If it is only a title, just delete it")]
     [TestCase($"bo,,47h\nlogin,submitted,Extension\nbo,{Late},", "line 1: this row of bo is above the header in line 2")]
     [TestCase("login,Extension\nbo,2\n\nname,login,Section\nBo Berg,bo,A", "line 2: this row of bo is above the header in line 4")]
     [TestCase($"login,submitted,Extension\nbo,{Late},\n,,47h", "line 3: '47h' in the column 'Extension'")]
@@ -96,6 +99,9 @@ public sealed class SkippedRowTests
     [TestCase("login,Notes\nbo,\n,Bo has until Saturday", "'Bo has until Saturday'")]
     [TestCase("login,name\nbo,Bo Berg\nBo has until Saturday,", "'Bo has until Saturday'")]
     [TestCase($"{Canvas}Bo has more time,,,,Manual Posting\nPoints Possible,,,,30,(read only)\nBo Berg,11,bo,A", "'Bo has more time'")]
+    [TestCase($"{Canvas}Bo Berg,11,bo,A\n,,,,until Saturday\nPoints Possible,,,,30,(read only)", "'until Saturday'")]
+    [TestCase("Distributed systems,Week 3\nlogin,Extension\nbo,2", "'Distributed systems', 'Week 3'")]
+    [TestCase("Extensions in days\nExtension,login\n2,bo", "'Extensions in days'")]
     public void Any_other_skipped_text_is_quoted(string roster, string quote) =>
         Assert.That(Read(roster).SkippedText().Single(), Does.StartWith("roster.csv, line ").And.EndWith($"says {quote}."));
 
