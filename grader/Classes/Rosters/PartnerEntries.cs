@@ -21,8 +21,10 @@ internal static partial class PartnerEntries
         if (refused is null && !roster.HasSharedGroups && HasHeadingOfPartners(roster)) refused = groups.FirstOrDefault();
         if (refused is not [var student, ..]) return;
 
+        // The student's first row may have taken the entry over from a later one.
+        string place = student.Rows().Last(row => row.Group == student.Group).Place;
         throw new InputException(
-            $"{student.Place}: the team of {student.Login} is '{PlainText.Line(student.Group)}', but the name of a partner makes no team. Give all "
+            $"{place}: the team of {student.Login} is '{PlainText.Line(student.Group)}', but the name of a partner makes no team. Give all "
             + "members of a team the same entry, such as 'Team 1'. If the students work alone, ignore or delete the column");
     }
 

@@ -122,13 +122,13 @@ internal static class RosterFile
             Name = FirstFilledIfAllAgree("names", row => row.Person.Name).Name,
             Email = FirstFilledIfAllAgree("e-mail addresses", row => row.Email).Email,
             Group = FirstFilledIfAllAgree("groups", row => row.Group).Group,
-            Extensions = FirstFilledIfAllAgree("extensions", row => string.Join(" and ", row.Extensions)).Extensions,
-            HandedInAt = FirstFilledIfAllAgree("times", row => $"{row.HandedInAt}").HandedInAt,
             Section = string.Join(", ", rows.Select(row => row.Section).Except([""])),
             OtherRows = rows[1..],
             Numbers = [.. rows.SelectMany(row => row.Numbers).Distinct()],
             Person = rows.Select(row => row.Person).Aggregate((known, next) => known.MergeWith(next)),
         };
+        CheckAgreement("extensions", row => string.Join(" and ", row.Extensions));
+        CheckAgreement("times", row => $"{row.HandedInAt}");
         return lines[0] with { Student = combined };
 
         RosterStudent FirstFilledIfAllAgree(string what, Func<RosterStudent, string> cell)

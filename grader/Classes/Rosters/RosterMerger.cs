@@ -94,12 +94,11 @@ internal sealed class RosterMerger
         return duplicate?.PossibleDuplicate is { } mark ? student with { PossibleDuplicate = (duplicate.Login, mark.Doubt) } : student;
     }
 
-    // Only ids, names and extensions are merged. The row's other data, such as its submission time, stays available through OtherRows. The
-    // row's group is used only if the roster has no groups at all.
+    // Only ids and names are merged. The row's other data, such as its submission time and extensions, stays available through OtherRows.
+    // The row's group is used only if the roster has no groups at all.
     private RosterStudent WithPairedRow(RosterStudent student, RosterStudent row) => student with
     {
         Person = student.Person.MergeWith(row.Person),
-        Extensions = [.. student.Extensions, .. row.Extensions],
         OtherRows = [.. student.OtherRows, .. row.Rows()],
         Group = _roster.HasGroups ? student.Group : row.Group,
     };

@@ -4,8 +4,8 @@ namespace Labs.Grader.Classes;
 /// time.</summary>
 /// <remarks>A student may have several rows, for example one in the instructor's roster and one in the grade file of a learning platform
 /// such as Canvas or Moodle. Each row is read into its own instance, and the later ones are attached to the first as
-/// <see cref="OtherRows"/>. Ids and extensions are merged into the first instance, but most other facts stay with their row, so look for
-/// them in all <see cref="Rows"/>.</remarks>
+/// <see cref="OtherRows"/>. Ids, names and the group are merged into the first instance. Times, extensions and most other facts stay with
+/// their row, so that a message can cite its line. Look for them in all <see cref="Rows"/>.</remarks>
 /// <param name="Login">The login, or another id if the roster has no login. It is unique within a roster.</param>
 /// <param name="Name">The display name; an id, usually the login, if the roster has no name.</param>
 /// <param name="Email">The e-mail address; empty if the roster has none.</param>
@@ -16,7 +16,7 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>The student numbers, followed by any other ids, such as a platform's. The course's gradebook shows the first.</summary>
     public IReadOnlyList<string> Numbers { get; init; } = [];
 
-    /// <summary>The student's extensions of the deadline, of which the longest counts.</summary>
+    /// <summary>The extensions of the deadline in this row. The longest in all of the student's rows counts.</summary>
     public IReadOnlyList<Extension> Extensions { get; init; } = [];
 
     /// <summary>The cells that may grant an extension, but could not be read with certainty.</summary>
@@ -63,7 +63,7 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// null.</summary>
     public (string Login, string Doubt)? PossibleDuplicate { get; init; }
 
-    /// <summary>The time of the student's submission, if the roster has it.</summary>
+    /// <summary>The time of the student's submission, if this row has it.</summary>
     public Moment? HandedInAt { get; init; }
 
     /// <summary>The file and the line, for messages.</summary>

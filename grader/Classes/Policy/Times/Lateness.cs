@@ -38,7 +38,8 @@ internal sealed class Lateness(
 {
     // Rows() returns a student's row in the roster and in the grade file (the learning platform's export). Either may grant an extension.
     private readonly RosterStudent[] _teamRows = [.. team.SelectMany(member => member.Rows())];
-    private readonly Deadline? _teamDeadline = classDeadline?.WithExtensions(team.SelectMany(member => member.Extensions));
+    private readonly Deadline? _teamDeadline =
+        classDeadline?.WithExtensions(team.SelectMany(member => member.Rows()).SelectMany(row => row.Extensions));
 
     /// <summary>The submission time that an earlier run used when it graded the same files, or null if it is unknown.</summary>
     /// <remarks>It never becomes the time that counts. It only raises a question if unchanged files now have a later, costlier

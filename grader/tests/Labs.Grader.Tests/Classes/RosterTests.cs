@@ -90,7 +90,8 @@ public sealed class RosterTests
     {
         var member = Read("login,extra day,submitted\ns01,,2026/10/9 9:05\ns01,２,2026-10-09 09:05\n").Members.Single();
 
-        Assert.That((member.Extensions.Single().Duration.Days, $"{member.HandedInAt}"), Is.EqualTo((2, "2026-10-09 09:05")));
+        Assert.That(member.Rows().SelectMany(row => row.Extensions).Single().Duration.Days, Is.EqualTo(2));
+        Assert.That($"{member.ListedTime()}", Is.EqualTo("2026-10-09 09:05"));
     }
 
     [TestCase("Extension", "1.5", "of 36 hours")]

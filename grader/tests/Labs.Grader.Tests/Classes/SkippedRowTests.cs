@@ -138,6 +138,30 @@ public sealed class SkippedRowTests
         Assert.That(() => PartnerEntries.RefuseIn(WithTeams(heading, ana, bo, cy)),
             Throws.TypeOf<InputException>().With.Message.Contains("the name of a partner makes no team"));
 
+    [Test]
+    public void The_refusal_of_partners_names_the_row_with_the_entry()
+    {
+        var twoRows = Read("login,Team\nana,\nbo,\nana,bo");
+        var twoFiles = Read("login\nana\nbo").MergeWith(Read("login,Team\nbo,\n\nana,bo"));
+
+        foreach (var roster in new[] { twoRows, twoFiles })
+            Assert.That(() => PartnerEntries.RefuseIn(roster), Throws.TypeOf<InputException>().With.Message.Contains("line 4: the team"));
+    }
+
+    // Reports and questions cite the place of the row that has the time or the extension.
+    [Test]
+    public void A_time_and_an_extension_stay_with_the_row_that_has_them()
+    {
+        var twoRows = Read($"login,submitted,Extension\nbo,,\nbo,{Late},2");
+        var twoFiles = Read("login\nbo").MergeWith(Read($"login,submitted,Extension\n\nbo,{Late},2"));
+
+        foreach (var roster in new[] { twoRows, twoFiles })
+        {
+            var filled = roster.Members.Single().Rows().Where(row => row.HandedInAt is not null || row.Extensions.Count > 0);
+            Assert.That(filled.Select(row => row.Place), Is.EqualTo(["roster.csv, line 3"]));
+        }
+    }
+
     [TestCase("Team", "ana", "ana", "cy")]
     [TestCase("Partner", "Ana and Bo", "Ana and Bo", "")]
     [TestCase("Team", "3", "2", "1")]
