@@ -31,17 +31,30 @@ internal static partial class PartnerEntries
     private static bool HasHeadingOfPartners(Roster roster) => roster.Sources.Select(source => source.Columns)
         .Any(columns => columns[RosterField.Group].Any(column => RosterWords.SuggestsPartners(columns.Header[column])));
 
-    // An entry may be one name, such as 'Vell, Ana', or list several. A short number is a team's, even if it is also a student's id.
-    private static bool NamesOutsider(Roster roster, IReadOnlyList<RosterStudent> group) =>
-        Separator().Split(group[0].Group).Append(group[0].Group).Select(name => name.Trim())
-            .Where(name => !NameText.IsShortNumber(name) && !NameText.IsGroupName(name))
-            .Any(name => StudentsCalled(roster, name) is [_, ..] students && !students.Intersect(group).Any());
+    // A first name alone is often just a word, as 'Robin' is. So it counts only if a student of that name names the group in return.
+    private static bool NamesOutsider(Roster roster, IReadOnlyList<RosterStudent> group)
+    {
+        var logins = group.Select(member => member.Login).ToHashSet();
+        return NamesIn(group[0].Group).Any(name => StudentsCalled(roster, name) is [_, ..] students
+            ? !students.Any(IsMember)
+            : !IsWordOfMember(name) && StudentsWithWord(roster, name).Any(other => NamesIn(other.Group).Any(IsWordOfMember)));
 
-    // FindSimilar also accepts a part of a name, such as the first name.
+        bool IsMember(RosterStudent student) => logins.Contains(student.Login);
+        bool IsWordOfMember(string name) => StudentsWithWord(roster, name).Any(IsMember);
+    }
+
+    // An entry may be one name, such as 'Vell, Ana', or list several. A short number is a team's, even if it is also a student's id.
+    private static IEnumerable<string> NamesIn(string entry) => Separator().Split(entry).Append(entry).Select(name => name.Trim())
+        .Where(name => !NameText.IsShortNumber(name) && !NameText.IsGroupName(name));
+
+    // FindSimilar also accepts a name without its middle name.
     private static IReadOnlyList<RosterStudent> StudentsCalled(Roster roster, string name) =>
         roster.Index.Find(Person.FromNameOrId(name), mayBeReordered: true).Candidates is [_, ..] found
             ? found
             : roster.Index.FindSimilar(name);
+
+    private static IEnumerable<RosterStudent> StudentsWithWord(Roster roster, string name) =>
+        NameText.Words(name) is [var word] ? roster.Index.FindByWord(word) : [];
 
     [GeneratedRegex(@"[,;&+/()、]|\b(and|with)\b", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Separator();

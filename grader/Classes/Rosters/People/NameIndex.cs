@@ -52,7 +52,11 @@ internal sealed class NameIndex
     public NameSimilarity LikenessOf(string name, int row) => NamesOf(_people[row]).Max(rowName => PersonNames.Compare(name, rowName));
 
     /// <summary>Whether a lowercase word, in any spelling, is one of the words of some row's name.</summary>
-    public bool HasWord(string word) => PersonNames.Spellings(word).Any(_rowsByWord.Value.Contains);
+    public bool HasWord(string word) => RowsWithWord(word).Any();
+
+    /// <summary>Finds the rows whose name has a lowercase word, in any spelling.</summary>
+    public IEnumerable<int> RowsWithWord(string word) =>
+        PersonNames.Spellings(word).SelectMany(spelling => _rowsByWord.Value[spelling]).Distinct();
 
     // OtherNames are the names that other files have for the same person.
     private static IEnumerable<string> NamesOf(Person person) => person.OtherNames.Prepend(person.Name);

@@ -52,6 +52,9 @@ internal sealed class PersonIndex<T>
     /// <inheritdoc cref="NameIndex.SimilarRows"/>
     public IReadOnlyList<T> FindSimilar(string name) => [.. _names.SimilarRows(name).Select(row => _rows[row])];
 
+    /// <inheritdoc cref="NameIndex.RowsWithWord"/>
+    public IEnumerable<T> FindByWord(string word) => _names.RowsWithWord(word).Select(row => _rows[row]);
+
     /// <inheritdoc cref="NameIndex.HasWord"/>
     public bool HasWord(string word) => _names.HasWord(word);
 

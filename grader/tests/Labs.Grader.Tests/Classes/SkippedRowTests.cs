@@ -138,6 +138,19 @@ public sealed class SkippedRowTests
         Assert.That(() => PartnerEntries.RefuseIn(WithTeams(heading, ana, bo, cy)),
             Throws.TypeOf<InputException>().With.Message.Contains("the name of a partner makes no team"));
 
+    [TestCase("Bo", "Ana", "", "", true)]
+    [TestCase("Jose", "", "ana", "", true)]
+    [TestCase("Bo", "Ana", "Bo", "José", true)]
+    [TestCase("with Tarn", "with Vell", "", "", true)]
+    [TestCase("Ana and Bo", "Ana and Bo", "José and Bo", "José and Bo", false)]
+    [TestCase("Orr", "Owls", "Herons", "Herons", false)]
+    public void One_word_of_a_name_counts_if_two_students_name_each_other(string ana, string bo, string jose, string otherBo, bool refused)
+    {
+        var roster = Read($"login,name,Team\ns1,Ana Vell,{ana}\ns2,Bo Tarn,{bo}\ns3,José Orr,{jose}\ns4,Bo Berg,{otherBo}");
+
+        Assert.That(() => PartnerEntries.RefuseIn(roster), refused ? Throws.TypeOf<InputException>() : Throws.Nothing);
+    }
+
     [Test]
     public void The_refusal_of_partners_names_the_row_with_the_entry()
     {
