@@ -31,7 +31,8 @@ internal static partial class PartnerEntries
     private static bool HasHeadingOfPartners(Roster roster) => roster.Sources.Select(source => source.Columns)
         .Any(columns => columns[RosterField.Group].Any(column => RosterWords.SuggestsPartners(columns.Header[column])));
 
-    // A first name alone is often just a word, as 'Robin' is. So it counts only if a student of that name names the group in return.
+    // One word of a name, such as 'Robin', may just be a team's name. So it counts only if no member of the group is called Robin, and some
+    // Robin's own entry has a word of a member's name.
     private static bool NamesOutsider(Roster roster, IReadOnlyList<RosterStudent> group)
     {
         var logins = group.Select(member => member.Login).ToHashSet();
