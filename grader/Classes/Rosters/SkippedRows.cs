@@ -144,22 +144,27 @@ internal sealed class SkippedRows
         var row = skip.Row;
         if (row.Line > Header.Line) return false;
         return (row.Line < _topOfHeader || skip.Filled[0] <= _columns.Used[0])
-            && !skip.Filled[1..].Intersect(_scoreColumns).Any(NamesColumn)
-            && !skip.Filled.Intersect(_columns[RosterField.ExtraDays]).Any(ChangesUnit);
-
-        bool ChangesUnit(int column) => ExtensionHeading.Read(row.Raw[column]) is { NamesUnit: true, Unit: var unit }
-            && unit != ExtensionHeading.Read(Header[column]).Unit;
-
-        bool NamesColumn(int column) => _columns.Options.Labs.MentionsOnlyOtherWork(row.Raw[column])
-            || _scoreColumns.Count(other => _columns.Heading(other) == _columns.Heading(column)) > 1;
+            && !skip.Filled[1..].Any(column => NamesColumn(row, column))
+            && !skip.Filled.Any(column => ChangesUnit(row, column));
     }
+
+    private bool NamesColumn(RosterRow row, int column) => _scoreColumns.Contains(column)
+        && (_columns.Options.Labs.MentionsOnlyOtherWork(row.Raw[column])
+            || _scoreColumns.Count(other => _columns.Heading(other) == _columns.Heading(column)) > 1);
+
+    private bool ChangesUnit(RosterRow row, int column) => _columns[RosterField.ExtraDays].Contains(column)
+        && ExtensionHeading.Read(row.Raw[column]) is { NamesUnit: true, Unit: var unit }
+        && unit != ExtensionHeading.Read(Header[column]).Unit;
 
     private InputException Refusal(Skip first, Skip[] more)
     {
         int column = ScoreColumnIn(first)!.Value;
         string others = more.Length == 0 ? "" : $" The same holds for {(more.Length == 1 ? "line" : "lines")} "
             + $"{NameList.JoinShortened(more.Select(skip => $"{skip.Row.Line}"), ", ")}.";
-        string asTitle = first.Row.Line < Header.Line ? ". If it is only a title, just delete it" : "";
+        // Deleting a row that gives a unit or a lab would end the refusal, but leave the scores wrong.
+        bool mayBeTitle = first.Row.Line < Header.Line
+            && !first.Filled.Any(filled => NamesColumn(first.Row, filled) || ChangesUnit(first.Row, filled));
+        string asTitle = mayBeTitle ? ". If it is only a title, just delete it" : "";
         return new InputException(
             $"{_path}, line {first.Row.Line}: '{PlainText.Line(first.Row.WholeTextIn(column))}' in the column {_columns.Heading(column)} "
             + $"belongs to no student.{others} If the text describes the column, put it into the heading, as in 'Extension (hours)' or "

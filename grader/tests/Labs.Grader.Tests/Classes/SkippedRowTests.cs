@@ -91,6 +91,13 @@ public sealed class SkippedRowTests
     public void A_row_that_could_change_a_score_is_refused(string roster, string message) =>
         Assert.That(() => Read(roster), Throws.TypeOf<InputException>().With.Message.Contains(message));
 
+    // Without the row, the roster would be accepted, and give a wrong extension.
+    [TestCase(",hours")]
+    [TestCase("Students,hours")]
+    [TestCase(",raft")]
+    public void A_row_that_describes_a_column_is_not_offered_for_deletion_as_a_title(string row) =>
+        Assert.That(() => Read($"{row}\nlogin,Extension\nbo,12"), Throws.TypeOf<InputException>().With.Message.Not.Contains("title"));
+
     [TestCase("Distributed systems,,Fall 2026\nlogin,submitted,Extension\nbo,,", "'Distributed systems', 'Fall 2026'")]
     [TestCase("Teams for raft\nTeam,login\nOwls,bo", "'Teams for raft'")]
     [TestCase(",Class list\n\nlogin,submitted\nbo,", "'Class list'")]
