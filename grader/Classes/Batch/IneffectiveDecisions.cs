@@ -22,7 +22,7 @@ namespace Labs.Grader.Classes;
 /// work that this run grades (ana, lab.zip)        for 'ignore', or if its time or authors were not used
 /// work that another run with --shard grades       no
 /// other work in the download                      unless it says 'ignore'
-/// anything else                                   unless it ignores a submission of an earlier download
+/// anything else                                   unless it ignores or assigns a submission of an earlier download
 /// </code>
 /// <para><c>MatchingTests</c> expects some of these warnings, and <c>NewDownloadTests</c> checks against false alarms.</para>
 /// </remarks>
@@ -126,12 +126,12 @@ internal sealed class IneffectiveDecisions(
         return isTimeUnused || areStudentsUnused ? "has no effect: another line or another version counts" : null;
     }
 
-    // The row names nothing that this run grades. That is fine if another run with --shard grades the work, or if the row ignores a
+    // The row names nothing that this run grades. That is fine if another run with --shard grades the work, or if the row is about a
     // submission that only an earlier download had.
     private string? ProblemWithUngraded(Decision decision)
     {
         bool isInAnotherShard = RefersTo(decision, import.Submissions.SelectMany(submission => submission.Names));
-        if (isInAnotherShard || (decision.Ignores && RefersTo(decision, stored?.NamesOfRemoved() ?? [])))
+        if (isInAnotherShard || stored?.IsAboutRemoved(decision) == true)
             return null;
 
         string shown = PlainText.Line(decision.Submission);

@@ -16,9 +16,6 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     /// <summary>The attempts, by the submission's name.</summary>
     public ILookup<string, LoggedAttempt> BySubmission { get; } = entries.ToLookup(entry => entry.Submission);
 
-    /// <summary>The names of the submissions that have counted for each login.</summary>
-    public ILookup<string, string> ByLogin { get; } = entries.ToLookup(entry => entry.Login, entry => entry.Submission);
-
     /// <summary>Lists the submission names that the results folder already uses, the oldest first, so that a student's submission can keep
     /// its name in a new download.</summary>
     /// <param name="others">Names from other records, which have no login or label. They are treated as older than the log's names.</param>

@@ -20,13 +20,18 @@ namespace Labs.Grader.Classes;
 /// <c>decisions.csv</c>, or passed <c>--attempts latest</c>.</param>
 internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnPurpose)
 {
+    /// <summary>The clause to use if the instructor has set the score for this very version; null if the version doesn't count, or if it
+    /// arrived after other work of the student, and so may be newer than the set score.</summary>
+    public string? TextIfReplaced { get; private init; }
+
     /// <summary>Lists the versions that would get more than the given points, the best first. It runs no trials.</summary>
     /// <param name="pointsToBeat">The student's points after the late penalty, or the score that the instructor has set.</param>
     /// <param name="allRecorded">The student's recorded versions. Those that were never graded are skipped.</param>
-    /// <param name="versions">The current versions; null if the student has no submission.</param>
+    /// <param name="submission">The student's submission and the choice among its current versions; null if there is none.</param>
     public static List<BetterWork> Find(
-        decimal pointsToBeat, IEnumerable<WorkVersion> allRecorded, VersionList? versions, CourseRules rules)
+        decimal pointsToBeat, IEnumerable<WorkVersion> allRecorded, (string Name, CountedWork Work)? submission, CourseRules rules)
     {
+        var versions = submission?.Work.Versions;
         List<BetterWork> found = [];
         foreach (var recorded in allRecorded)
         {
@@ -48,7 +53,12 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
                 if (afterPenalty <= pointsToBeat) continue;
 
                 bool isOnPurpose = isIgnored || WasPassedOverKnowingly(current, versions, rules.AttemptsOption);
-                found.Add(new BetterWork(afterPenalty, VersionText.WouldGet(current, score, afterPenalty), isOnPurpose));
+                bool isFirstWork = submission is var (name, work) && current == work.Counted
+                    && rules.Seen.RoundsOf(name).All(round => round >= rules.Seen.RoundOf(name, current.Fingerprint()));
+                found.Add(new BetterWork(afterPenalty, VersionText.WouldGet(current, score, afterPenalty), isOnPurpose)
+                {
+                    TextIfReplaced = isFirstWork ? VersionText.Replaced(current, score, afterPenalty) : null,
+                });
             }
         }
 

@@ -87,7 +87,12 @@ internal sealed class CourseRules
     private VersionCollector Collector => new(Authorship, TeamTimes, Stored, Seen, MaxScore);
 
     // This can't be made in the constructor, because it needs properties that are set afterwards.
-    private StudentsWithoutSubmission WithoutSubmission => field ??= new(_recipientsWithoutSubmission, Authorship, Collector);
+    private StudentsWithoutSubmission WithoutSubmission =>
+        field ??= new(_recipientsWithoutSubmission, Authorship, Collector, hasUnownedWork: AboutUnownedWork.Length > 0);
+
+    // The questions about saved attempts that belong to no student. Like a submission whose author is unknown, they may be the work of
+    // anybody who has no points.
+    private OpenQuestion[] AboutUnownedWork => field ??= [.. Stored?.AskAboutUnownedWork(Seen) ?? []];
 
     /// <summary>Returns the rule by which a version of a submission is chosen.</summary>
     /// <remarks>Under the default, <c>Ask</c>, the latest version counts unless a doubt raises a question. But for a clone that is timed by
@@ -172,6 +177,7 @@ internal sealed class CourseRules
         // Some of these questions concern only students without a submission. Skip such a question if all of those students are excused or
         // have a set score, because its answer would change nothing.
         .. Authorship.Questions.Where(question => !WithoutSubmission.IsSettledBySetScores(question)),
+        .. AboutUnownedWork,
         // The questions about authors are listed above. Several submissions can raise the same question, which is asked once.
         .. rows.Select(row => row.Question).OfType<OpenQuestion>().Where(question => question.Kind != QuestionKind.Author)
             .DistinctBy(question => question.Problem),
@@ -259,15 +265,21 @@ internal sealed class CourseRules
 
         // The unchanged starter code is no real work, even if it passes a few tests.
         bool getsNothing = score == 0 || work.Counted.LoadSources().IsUnchanged;
-        if (!getsNothing || Authorship.OtherWorkOf(submission) is not { } other)
+        if (!getsNothing)
             return null;
 
-        string problem = $"{submission.Name} gets no points, but {other.Name} may be from the same student";
+        // Without a roster, no answer could give a saved attempt to this student.
+        var aboutSaved = Authorship.Roster.Members.Count > 0 ? AboutUnownedWork.FirstOrDefault() : null;
+        var downloaded = Authorship.OtherWorkOf(submission);
+        if ((downloaded?.Name ?? aboutSaved?.DecisionRowNames[0]) is not { } other)
+            return null;
+
+        string problem = $"{submission.Name} gets no points, but {other} may be from the same student";
 
         // If the instructor is already being asked who wrote the other submission, repeat that advice, and add no rows to decisions.csv.
-        return Authorship.QuestionAbout(other.Name) is { } aboutOther
+        return (downloaded is null ? aboutSaved : Authorship.QuestionAbout(other)) is { } aboutOther
             ? new(QuestionKind.Author, problem, aboutOther.Fix, DecisionRowNames: [])
-            : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, DecisionRowNames: [submission.Name, other.Name]);
+            : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, DecisionRowNames: [submission.Name, other]);
     }
 
     // Notes in the grade's explanation any graded version that would get more points. The score doesn't change. A student without a
@@ -281,6 +293,7 @@ internal sealed class CourseRules
         RosterStudent[] onlyStudent = grade.Recipient.Member is { } student ? [student] : [];
         var recorded = work?.Versions.Recorded
             ?? Collector.RecordedWithoutGrading(grade.Recipient.Question?.DecisionRowNames ?? [], onlyStudent);
-        return grade.WithBetterWork(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
+        (string, CountedWork)? submission = work is null ? null : (grade.Recipient.Submission!.Name, work);
+        return grade.WithBetterWork(BetterWork.Find(grade.AfterPenalty, recorded, submission, this));
     }
 }

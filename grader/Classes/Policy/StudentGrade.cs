@@ -77,11 +77,14 @@ internal sealed record StudentGrade(GradeRecipient Recipient, decimal? Score, in
 
     /// <summary>Adds a fact for each graded version of the student's work that would get more points than this grade.</summary>
     /// <remarks>Such a fact gets a review reason, unless the instructor left the version out on purpose. If the instructor has set the
-    /// score, the fact always gets a review reason, because the better work may have arrived after the score was set.</remarks>
+    /// score, the fact gets a review reason even then, because the better work may have arrived after the score was set. The exception
+    /// is the student's only such work, if the score was presumably set for it.</remarks>
     public StudentGrade WithBetterWork(IReadOnlyList<BetterWork> better)
     {
-        var facts = better.Select(work =>
-            new ScoreFact(work.Text, work.IsLeftOutOnPurpose && Recipient.ScoreOverride is null ? null : ReviewReasons.Better));
+        bool isSet = Recipient.ScoreOverride is not null;
+        var facts = isSet && better is [{ TextIfReplaced: { } replaced }]
+            ? [new ScoreFact(replaced)]
+            : better.Select(work => new ScoreFact(work.Text, work.IsLeftOutOnPurpose && !isSet ? null : ReviewReasons.Better));
         return this with { Facts = [.. Facts, .. facts], BetterPoints = better.Max(work => (decimal?)work.Points) };
     }
 

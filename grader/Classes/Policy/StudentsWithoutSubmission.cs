@@ -7,7 +7,9 @@ namespace Labs.Grader.Classes;
 /// get points only through the instructor's adjustments.</remarks>
 /// <param name="authorship">Matches the submissions that were downloaded from the learning platform to the students on the roster.</param>
 /// <param name="versions">Used to find work that earlier runs recorded, but that the current download lacks.</param>
-internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> students, Authorship authorship, VersionCollector versions)
+/// <param name="hasUnownedWork">Whether an earlier download had work that now belongs to no student.</param>
+internal sealed class StudentsWithoutSubmission(
+    IReadOnlyList<GradeRecipient> students, Authorship authorship, VersionCollector versions, bool hasUnownedWork)
 {
     /// <summary>The questions that hold up these students' grades: about an author, an excuse, or work that has vanished.</summary>
     public IEnumerable<OpenQuestion> Questions => WithAllQuestions.Select(student => student.Question).OfType<OpenQuestion>();
@@ -50,7 +52,7 @@ internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> st
 
     private StudentGrade GradeOf(GradeRecipient student, int maxScore)
     {
-        if (student.Question is not null || authorship.HasUnmatchedWork)
+        if (student.Question is not null || authorship.HasUnmatchedWork || hasUnownedWork)
         {
             string text = student.Question is null
                 ? "unresolved: a submission whose author is unknown may be theirs"

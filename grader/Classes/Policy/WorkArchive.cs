@@ -30,6 +30,7 @@ internal sealed class WorkArchive(
     ClassImport import, AttemptLog log, AttemptCopies savedSources, Func<string, List<EarlierResult>> resultsOf)
 {
     private readonly ILookup<string, ClassSubmission> _downloaded = import.Listing.Submissions.ToLookup(submission => submission.Name);
+    private readonly RemovedSubmissions _removed = new(import, log);
 
     /// <summary>The attempts (uploads) that earlier runs saw.</summary>
     public AttemptLog Log => log;
@@ -64,8 +65,7 @@ internal sealed class WorkArchive(
         // Also look at the students' other submissions in the download, which were superseded or have several authors. Work that is gone
         // from such a submission is returned, but can't count.
         var notCounting = students.SelectMany(import.Authorship.OtherSubmissionsOf).Except(counting).ToList();
-        // Add the submissions that counted for these students in earlier runs (ByLogin), but that the download lacks.
-        var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
+        var removed = students.SelectMany(_removed.Of);
         var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name])
             .SelectMany(submission => submission.Versions).ToList();
         var versions = PastWorkOf([.. counting.Union(notCounting).Union(removed)])
@@ -77,16 +77,38 @@ internal sealed class WorkArchive(
         return [.. versions.OrderBy(version => version.PastRecord?.LatestResult is null).DistinctBy(version => version.Label)];
     }
 
-    /// <summary>Lists the names by which a row of <c>decisions.csv</c> can ignore a submission that only earlier downloads had.</summary>
-    public IEnumerable<string> NamesOfRemoved() =>
-        log.BySubmission.Select(attempts => attempts.Key).Where(IsRemoved).SelectMany(name => PastWorkOf([name]))
-            .SelectMany(past => past.RowNames);
+    /// <summary>Asks about each submission of an earlier download that belongs to no student, and has work that may count.</summary>
+    /// <param name="seen">Tells whether equal sources in the download are the same work under a new name, or somebody else's.</param>
+    public IEnumerable<OpenQuestion> AskAboutUnownedWork(VersionRounds seen)
+    {
+        // Without a roster, a folder is all that Labs knows of a student, so deleting it is how the instructor removes that student.
+        if (_removed.Unowned.Count == 0 || (HasFolderPerStudent && import.Settings.Roster.Members.Count == 0)) yield break;
+
+        var byRound = import.Listing.Submissions.SelectMany(one => one.Versions, (one, version) => (one.Name, Version: version))
+            .ToLookup(work => seen.RoundOf(work.Name, work.Version.Fingerprint), work => work.Version);
+        foreach (string name in _removed.Unowned)
+        {
+            // The same work under a new name must have appeared after the removed submission's last work. An old folder gives 0 here.
+            int lastRound = seen.RoundsOf(name).LastOrDefault();
+            var later = byRound.Where(round => round.Key > lastRound).SelectMany(round => round).ToList();
+            var gone = PastWorkOf([name]).Where(past => past.IsLogged).Select(past => VersionOf(past, later, submissionMayCount: true))
+                .LastOrDefault(version => version?.PastRecord is { IsMissingFromDownload: true, IsIgnored: false });
+            if (gone is not null) yield return _removed.QuestionAbout(name, gone.Path);
+        }
+    }
+
+    /// <summary>Whether a row of <c>decisions.csv</c> ignores work of a submission that only earlier downloads had, or says whose that
+    /// submission is.</summary>
+    public bool IsAboutRemoved(Decision decision) => decision.Ignores
+        ? _removed.Names.SelectMany(name => PastWorkOf([name])).SelectMany(past => past.RowNames)
+            .Any(name => name.Trim() == decision.Submission)
+        : decision.NamesStudents && _removed.Names.Except(_removed.Unowned).Contains(decision.Submission);
 
     /// <summary>Lists the names by which a row of <c>decisions.csv</c> can refer to any work that an earlier run saw.</summary>
     public IEnumerable<string> NamesOfAll() =>
         log.BySubmission.Select(attempts => attempts.Key).SelectMany(name => PastWorkOf([name])).SelectMany(past => past.RowNames);
 
-    private bool IsRemoved(string submission) => !_downloaded.Contains(submission);
+    private bool MayBeRemovedOnPurpose(string submission) => !_downloaded.Contains(submission) && !_removed.IsRenamed(submission);
 
     // Pairs the logged attempts of the named submissions with their results, preferring results that are not outdated.
     private IEnumerable<PastAttempt> PastWorkOf(string[] submissions)
@@ -123,7 +145,7 @@ internal sealed class WorkArchive(
             Sources = sources,
             MayCount = submissionMayCount && WasUpload(past, downloaded),
             // The instructor may have replaced the folder's files, or removed the submission. Such work counts only if chosen.
-            MayBeGoneOnPurpose = HasFolderPerStudent || IsRemoved(past.Submission),
+            MayBeGoneOnPurpose = HasFolderPerStudent || MayBeRemovedOnPurpose(past.Submission),
         };
         return gone.ToVersion(savedSources.PathOf(past.Submission, past.Attempt.Hash));
     }

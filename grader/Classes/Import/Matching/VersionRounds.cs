@@ -85,6 +85,10 @@ internal sealed class VersionRounds
     public int RoundOf(string submission, string fingerprint) =>
         _roundsByVersion.GetValueOrDefault((submission.Trim(), KeyOf(fingerprint)), _lastRound + 1);
 
+    /// <summary>Lists the rounds in which new versions of a submission were seen, in order.</summary>
+    public IEnumerable<int> RoundsOf(string submission) =>
+        _roundsByVersion.Where(version => version.Key.Submission == submission.Trim()).Select(version => version.Value).Distinct().Order();
+
     /// <summary>Whether an earlier run has seen a version of a submission.</summary>
     public bool WasSeen(string submission, SubmittedVersion version) => RoundOf(submission, version.Fingerprint) <= _lastRound;
 

@@ -18,7 +18,14 @@ internal sealed partial record MoodlePlatform()
     public static bool IsEntry(string name) => EntryName().IsMatch(name);
 
     /// <inheritdoc/>
-    public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
+    public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
+        new MoodleNames(settings.EarlierNames).WithEarlierNames([.. Parse(entries, settings)]);
+
+    /// <inheritdoc/>
+    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
+        entries.Count(entry => IsEntry(entry.Name));
+
+    private static IEnumerable<Upload> Parse(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
         var names = entries.Select(entry => (Entry: entry, EntryName().Match(entry.Name).Groups))
             .Where(name => name.Groups[0].Success).ToList();
@@ -52,10 +59,6 @@ internal sealed partial record MoodlePlatform()
             };
         }
     }
-
-    /// <inheritdoc/>
-    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
-        entries.Count(entry => IsEntry(entry.Name));
 
     // Turns 'A-Team-Ana Alpha' into 'Ana Alpha'. Both the group's and the student's name may contain hyphens, so this tries each hyphen
     // from the left until the roster knows the rest. If it never does, the text is returned unchanged.

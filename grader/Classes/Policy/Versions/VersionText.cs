@@ -200,7 +200,15 @@ internal static class VersionText
     /// <summary>Says how many points a version that doesn't count would get, with "up to" if its time is uncertain.</summary>
     /// <param name="score">The version's score before the late penalty.</param>
     /// <param name="points">The most that it would keep after the penalty.</param>
-    public static string WouldGet(WorkVersion version, int score, decimal points)
+    public static string WouldGet(WorkVersion version, int score, decimal points) =>
+        $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {PointsOrBound(version, score, points)}";
+
+    /// <summary>Says which points of the version that counts the instructor has replaced by setting the score.</summary>
+    /// <inheritdoc cref="WouldGet"/>
+    public static string Replaced(WorkVersion version, int score, decimal points) =>
+        $"the set score replaces {PointsOrBound(version, score, points)}";
+
+    private static string PointsOrBound(WorkVersion version, int score, decimal points)
     {
         // The time is uncertain in three cases, in the order of the code:
         // - An earlier run recorded the work without a time.
@@ -208,7 +216,7 @@ internal static class VersionText
         // - This commit has its time from a row for the whole clone, and the instructor may have meant another commit.
         bool isUnclear = HasLostItsTime(version) || version.Lateness.FindQuestion(score, othersHaveTimes: false) is not null
             || (version.Git is { } head && version.Lateness.Times.Override.CommitWithCloneOverride == head);
-        return $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
+        return $"{(isUnclear ? "up to " : "")}{Points(points)}";
     }
 
     // Asks, for example, "it is not clear which commit the time beside ana is for: ana~3f2a91c (24 Oct 20:00, on time) has 28 points before

@@ -25,7 +25,10 @@ public sealed class StoredAttemptsTests
         {
             Assert.That(Resume(folder), Does.Not.Contain("has work that would get more points").And.Not.Contain("has no effect"));
 
-            foreach (string column in CsvTable.Read(gradebook).Row(0))
+            // The sample words a set score differently.
+            Assert.That(Column(folder, "arithmetic")[..2], Is.EqualTo(SampleGradebook.Column(gradebook, "arithmetic")[..2]));
+            Assert.That(Column(folder, "arithmetic")[2], Does.StartWith("1 (set to 1 point").And.EndWith("replaces 5 points)"));
+            foreach (string column in CsvTable.Read(gradebook).Row(0).Except(["arithmetic"]))
                 Assert.That(Column(folder, column)[..3], Is.EqualTo(SampleGradebook.Column(gradebook, column)[..3]), column);
             Assert.That(Column(folder, "final_score"), Is.EqualTo(["3", "4", "1", ""]));
             Assert.That(Column(folder, "better_score")[2], Is.EqualTo("5"));

@@ -43,6 +43,9 @@ public sealed class GradescopeNameTests
         course.Enroll(hasRoster ? [Jo] : []);
 
         course.Export(new Upload(11, Day: 4, Passes: 0, Jo)).Run();
+        Assert.That(course.Scores, Is.EquivalentTo([(Jo, hasRoster ? "" : "0")]), "the work that is gone may have been Jo's");
+        course.Folder.Write("out/decisions.csv", $"submission,student\n{Jin},ignore");
+        course.Run();
 
         Assert.That(course.Scores, Is.EquivalentTo([(Jo, "0")]));
     }

@@ -67,6 +67,17 @@ public sealed class NewDownloadTests
     }
 
     [Test]
+    public void The_only_work_of_a_student_with_a_set_score_is_not_called_better_work()
+    {
+        using var ana = Graded(OnTime);
+        ana.Folder.Write("out/adjustments.csv", "student,set,reason\nana,0,Copied.");
+
+        Assert.That(ana.Grade(), Is.EqualTo("0"));
+        Assert.That(ana.Output, Does.Contain("Adjusted (1)").And.Contain("the set score replaces 30 points").And.Not.Contain("would get"));
+        Assert.That(ana.Folder.Read("out/rothana_11/report.txt"), Does.Not.Contain("would get"));
+    }
+
+    [Test]
     public void The_graded_work_of_a_student_who_is_missing_from_the_download_is_named()
     {
         using var ana = Graded(OnTime);

@@ -25,7 +25,16 @@ internal static class TermCheck
             // An answer may have given a rebased commit a time that the term doesn't have.
             var retimed = truth.Steps.Where(step => hasAnswers && step.RebasedAt is not null).Select(step => step.Work);
             var graded = truth.Steps.Select(step => step.Work).Except(retimed).Where(work => run.HasGraded(student, week, work));
-            foreach (var work in graded.Where(work => truth.Of(work) > run.Score(student, week)))
+            var better = graded.Where(work => truth.Of(work) > run.Score(student, week)).Distinct().ToList();
+            // A set score may simply replace the points of the only such work. Its line then says so, and is listed as adjusted.
+            if (better is [var only] && student.Weeks[week.Index].Set is not null
+                && line.Contains("the set score replaces", StringComparison.Ordinal))
+            {
+                Assert.That(line, Does.Contain($" replaces {truth.AfterPenalty(only):0.##} point").Or.Contain(" replaces up to "));
+                continue;
+            }
+
+            foreach (var work in better)
             {
                 string where = $"{work} is hidden for {Describe(run, student, week)}";
                 Assert.That(line, Does.Contain($" would get {truth.AfterPenalty(work):0.##} point").Or.Contain(" would get up to "), where);
