@@ -24,6 +24,9 @@ internal sealed record GradedScope
     /// <summary>Names what was graded, as in <c>parts A and B</c>.</summary>
     public string Name() => Parts.Count == 0 ? "some scenarios" : PlainText.Line(NameOf(Parts));
 
+    /// <summary>Returns the scope after the graded scenarios have gained points, or have lost some if the number is negative.</summary>
+    public GradedScope WithMorePoints(int points) => this with { LabMaxScore = LabMaxScore + points };
+
     /// <summary>Names what was graded, and how much of the lab that is.</summary>
     /// <param name="points">The points of what was graded.</param>
     public string Describe(int points) => $"only {Name()}, with {points} of the lab's {LabMaxScore} points";

@@ -66,8 +66,9 @@ internal sealed class ChecklistNotes(
     // Says so if the grades cover only some parts of the lab.
     private IEnumerable<string> Coverage()
     {
-        int points = request.Scenarios.Sum(scenario => scenario.Points) + request.MissingPoints;
-        if (request.Suite.CoverageOf(request.Scenarios) is { } coverage) yield return $"These grades cover {coverage.Describe(points)}.";
+        int points = request.Rules.MaxScore;
+        if (request.Suite.CoverageOf(request.Scenarios)?.WithMorePoints(points - request.Scenarios.Sum(one => one.Points)) is { } coverage)
+            yield return $"These grades cover {coverage.Describe(points + request.MissingPoints)}.";
         if (UndueParts.Of(request) is { IsWarning: false } note) yield return note.Text;
     }
 

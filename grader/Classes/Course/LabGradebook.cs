@@ -69,14 +69,15 @@ internal sealed class LabGradebook
         };
     }
 
-    private static IEnumerable<string> NotesAboutPoints(string name, LabScore[] scores, LabResult? sample)
+    private IEnumerable<string> NotesAboutPoints(string name, LabScore[] scores, LabResult? sample)
     {
         if (scores.Any(score => score.Note == IncompleteGrade.Mark))
             yield return $"{name} has incomplete grades, which lack the hidden scenarios and are left out of the totals. {IncompleteGrade.Fix}";
 
-        // Coverage is set if only some of the lab was graded.
-        if (sample?.Coverage is { } coverage)
-            yield return $"The results of {name} cover {coverage.Describe(sample.MaxScore + sample.HiddenPoints)}.";
+        // Coverage is set if only some of the lab was graded. The stored result has the points from the time of its grading.
+        int points = (int)Math.Clamp(MaxScore, 0, int.MaxValue / 2);
+        if (sample?.Coverage?.WithMorePoints(points - sample.MaxScore) is { } coverage)
+            yield return $"The results of {name} cover {coverage.Describe(points + sample.HiddenPoints)}.";
     }
 
     private IEnumerable<string> NotesAboutReleases(string name)

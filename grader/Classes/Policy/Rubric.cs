@@ -48,7 +48,8 @@ internal sealed class Rubric
     public LabResult Rescore(LabResult result)
     {
         bool usesLabJson = GetsTodaysPoints(result);
-        return result with { Tests = [.. result.Tests.Select(test => Rescore(test, usesLabJson))] };
+        var rescored = result with { Tests = [.. result.Tests.Select(test => Rescore(test, usesLabJson))] };
+        return rescored with { Coverage = result.Coverage?.WithMorePoints(rescored.MaxScore - result.MaxScore) };
     }
 
     /// <summary>Returns a scenario's current points, after the instructor's adjustments; 0 for an unknown scenario.</summary>
