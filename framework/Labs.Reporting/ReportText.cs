@@ -14,6 +14,9 @@ namespace Labs.Reporting;
 /// </remarks>
 internal sealed class ReportText(StudentReport unredacted)
 {
+    /// <summary>The line before each of the <see cref="InstructorRemarks"/>.</summary>
+    public const string RemarkHeading = "Remark from your instructor:";
+
     private const int RefusalLengthMax = 4000;
 
     // A line about a failure can hold both its reason and its cause, and a result stores up to about 500 characters of each.
@@ -68,6 +71,10 @@ internal sealed class ReportText(StudentReport unredacted)
     public IEnumerable<string> Notes => Result.Models
         .Select(lab => $"The scenarios ran on the model of {lab}, and not on your own {lab}.")
         .Concat(Result.Notes).Select(note => PlainText.Line(note));
+
+    /// <summary>The instructor's remarks, each as its lines. They are never shortened.</summary>
+    public IEnumerable<string[]> InstructorRemarks =>
+        _report.InstructorRemarks.Select(remark => PlainText.Lines(remark, most: int.MaxValue).Split('\n'));
 
     /// <summary>Returns the sentences that follow the points: the course's rules, what was graded, and with which seeds.</summary>
     public IEnumerable<string> GradingRemarks()

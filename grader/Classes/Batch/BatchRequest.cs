@@ -44,6 +44,7 @@ internal sealed record BatchRequest : BatchOptions
             HasSecretSeeds = Secret is not null,
             FinalPoints = explanation.Heading,
             PolicyNotes = [.. explanation.Sentences()],
+            InstructorRemarks = [.. graded.Remarks.Select(remark => remark.Text).Distinct()],
         };
     }
 }

@@ -3,9 +3,11 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Reads and validates <c>adjustments.csv</c>, the results folder's table in which the instructor changes scores.</summary>
+/// <summary>Reads and validates <c>adjustments.csv</c>, the results folder's table in which the instructor changes scores, and
+/// writes remarks for students.</summary>
 /// <remarks>
-/// <para>Each row fills in either <c>student</c> or <c>scenario</c>, either <c>add</c> or <c>set</c>, and always <c>reason</c>:</para>
+/// <para>A row that changes points fills in either <c>student</c> or <c>scenario</c>, either <c>add</c> or <c>set</c>, and always
+/// <c>reason</c>:</para>
 /// <list type="bullet">
 /// <item><c>student</c>: the student, group or submission whose score changes. <see cref="AdjustmentMatcher"/> resolves the name.</item>
 /// <item><c>scenario</c>: the scenario whose points change for the whole class. <see cref="Rubric"/> resolves the name.</item>
@@ -13,9 +15,11 @@ namespace Labs.Grader.Classes;
 /// <item><c>set</c>: the student's new score, the word <c>excused</c>, or the scenario's new points.</item>
 /// <item><c>reason</c>: the explanation for the student's report.</item>
 /// </list>
+/// <para>A student's row may have a <c>remark</c>, with or without such a change.</para>
 /// <para>A misread row would silently change a grade, so anything ambiguous is an error that names the line and the fix.</para>
 /// </remarks>
 /// <param name="Path">The file's path, as messages show it.</param>
+/// <param name="Rows">The rows that change points.</param>
 internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Rows)
 {
     /// <summary>The content of a new file. Without the byte order mark, Excel would save it in a legacy code page, not UTF-8.</summary>
@@ -27,14 +31,18 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     /// <summary>No adjustments.</summary>
     public static readonly AdjustmentFile None = new(ResultsLayout.Adjustments, []);
 
-    private const string Header = "student,add,set,reason,scenario";
+    private const string Header = "student,add,set,reason,scenario,remark";
     private const int PointsMax = 100_000;
+    private const int RemarkLengthMax = 10_000;
+
+    /// <summary>The remarks, in the order of the file.</summary>
+    public IReadOnlyList<Remark> Remarks { get; init; } = [];
 
     /// <summary>Reads the adjustments of a results folder from the CSV file or the workbook, whichever has rows.</summary>
     /// <exception cref="InputException">The table is invalid, or both files have rows.</exception>
     public static AdjustmentFile ReadFromFolder(UserPath folder) =>
         Names.Select(name => ResultsLayout.PathOf(folder, name)).Where(path => File.Exists(path))
-            .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count > 0).ToArray() switch
+            .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count + file.Remarks.Count > 0).ToArray() switch
         {
             [] => None,
             [var only] => only,
@@ -50,14 +58,19 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 
         // A title may come before the header.
         var columns = NamedColumns.Find(
-            table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set") is not null)
+            table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set", "remark") is not null)
             ?? throw new InputException($"{path} has no header; write {Header} in its first line");
 
         // Reject entries that would be skipped unnoticed: above the header, in a repeated column, or on another sheet.
         TableValidator.Check(path, columns, Header.Split(','));
         if (columns.HeaderRow.Cells.FirstOrDefault(IsPercentHeading) is { } heading)
             throw file.ErrorAt(columns.HeaderRow.Line, $"'{PlainText.Line(heading)}' asks for percentages, but adjustments are points; remove the %, and write points");
-        return file with { Rows = [.. columns.Rows.Select(row => file.Read(columns, row))] };
+        var rows = columns.Rows.Select(row => (Change: file.Read(columns, row), Remark: file.ReadRemark(columns, row))).ToList();
+        return file with
+        {
+            Rows = [.. rows.Select(row => row.Change).OfType<Adjustment>()],
+            Remarks = [.. rows.Select(row => row.Remark).OfType<Remark>()],
+        };
     }
 
     /// <summary>Creates the exception for a problem in a line of this file.</summary>
@@ -68,17 +81,38 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         Classes.NameText.LettersAndDigits(heading) is "add" or "set"
             && Typography.Normalize(heading).Contains('%', StringComparison.Ordinal);
 
-    private Adjustment Read(NamedColumns columns, TableRow row)
+    // PlainText.Line makes the text safe to print in messages and reports.
+    private static string LineIn(NamedColumns columns, TableRow row, string name) =>
+        PlainText.Line(columns.Cell(row, name).ReplaceLineEndings(" "));
+
+    // Returns null if the row has no remark.
+    private Remark? ReadRemark(NamedColumns columns, TableRow row)
     {
-        // PlainText.Line makes the text safe to print in messages and reports.
-        string Cell(string name) => PlainText.Line(columns.Cell(row, name).ReplaceLineEndings(" "));
+        var remark = new Remark(row.Line, LineIn(columns, row, "student"), columns.Cell(row, "remark").ReplaceLineEndings("\n"));
+        if (remark.Text.Length == 0) return null;
+        if (remark.Student.Length == 0)
+            throw ErrorAt(row.Line, "a remark needs a student; to explain a scenario's points, write the text under 'reason'");
+        return remark.Text.Length <= RemarkLengthMax
+            ? remark
+            : throw ErrorAt(row.Line, $"the remark has {remark.Text.Length:N0} characters, but the limit is {RemarkLengthMax:N0}; shorten it, or look for a missing quotation mark");
+    }
+
+    // Returns null if the row has only a remark.
+    private Adjustment? Read(NamedColumns columns, TableRow row)
+    {
+        string Cell(string name) => LineIn(columns, row, name);
         var (student, scenario, add, set, reason) = (Cell("student"), Cell("scenario"), Cell("add"), Cell("set"), Cell("reason"));
 
         // Cells beyond the last column suggest an unquoted comma.
         // Here and below, "a.Length > 0 == b.Length > 0" is true if both cells are filled in, or neither is.
         if (row.Cells.Skip(columns.HeaderRow.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
             throw ErrorAt(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
-        if (add.Length > 0 == set.Length > 0) throw ErrorAt(row.Line, "write a number in either 'add' or 'set'");
+        if ((add + set + reason).Length == 0 && Cell("remark").Length > 0) return null;
+        if (add.Length > 0 == set.Length > 0)
+        {
+            string orRemark = add.Length + scenario.Length == 0 ? "; a text that changes no score belongs in a column 'remark'" : "";
+            throw ErrorAt(row.Line, $"write a number in either 'add' or 'set'{orRemark}");
+        }
 
         // Exactly one of the two cells is filled in, so the concatenation "add + set" is the text of that cell.
         bool excuses = student.Length > 0 && set.ToUpperInvariant() is "EXCUSED" or "EX";
@@ -100,6 +134,11 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         };
     }
 }
+
+/// <summary>The instructor's text for a student's report, from a row of an <see cref="AdjustmentFile"/>.</summary>
+/// <param name="Student">The student, the group or the submission.</param>
+/// <param name="Text">The text as it was written, with line feeds. It is not yet safe to print.</param>
+internal sealed record Remark(int Line, string Student, string Text);
 
 /// <summary>One row of an <see cref="AdjustmentFile"/>: a change to a student's score, or to the points of a scenario.</summary>
 /// <param name="Student">The student, the group or the submission; empty if a scenario is changed.</param>

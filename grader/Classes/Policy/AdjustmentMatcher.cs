@@ -11,13 +11,13 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
 {
     private PersonIndex<GradeRecipient> Index => field ??= new(recipients, recipient => recipient.Person);
 
-    /// <summary>Returns the recipients with their adjustments. A row that sets the score is listed before rows that add to it.</summary>
+    /// <summary>Returns the recipients with their adjustments and remarks. A row that sets the score comes first.</summary>
     /// <exception cref="InputException">A row matches no student, is ambiguous, or sets a score that another row already sets.</exception>
     public IReadOnlyList<GradeRecipient> AddAdjustments()
     {
         // A row without a student changes the points of a scenario, and Rubric applies it.
         var rowsOf = file.Rows.Where(row => row.Student.Length > 0)
-            .SelectMany(StudentsOf, (row, recipient) => (Row: row, Recipient: recipient))
+            .SelectMany(row => StudentsOf(row.Student, row.Line), (row, recipient) => (Row: row, Recipient: recipient))
             .ToLookup(match => match.Recipient, match => match.Row);
         foreach (var rows in rowsOf)
         {
@@ -26,19 +26,28 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
                 throw file.ErrorAt(second.Line, $"line {first.Line} already sets the score of {rows.Key.Name}; keep one of them");
         }
 
-        return [.. recipients.Select(recipient => recipient with { Adjustments = [.. rowsOf[recipient].OrderBy(row => !row.IsOverride)] })];
+        var remarksOf = file.Remarks
+            .SelectMany(remark => StudentsOf(remark.Student, remark.Line), (remark, recipient) => (Remark: remark, Recipient: recipient))
+            .ToLookup(match => match.Recipient, match => match.Remark);
+        return
+        [
+            .. recipients.Select(recipient => recipient with
+            {
+                Adjustments = [.. rowsOf[recipient].OrderBy(row => !row.IsOverride)],
+                Remarks = [.. remarksOf[recipient]],
+            }),
+        ];
     }
 
     private static bool IsSameName(string text, string? name) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
 
-    private IReadOnlyList<GradeRecipient> StudentsOf(Adjustment row)
+    private IReadOnlyList<GradeRecipient> StudentsOf(string name, int line)
     {
-        string place = $"{file.Path}, line {row.Line}";
+        string place = $"{file.Path}, line {line}";
         // ResolveUnambiguous ignores interpretations without students, and throws if the remaining ones disagree. Member is the student's
         // entry in the roster, or null if there is no roster.
-        var students =
-            NameResolver.ResolveUnambiguous(place, row.Student, student => student.Member?.Label ?? student.Name, MeaningsOf(row.Student));
-        return students.Count > 0 ? students : throw UnknownNameError(row);
+        var students = NameResolver.ResolveUnambiguous(place, name, student => student.Member?.Label ?? student.Name, MeaningsOf(name));
+        return students.Count > 0 ? students : throw UnknownNameError(name, line);
     }
 
     // Lists each interpretation of the text with the students that it selects. "What" describes it in the error about an ambiguity.
@@ -72,14 +81,14 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
     private GradeRecipient[] RecipientsIn(IEnumerable<RosterStudent> team) =>
         Array.FindAll(recipients, student => team.Any(member => member.Login == student.Member?.Login));
 
-    private InputException UnknownNameError(Adjustment row)
+    private InputException UnknownNameError(string name, int line)
     {
         // The submission exists but has no recipients, because its authors are not settled.
-        if (authorship.Submissions.Any(submission => IsSameName(row.Student, submission.Name)))
-            return file.ErrorAt(row.Line, $"the submission '{row.Student}' counts for no student yet; write the student's login");
+        if (authorship.Submissions.Any(submission => IsSameName(name, submission.Name)))
+            return file.ErrorAt(line, $"the submission '{name}' counts for no student yet; write the student's login");
 
         var known = recipients.Select(student => student.Member?.Login ?? student.Submission?.Name).OfType<string>().Distinct();
-        string hint = DidYouMean.Hint(row.Student, known, "write the student's login");
-        return file.ErrorAt(row.Line, $"'{row.Student}' is not exactly one student, group or submission; {hint}");
+        string hint = DidYouMean.Hint(name, known, "write the student's login");
+        return file.ErrorAt(line, $"'{name}' is not exactly one student, group or submission; {hint}");
     }
 }

@@ -15,6 +15,9 @@ internal sealed record GradeRecipient(Person Person, RosterStudent? Member, Clas
     /// <summary>The rows of <c>adjustments.csv</c> that apply to the student.</summary>
     public IReadOnlyList<Adjustment> Adjustments { get; init; } = [];
 
+    /// <summary>The remarks in <c>adjustments.csv</c> that are meant for the student.</summary>
+    public IReadOnlyList<Remark> Remarks { get; init; } = [];
+
     /// <summary>The adjustment that sets the score or excuses the student; null if there is none.</summary>
     public Adjustment? ScoreOverride => Adjustments.FirstOrDefault(adjustment => adjustment.IsOverride);
 
@@ -52,6 +55,9 @@ internal sealed record GradeRecipient(Person Person, RosterStudent? Member, Clas
     // Whether the student may have handed in more than the starter code. Without a submission, an open question means that a submission may
     // still turn out to be this student's.
     private bool MayHaveWork => Submission?.MayHaveWork ?? Question is not null;
+
+    /// <summary>Whether the student may read a remark: some row gives the student the same text.</summary>
+    public bool Gets(Remark remark) => Remarks.Any(own => own.Text == remark.Text);
 
     /// <summary>Lists a class's students with their adjustments. A submission whose authors are in doubt counts for nobody.</summary>
     /// <exception cref="InputException">An adjustment matches no student, is ambiguous, or contradicts another.</exception>

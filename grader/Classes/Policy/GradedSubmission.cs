@@ -53,6 +53,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <remarks>It leaves out any adjustment or excuse that doesn't apply to every member, because that is private.</remarks>
     public StudentGrade? TeamGrade { get; init; }
 
+    /// <summary>The instructor's remarks for the report. All authors read it, so a remark for only some of them is left out.</summary>
+    public IEnumerable<Remark> Remarks => Grades.Take(1).SelectMany(first => first.Recipient.Remarks).Where(IsForAllAuthors);
+
     /// <summary>What the instructor must decide before the points count; null if nothing is open.</summary>
     public OpenQuestion? Question { get; init; }
 
@@ -64,6 +67,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
 
     /// <summary>The names of the authors, for display.</summary>
     public string Names => Authors.Count == 0 ? Submission.Name : string.Join("; ", Authors.Select(author => author.Name));
+
+    /// <summary>Whether the authors are known, and a remark is meant for each of them.</summary>
+    public bool IsForAllAuthors(Remark remark) => Grades.Count > 0 && Grades.All(grade => grade.Recipient.Gets(remark));
 
     /// <summary>Lists the authors other than the given ones for a message, each as in "Ana Rivera (team-7)".</summary>
     public IEnumerable<string> NamesExcept(IEnumerable<GradeRecipient> leftOut) => Grades.Count == 0

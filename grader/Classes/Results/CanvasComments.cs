@@ -14,17 +14,15 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
 {
     // The submissions by Canvas's file number and the hash of the sources. If the members of a group are graded individually, the download
     // repeats the group's file for each member, so several submissions share a key.
-    private readonly ILookup<(long Number, string Hash), ClassSubmission> _byFile = rows
-        .SelectMany(FilesOf, (row, file) => (row.Submission, file.Number))
-        .ToLookup(one => (one.Number, one.Submission.DefaultVersion.Hash), one => one.Submission);
+    private readonly ILookup<(long Number, string Hash), GradedSubmission> _byFile = rows
+        .SelectMany(FilesOf, (row, file) => (Row: row, file.Number))
+        .ToLookup(one => (one.Number, one.Row.Submission.DefaultVersion.Hash), one => one.Row);
 
     /// <summary>Tells whether the instructor has edited the report that a submission's comment would contain.</summary>
     public Func<GradedSubmission, bool> IsEdited { get; init; } = _ => false;
 
     /// <summary>Lists the other submissions that are copies of the same upload by a Canvas group.</summary>
-    public IEnumerable<ClassSubmission> CopiesOf(GradedSubmission row) =>
-        FilesOf(row).SelectMany(file => _byFile[(file.Number, row.Submission.DefaultVersion.Hash)])
-            .Where(copy => copy.Name != row.Submission.Name);
+    public IEnumerable<ClassSubmission> CopiesOf(GradedSubmission row) => RowsOfCopies(row).Select(copy => copy.Submission);
 
     /// <summary>Returns the downloaded file whose name the submission's report should take; null if there is no safe one.</summary>
     public CanvasFileName? CommentFileFor(GradedSubmission row) =>
@@ -51,6 +49,10 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
         _ => 2,
     };
 
+    private IEnumerable<GradedSubmission> RowsOfCopies(GradedSubmission row) =>
+        FilesOf(row).SelectMany(file => _byFile[(file.Number, row.Submission.DefaultVersion.Hash)])
+            .Where(copy => copy.Submission.Name != row.Submission.Name);
+
     // Lists the submission's authors who would get a comment on the file. The list is empty if anybody else would get the comment, too.
     private List<GradeRecipient> RecipientsOf(GradedSubmission row, CanvasFileName file)
     {
@@ -74,7 +76,8 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
     }
 
     // Canvas shows a comment on a group's file to all members. But if they are graded individually, a member's report may mention an
-    // adjustment of the score, an excuse or a remark of the instructor, which is private.
-    private bool WouldExposePrivateChange(GradedSubmission row) => CopiesOf(row).Any()
-        && (IsEdited(row) || row.Grades.Any(grade => grade.Recipient.Adjustments.Count > 0 || grade.Recipient.Excuse is not null));
+    // adjustment of the score, an excuse or a remark of the instructor. These are private, except for a remark that all members get.
+    private bool WouldExposePrivateChange(GradedSubmission row) => RowsOfCopies(row).Any(copy =>
+        IsEdited(row) || !row.Remarks.All(copy.IsForAllAuthors)
+        || row.Grades.Any(grade => grade.Recipient.Adjustments.Count > 0 || grade.Recipient.Excuse is not null));
 }
