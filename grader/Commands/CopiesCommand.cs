@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text;
-using System.Text.RegularExpressions;
 using Labs.Grader.Authoring;
 using Labs.Grader.Classes;
 using Labs.Grader.Files;
@@ -16,7 +15,7 @@ namespace Labs.Grader.Commands;
 /// <remarks>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
 /// reformatting. Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each
 /// other, with any outside work from <c>--against</c>, and with the course's own solutions.</remarks>
-internal sealed partial class CopiesCommand(CommandContext context)
+internal sealed class CopiesCommand(CommandContext context)
     : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and layout differ.")
 {
     private const string IndexName = "index.html";
@@ -47,7 +46,7 @@ internal sealed partial class CopiesCommand(CommandContext context)
     {
         var (lab, input) = LabAndClassOf(parsed);
         var output = Context.PathOf(parsed.GetRequiredValue(_out));
-        var pagesFolder = new OwnedFolder(output, _out.Name, PagesOfEarlierRelease);
+        var pagesFolder = new OwnedFolder(output, _out.Name);
         var sourcesFolder = PathOf(parsed, _sources) is { } path ? new OwnedFolder(path, _sources.Name) : null;
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
         var starter = new StarterCode(skeleton);
@@ -98,17 +97,6 @@ internal sealed partial class CopiesCommand(CommandContext context)
         1 => "Each submission was also compared with the reference solution.",
         _ => $"Each submission was also compared with the reference solution and {Quantity.Count(count - 1, "variant")}.",
     };
-
-    // Releases before 1.20.0 kept no list of their files, so only the title of the index shows that they wrote the folder's pages.
-    private static IEnumerable<string> PagesOfEarlierRelease(UserPath folder) =>
-        folder.Combine(IndexName) is var index && File.Exists(index)
-            && File.ReadAllText(index).Contains(": similar submissions</title>", StringComparison.Ordinal)
-            ? new DirectoryInfo(folder).EnumerateFiles().Select(file => file.Name).Where(name => PairName().IsMatch(name)).Append(IndexName)
-            : [];
-
-    // Those releases wrote at most 50 such pages.
-    [GeneratedRegex(@"\Apair-([1-4]?[0-9]|50)\.html\z", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex PairName();
 
     private (Lab Lab, UserPath Class) LabAndClassOf(ParseResult parsed)
     {

@@ -118,7 +118,16 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
         Context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
-        quiz.Write(folder, Inputs.JobsIn(parsed, _jobs), OnStudentDone, Context.Cancel);
+        try
+        {
+            quiz.Write(folder, Inputs.JobsIn(parsed, _jobs), OnStudentDone, Context.Cancel);
+        }
+        finally
+        {
+            // No later run knows of a moved file, so even an interrupted run must report it.
+            foreach (string note in folder.Notes()) Context.Print(note);
+        }
+
         // Failed lists failures of the grader itself. A submission that doesn't compile, for example, gets a sheet without questions.
         foreach (var (student, reason) in quiz.Failed)
             Context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");

@@ -80,7 +80,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         // Shrink throws if the trial passes. The callback gets the result of the unshrunk trial, and throws if the plan has an invalid
         // step. That can't be checked earlier, because the steps are parsed only as they run.
         var shrunk = session.Shrink(failing, Inputs.JobsIn(parsed, _jobs), timeLimit, Context.Cancel, original => plan?.Check(original));
-        var shown = session.PrintAndSave(shrunk, path);
+        var shown = session.PrintAndSave(shrunk, path, isNamedByUser: outPath is not null);
         var picture = Draw(shown, html);
         report.PrintPicture(picture?.Printed);
         // Make the shrunk run the "last failure", which a debugger and later commands use by default.
@@ -92,7 +92,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         if (shrunk.Shrinker.OtherFailure is { } other)
         {
             var otherPath = session.Files.Beside(path);
-            session.Files.Save(other, otherPath);
+            report.PrintMoved(session.Files.Save(other, otherPath, isNamedByUser: false));
             report.PrintOther(other, otherPath.Shown, session.Files.CommandFor(other, otherPath), shown.Report.PathFor);
         }
 

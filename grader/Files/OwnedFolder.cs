@@ -6,60 +6,59 @@ namespace Labs.Grader.Files;
 /// <remarks>
 /// <para>A hidden list in the folder has the hash and the path of each file that the command has written. Only a file that still matches
 /// its line is deleted or replaced, so a file that the user has added or edited stays. Links are the user's, and are not followed.</para>
-/// <para>A file that already has the new content counts as written, because nothing is lost by that. So an unchanged folder stays usable
-/// without its list.</para>
+/// <para>A file that already has the new content, apart from line endings, counts as written, because nothing is lost by that. So an
+/// unchanged folder stays usable without its list.</para>
+/// <para>If a user's file has a name that the command needs, the command can stop (<see cref="CheckRoomFor"/>), rename the user's file
+/// (<see cref="MakeRoomFor"/>), or go without its own (<see cref="Write"/>). An instance is not thread-safe.</para>
 /// </remarks>
 internal sealed class OwnedFolder
 {
     private readonly UserPath _folder;
     private readonly string _option;
-    private readonly UserPath _listFile;
+    private readonly string _listName;
     private readonly bool _isExclusive;
+    private readonly Action<SourceFile> _save;
 
     // The hashes by path. A path has both its old and its new hash while the file is being replaced, and after an interruption.
     private readonly SortedDictionary<string, string[]> _hashes = new(StringComparer.Ordinal);
 
     /// <summary>Opens a folder that is meant for one command alone, and so must be empty if it has no list. Nothing is written.</summary>
     /// <param name="option">The option that names the folder. Each option has its own list, so two options may name one folder.</param>
-    /// <param name="recognize">Names the command's files in a folder from a release that wrote no list; null to recognize none.</param>
     /// <exception cref="InputException">The folder is neither empty nor the command's own.</exception>
-    public OwnedFolder(UserPath folder, string option, Func<UserPath, IEnumerable<string>>? recognize = null)
-        : this(folder, option, list: option.TrimStart('-'), isExclusive: true)
+    public OwnedFolder(UserPath folder, string option)
+        : this(folder, option, list: option.TrimStart('-'), isExclusive: true, save: null)
     {
-        if (!LacksList) return;
-        Reading(() =>
-        {
-            foreach (string path in recognize?.Invoke(folder) ?? []) _hashes[path] = [HashOf(Read(path))];
-            var names = new DirectoryInfo(folder).EnumerateFileSystemInfos().Select(entry => entry.Name);
-            if (_hashes.Count > 0 || names.All(name => name.StartsWith('.') || JunkFiles.IsJunk(name))) return;
-            string ifOld =
-                recognize is null ? ". If a release before 1.20.0 wrote all of these files, you can delete the folder instead" : "";
-            throw new InputException($"{folder} contains other files; name a new or empty folder with {option}{ifOld}");
-        });
+        var names = LacksList ? Reading(() => Directory.GetFileSystemEntries(folder)).Select(entry => Path.GetFileName(entry)) : [];
+        if (names.Any(name => !name.StartsWith('.') && !JunkFiles.IsJunk(name)))
+            throw new InputException($"{folder} contains other files; name a new or empty folder with {option}. If a release before 1.20.0 wrote all of these files, you can delete the folder instead");
     }
 
-    private OwnedFolder(UserPath folder, string option, string list, bool isExclusive)
+    private OwnedFolder(UserPath folder, string option, string list, bool isExclusive, Action<SourceFile>? save)
     {
-        (_folder, _option, _listFile, _isExclusive) = (folder, option, folder.Combine($".labs-{list}"), isExclusive);
+        (_folder, _option, _listName, _isExclusive) = (folder, option, $".labs-{list}", isExclusive);
+        _save = save ?? (file => OutputFile.WriteAll(folder, [file]));
         if (File.Exists(folder)) throw new InputException($"{folder} can't be created: it is a file; name a folder with {option}");
-        if (!File.Exists(_listFile)) return;
-        var lines = Reading(() => File.ReadAllLines(_listFile)).Select(line => line.Split(' ', 2)).Where(cells => cells.Length == 2);
-        foreach (var hashes in lines.GroupBy(cells => cells[1], cells => cells[0])) _hashes[hashes.Key] = [.. hashes];
+        if (!File.Exists(PathOf(_listName))) return;
+        var lines = Reading(() => File.ReadAllLines(PathOf(_listName))).Select(line => line.Split(' ', 2));
+        foreach (var hashes in lines.Where(cells => cells.Length == 2).GroupBy(cells => cells[1], cells => cells[0]))
+            _hashes[hashes.Key] = [.. hashes];
     }
 
     /// <summary>Whether the folder exists without a list, as it does if the user or an earlier release has created it.</summary>
-    public bool LacksList => Directory.Exists(_folder) && !File.Exists(_listFile);
+    public bool LacksList => Directory.Exists(_folder) && !File.Exists(PathOf(_listName));
 
     /// <summary>Opens a folder that may also contain any other files. Nothing is written.</summary>
     /// <param name="option">The option that names the folder.</param>
     /// <param name="list">The end of the list's name. It must differ from that of any other command, which may get the same folder.</param>
+    /// <param name="save">Writes one file into the folder, and creates its subfolders; null for <see cref="OutputFile"/>.</param>
     /// <exception cref="InputException">The path is that of a file, or the list can't be read.</exception>
-    public static OwnedFolder Shared(UserPath folder, string option, string list) => new(folder, option, list, isExclusive: false);
+    public static OwnedFolder Shared(UserPath folder, string option, string list, Action<SourceFile>? save = null) =>
+        new(folder, option, list, isExclusive: false, save);
 
-    /// <summary>Takes those of the files for the command's own that the folder has with exactly this content.</summary>
+    /// <summary>Takes those of the files for the command's own that the folder has with this content.</summary>
     public void Adopt(IEnumerable<SourceFile> files) => Reading(() =>
     {
-        foreach (var file in files.Where(IsPresent)) _hashes[file.Path] = [HashOf(file)];
+        foreach (var file in files.Where(HasContentOf)) _hashes[file.Path] = [HashOf(file)];
     });
 
     /// <summary>Says what the folder has in the place of a file that the command wants to write.</summary>
@@ -88,6 +87,17 @@ internal sealed class OwnedFolder
             : $"{names} would be overwritten, but Labs has no record of writing {them}; {fix}. You can also delete what a release before 1.21.0 wrote, unless you have edited it");
     }
 
+    /// <summary>Renames whatever keeps a file from being written; returns null if nothing does. I/O errors are passed on.</summary>
+    public MovedFile? MakeRoomFor(SourceFile file) => ObstacleTo(file) is { } obstacle ? MoveAside(obstacle) : null;
+
+    /// <summary>Renames a file or folder; returns null if it doesn't exist. I/O errors are passed on.</summary>
+    public MovedFile? MoveAside(string path) =>
+        Path.Exists(PathOf(path)) ? MovedFile.Move(PathOf(path), isEdited: _hashes.ContainsKey(path)) : null;
+
+    /// <summary>Whether the command has written a file, and nobody has edited it since.</summary>
+    public bool IsOwn(string path) =>
+        _hashes.TryGetValue(path, out string[]? hashes) && IsPlainFile(path) && hashes.Contains(HashOf(Read(path)));
+
     /// <summary>Replaces all files of earlier runs. Call <see cref="CheckRoomFor"/> first.</summary>
     public void Replace(IReadOnlyList<SourceFile> files) => Write(files, replaces: _ => true);
 
@@ -100,15 +110,16 @@ internal sealed class OwnedFolder
         OutputFile.CreateFolder(_folder);
         InputException.WrapFileErrors($"{_folder} can't be written", () =>
         {
-            var obsolete = _hashes.Keys.Where(path => replaces?.Invoke(path) == true).Except(files.Select(file => file.Path));
+            string[] paths = [.. files.Select(file => file.Path)];
+            string[] obsolete = [.. _hashes.Keys.Where(path => replaces?.Invoke(path) == true).Except(paths)];
             foreach (string path in obsolete.Where(IsOwn)) Delete(path);
-            foreach (string path in _hashes.Keys.Where(path => !File.Exists(PathOf(path))).ToList()) _hashes.Remove(path);
+            foreach (string path in obsolete.Concat(paths).Where(path => !File.Exists(PathOf(path)))) _hashes.Remove(path);
 
             var written = files.Where(file => ObstacleTo(file) is null).Select(file => (File: file, Hash: HashOf(file))).ToList();
             // The list accepts both contents first, so that an interruption leaves no file that looks edited.
             foreach (var (file, hash) in written) _hashes[file.Path] = [.. _hashes.GetValueOrDefault(file.Path, []).Union([hash])];
             SaveList();
-            OutputFile.WriteAll(_folder, written.Select(one => one.File).Where(file => !IsPresent(file)));
+            foreach (var (file, _) in written) SaveIfChanged(file);
             foreach (var (file, hash) in written) _hashes[file.Path] = [hash];
             SaveList();
         });
@@ -117,7 +128,7 @@ internal sealed class OwnedFolder
     /// <summary>Reads one of the folder's files.</summary>
     public SourceFile Read(string path) =>
         // A pipe has the length 0, and reading it would block.
-        new(path, Reading(() => new FileInfo(PathOf(path)).Length == 0 ? [] : File.ReadAllBytes(PathOf(path))));
+        new(path, Reading(() => LengthOf(path) == 0 ? [] : File.ReadAllBytes(PathOf(path))));
 
     // The folders of 'labs copies' are exclusive, and the manual tells instructors to remove '$' and '@' from its sources for JPlag. So in
     // such a folder, that doesn't count as an edit.
@@ -134,19 +145,25 @@ internal sealed class OwnedFolder
         foreach (string path in Enumerable.Range(1, names.Length).Select(count => string.Join('/', names[..count])))
         {
             if (!Path.Exists(PathOf(path))) return null;
-            bool fits = path == file.Path ? IsPresent(file) : new DirectoryInfo(PathOf(path)) is { Exists: true, LinkTarget: null };
+            bool fits = path == file.Path ? HasContentOf(file) : new DirectoryInfo(PathOf(path)) is { Exists: true, LinkTarget: null };
             if (!fits) return IsOwn(path) ? null : path;
         }
 
         return null;
     }
 
-    // The lengths are compared first, because a user's file may be too large to read.
-    private bool IsPresent(SourceFile file) => IsPlainFile(file.Path) && new FileInfo(PathOf(file.Path)).Length == file.Content.Length
-        && Read(file.Path).Content.AsSpan().SequenceEqual(file.Content);
+    // The lengths are compared first, because a user's file may be too large to read. Other line endings can at most double the length.
+    private bool HasContentOf(SourceFile file) => IsPlainFile(file.Path) && LengthOf(file.Path) <= 2L * file.Content.Length
+        && HashOf(Read(file.Path)) == HashOf(file);
 
-    private bool IsOwn(string path) =>
-        _hashes.TryGetValue(path, out string[]? hashes) && IsPlainFile(path) && hashes.Contains(HashOf(Read(path)));
+    private long LengthOf(string path) => new FileInfo(PathOf(path)).Length;
+
+    private void SaveIfChanged(SourceFile file)
+    {
+        bool isPresent = File.Exists(PathOf(file.Path)) && LengthOf(file.Path) == file.Content.Length
+            && Read(file.Path).Content.AsSpan().SequenceEqual(file.Content);
+        if (!isPresent) _save(file);
+    }
 
     // Whether the path leads to a file inside the folder, without passing a link. A damaged list may have any path.
     private bool IsPlainFile(string path) => File.Exists(PathOf(path)) && RealPath.IsIn(PathOf(path), _folder)
@@ -163,8 +180,8 @@ internal sealed class OwnedFolder
         }
     }
 
-    private void SaveList() => OutputFile.Write(
-        _listFile, Encoding.UTF8.GetBytes(string.Concat(_hashes.SelectMany(file => file.Value, (file, hash) => $"{hash} {file.Key}\n"))));
+    private void SaveList() => SaveIfChanged(new(
+        _listName, Encoding.UTF8.GetBytes(string.Concat(_hashes.SelectMany(file => file.Value, (file, hash) => $"{hash} {file.Key}\n")))));
 
     private T Reading<T>(Func<T> read) => InputException.WrapFileErrors($"{_folder} can't be read", read);
 

@@ -26,14 +26,18 @@ internal static class FileSetWriter
         InputException.WrapFileErrors($"{folder} can't be written", () =>
         {
             if (isAlone) RefuseUnexpectedFiles(folder, files);
-            foreach (var file in files)
-            {
-                string path = Path.Combine(folder, file.Path);
-                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-                File.WriteAllBytes(path, file.Content);
-                if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, file.IsProgram() ? Executable : Readable);
-            }
+            foreach (var file in files) Replace(folder, file);
         });
+    }
+
+    /// <summary>Writes one file into a folder, with its permissions. A full disk leaves no half-written file. I/O errors are passed
+    /// on.</summary>
+    public static void Replace(UserPath folder, SourceFile file)
+    {
+        string path = Path.Combine(folder, file.Path);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        OutputFile.Replace(path, stream => stream.Write(file.Content));
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, file.IsProgram() ? Executable : Readable);
     }
 
     /// <summary>Writes the files as a zip archive. The same files in the same order always give the same bytes.</summary>
@@ -60,9 +64,8 @@ internal static class FileSetWriter
         .Select(found => Path.GetRelativePath(folder, found).Replace(Path.DirectorySeparatorChar, '/'))
         .Where(path => !path.StartsWith(".git/", StringComparison.Ordinal) && !JunkFiles.IsJunk(path));
 
-    /// <summary>Checks that a folder holds nothing but some of these files, if it exists.</summary>
-    /// <exception cref="InputException">The folder has another or a different file, or is itself a file.</exception>
-    public static void RefuseUnexpectedFiles(UserPath folder, IReadOnlyList<SourceFile> files)
+    // Checks that a folder holds nothing but some of these files, if it exists.
+    private static void RefuseUnexpectedFiles(UserPath folder, IReadOnlyList<SourceFile> files)
     {
         if (File.Exists(folder)) throw new InputException($"{folder} can't be written: it is a file; name a new or empty folder");
         if (!Directory.Exists(folder)) return;

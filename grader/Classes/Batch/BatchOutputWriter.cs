@@ -26,8 +26,9 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     // A warning or a note that this run grades parts of the lab that are not due; null if it doesn't.
     private readonly UndueParts? _unduePartsMessage = UndueParts.Of(request);
 
-    // The warnings about files in the feedback folder that are out of date; empty until the reports are written.
-    private string[] _feedbackWarnings = [];
+    // The warnings about outdated files in the feedback folder, and about remarks that are in no report; empty until the reports are
+    // written.
+    private string[] _reportWarnings = [];
 
     /// <summary>The table of grades that the instructor has exported from the learning platform, to be filled in; null if there is
     /// none.</summary>
@@ -47,9 +48,9 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
     /// <summary>The warnings about rows of <c>decisions.csv</c> that have no effect, which go into the <see cref="Checklist"/>.</summary>
     public IReadOnlyList<string> IneffectiveDecisions { get; set; } = [];
 
-    /// <summary>The warnings about the command's options and about outdated feedback, for the top of the overview.</summary>
+    /// <summary>The warnings about the command's options and about the reports, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
-        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : []).Concat(_feedbackWarnings);
+        DroppedOptions.Concat(_unduePartsMessage is { IsWarning: true } ? [_unduePartsMessage.Text] : []).Concat(_reportWarnings);
 
     /// <summary>Refuses an input file that the batch would overwrite, such as an export saved as <c>canvas.csv</c> in the results
     /// folder. Also refuses a feedback folder that has the submissions or results, which students must not get.</summary>
@@ -104,7 +105,7 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
             Write(row, report with { PolicyNotes = [notice, .. report.PolicyNotes] }, pictures: new Dictionary<string, string>());
         }
 
-        results.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filledFile: null));
+        results.Output.Write(ResultsLayout.PageName, Overview(rows, GradesWithoutSubmission(rows), [notice], filledFile: null));
     }
 
     /// <summary>Writes the final files of a class, and returns the lines to print about them.</summary>
@@ -131,16 +132,17 @@ internal sealed class BatchOutputWriter(BatchRequest request, ResultsFolder resu
         // 3. Write the reports, the grade file and the overview.
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.BuildReport(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.FolderOf(row.Submission).PicturesOf(report.Result));
-        if (filledFile is not null) results.Write(filledFile.Name, filledFile.Content);
-        (string[] aboutFeedback, _feedbackWarnings) = Feedback?.Write(graded) ?? ([], []);
+        if (filledFile is not null) results.Output.Write(new SourceFile(filledFile.Name, filledFile.Content));
+        var (aboutFeedback, feedbackWarnings) = Feedback?.Write(graded) ?? ([], []);
+        _reportWarnings = [.. feedbackWarnings, .. UndeliveredRemarks.Warnings(rows, withoutSubmission)];
         consoleLines.AddRange(aboutFeedback);
         string[] outdated = WarningsAboutOutdatedFiles([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filledFile);
         consoleLines.AddRange(outdated);
-        results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filledFile));
+        results.Output.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filledFile));
 
         // 4. Replace the old gradebook only now. If this run is killed earlier, the next run still has the old gradebook to compare with,
         //    and so finds all changes.
-        results.Write(ResultsLayout.GradebookName, gradebook);
+        results.Output.Write(ResultsLayout.GradebookName, gradebook);
         // 5. Last, mark the batch as finished. Parallel runs (--shard) write this file too, so WriteShared uses a unique temporary file.
         results.WriteShared(ResultsLayout.Inputs, Inputs);
         return consoleLines;

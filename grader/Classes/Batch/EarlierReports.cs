@@ -2,16 +2,28 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Rebuilds the students' reports that the last run of a batch may have handed back, so that a feedback folder without a list of
-/// its files stays usable.</summary>
+/// <summary>Rebuilds the students' reports that the last run of a batch may have written, so that unedited reports can be told from
+/// edited ones in a folder without a list of its files.</summary>
 /// <remarks>A file that equals a rebuilt report has no edits, and may be replaced. A wrong guess is harmless: it matches no file, and the
 /// instructor is asked. The reports must be rebuilt before any grading, which replaces the results that they show.</remarks>
 internal static class EarlierReports
 {
-    /// <summary>Lazily lists the whole class's reports in each form that they may have had.</summary>
-    public static IEnumerable<IReadOnlyList<(GradedSubmission Row, StudentReport Report)>> Of(BatchRequest request, ResultsFolder results)
+    /// <summary>Recognizes the unedited reports in the results folder, and in the feedback folder if there is one.</summary>
+    public static void Recognize(BatchRequest request, ResultsFolder results, FeedbackFolder? feedback)
     {
-        var reports = request.Submissions.Select(submission => RowOf(submission, request.Rules, results.FolderOf(submission)))
+        // A shard writes only the reports of its own submissions, and no feedback.
+        var written = request.Shard is null ? request.Submissions : request.AssignedSubmissions;
+        var unlisted = written.Where(submission => results.FolderOf(submission).HasUnlistedReport);
+        foreach (var (row, report) in FormsOf(unlisted, request, results).SelectMany(reports => reports))
+            results.FolderOf(row.Submission).Recognize(report);
+        if (request.Shard is null) feedback?.Recognize(FormsOf(request.Submissions, request, results));
+    }
+
+    // Lazily lists the submissions' reports in each form that they may have had.
+    private static IEnumerable<IReadOnlyList<(GradedSubmission Row, StudentReport Report)>> FormsOf(
+        IEnumerable<ClassSubmission> submissions, BatchRequest request, ResultsFolder results)
+    {
+        var reports = submissions.Select(submission => RowOf(submission, request.Rules, results.FolderOf(submission)))
             .OfType<GradedSubmission>().Select(row => (Row: row, Report: request.BuildReport(row))).ToList();
         // The folder doesn't remember --show-seeds.
         foreach (bool showsSeeds in request.Secret is null ? [true] : (bool[])[false, true])
@@ -22,8 +34,11 @@ internal static class EarlierReports
         }
     }
 
-    private static StudentReport AsWrittenByItsRelease(StudentReport report) =>
-        report with { PolicyNotes = [.. report.PolicyNotes.Where(note => note != ScoreExplanation.NoteOnRelease(report.Result))] };
+    private static StudentReport AsWrittenByItsRelease(StudentReport report) => report with
+    {
+        PolicyNotes = [.. report.PolicyNotes.Where(note => note != ScoreExplanation.NoteOnRelease(report.Result))],
+        InstructorRemarks = [],
+    };
 
     // Returns null if the submission has no usable result.
     private static GradedSubmission? RowOf(ClassSubmission submission, CourseRules rules, SubmissionFolder folder)

@@ -1,3 +1,5 @@
+using Labs.Grader.Files;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>Records in the results folder what a run has seen of a class, and adds the run's questions for the instructor to
@@ -28,7 +30,7 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         var decisions = Decisions.ReadToCompare(results.Folder);
         // Each ToCsv merges this run's records with those of earlier runs, and returns the file's whole text. Null means: don't write.
         results.Write(ResultsLayout.Versions, rules.Seen.ToCsv(import.Listing.Submissions, decisions));
-        results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
+        results.Output.Write(new SourceFile(MatchingTable.FileName, report.Table.Write(report.Facts)));
         if (new TimeBindingsWriter(rules.TimeBindings).ToCsv(report.Rows) is { } times) results.Write(ResultsLayout.Times, times);
         if (rules.Stored is { } stored)
             results.Write(ResultsLayout.Attempts, new AttemptLogWriter(stored.Log).ToCsv(report.Rows, rules.MaxScore));
@@ -42,12 +44,13 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         if (decisions.ToCsv(report.Questions.Concat(aboutLateDays)) is { } changed) results.Write(Decisions.FileName, changed);
     }
 
-    // A new batch must not write into a folder that is used for something else. Hidden files and the batch's own file names are allowed; an
-    // earlier dry run may have written those.
+    // A new batch must not write into a folder that is used for something else. Hidden files, the batch's own file names and
+    // moved files are allowed; an earlier dry run may have written those.
     private void RefuseOtherFiles()
     {
         var files = new DirectoryInfo(results.Folder).EnumerateFileSystemInfos();
-        bool hasOthers = files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name));
+        bool hasOthers =
+            files.Any(file => !file.Name.StartsWith('.') && !ResultsLayout.IsReserved(file.Name) && !MovedFile.IsNewName(file.Name));
         // HasUnlistedCopies finds a folder that has the name reserved for copies of uploads, but that no run of Labs has created.
         if (!results.HasBatch && (hasOthers || results.Layout.HasUnlistedCopies))
             throw new InputException($"{results.Folder} contains other files; name an empty folder for the results");

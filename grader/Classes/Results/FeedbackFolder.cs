@@ -12,7 +12,7 @@ namespace Labs.Grader.Classes;
 /// <para>No report may be addressed to the wrong student. And unlike the results folder, this folder must contain nothing that only
 /// instructors may see, such as the details of hidden scenarios. <c>MarkdownFile</c> and <c>HtmlFile</c> redact a report's text themselves,
 /// but pictures must first pass through <c>FilterPictures</c>.</para>
-/// <para>Instructors add remarks to reports. <see cref="OwnedFolder"/> keeps such a file, and all other files are still written. If the
+/// <para>Instructors may edit reports. <see cref="OwnedFolder"/> keeps such a file, and all other files are still written. If the
 /// edited report is out of date, Canvas's archive gets the new report instead, so that no student is told an old score.</para>
 /// </remarks>
 /// <param name="results">The results folder, from which the pictures of failed trials are copied.</param>
@@ -72,10 +72,12 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results, Ros
             foreach (var chunk in reports.Chunk(ChunkSize))
             {
                 var subfolders = chunk.Where(one => !misaddressed.Contains(one.Row))
-                    .Select(one => (one.Row, Files: FilesOf(one.Row, one.Report))).ToList();
+                    .Select(one => (one.Row, one.Report, Files: FilesOf(one.Row, one.Report))).ToList();
                 Replace(chunk.Select(one => one.Row.Submission.Name), [.. subfolders.SelectMany(one => one.Files)], occupants);
-                foreach (var (row, files) in subfolders)
+                foreach (var (row, report, files) in subfolders)
                 {
+                    foreach (var file in files.Where(file => HasCurrentEdit(file) && !HasScoreAndRemarks(file, row, report)))
+                        occupants[file.Path] = Occupant.EditOfOlderFile;
                     if (files.Any(HasCurrentEdit)) edited.Add(row.Submission.Name);
                     // A comment must be named like a file in Canvas's download. There is no such file if no name would safely reach the
                     // authors.
@@ -101,6 +103,16 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results, Ros
         foreach (var file in files) occupants[file.Path] = _owned.OccupantOf(file);
         var replaced = entries.ToHashSet();
         _owned.Write(files, replaces: path => replaced.Contains(path.Split('/')[0]));
+    }
+
+    // Whether the instructor's edit of a file still has the lines with the score and the remarks. The list of written files can't show
+    // that: the edit may have begun with an older copy, or may have changed the score.
+    private bool HasScoreAndRemarks(SourceFile unedited, GradedSubmission row, StudentReport report)
+    {
+        var blank = FilesOf(row, report with { FinalPoints = "", InstructorRemarks = [] }).Single(file => file.Path == unedited.Path);
+        string edited = _owned.Read(unedited.Path).Text();
+        return unedited.Text().Split('\n').Except(blank.Text().Split('\n'))
+            .All(line => edited.Contains(line.Trim(), StringComparison.Ordinal));
     }
 
     private string[] Notes(GradedSubmission[] rows, List<GradedSubmission> misaddressed, CanvasComments canvas, int archived)

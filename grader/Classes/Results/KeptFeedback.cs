@@ -23,7 +23,7 @@ internal sealed class KeptFeedback(UserPath folder, IReadOnlyDictionary<string, 
         string outdated = string.Join("; ", PathsWith(Occupant.EditOfOlderFile).Select(path => PlainText.Line(path)));
         string archive = isArchiveNew ? $" {FeedbackFolder.CanvasArchiveName} has the new reports, without these edits." : "";
         if (outdated.Length > 0)
-            yield return $"These files in {folder} keep your edits, and are now out of date: {outdated}. Move them away, run the batch again, and repeat your edits.{archive}";
+            yield return $"These files in {folder} keep your edits, and are now out of date: {outdated}. Move them away, and run the batch again. To keep a remark in a report, write it under 'remark' in {ResultsLayout.Adjustments}.{archive}";
 
         if (NameList.JoinShortened(PathsWith(Occupant.Unknown)) is [_, ..] unknown)
             yield return $"These files in {folder} were not replaced, and may be out of date: {unknown}. Labs can't tell whether you have written or edited them. Move or delete them, or name another folder with --feedback, and run the batch again.";

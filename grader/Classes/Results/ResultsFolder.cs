@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Files;
 using Labs.Runtime;
 using Labs.Testing;
 
@@ -10,12 +11,13 @@ namespace Labs.Grader.Classes;
 /// <para>The folder holds the settings of the batch, a <see cref="SubmissionFolder"/> for each submission, and the files for the
 /// instructor, such as the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/> and web pages.
 /// <see cref="ResultsLayout"/> defines the names.</para>
-/// <para>Three rules apply to any change:</para>
+/// <para>Four rules apply to any change:</para>
 /// <list type="bullet">
 /// <item>A batch may be killed at any moment, and then resumes from this folder. So write every file atomically, to a temporary file that
 /// is then renamed.</item>
 /// <item>Several machines may each grade a <i>shard</i> (a part of the class) into the same folder at the same time. A file that more than
 /// one of them may write needs <see cref="WriteShared"/>.</item>
+/// <item>A table, a report or the overview goes through <see cref="Output"/>, because the instructor may have edited it.</item>
 /// <item>Later releases must still be able to read the folder.</item>
 /// </list>
 /// </remarks>
@@ -26,6 +28,9 @@ internal sealed class ResultsFolder(UserPath path)
     public UserPath Folder => path;
 
     public ResultsLayout Layout { get; } = new(path);
+
+    /// <summary>Writes the files that an instructor may edit, although each run writes them anew.</summary>
+    public ResultsOutput Output => LazyInitializer.EnsureInitialized(ref field, () => new(this));
 
     /// <summary>Keeps conflicting commands out of the folder, at the latest from the first write on; null outside a batch.</summary>
     public ResultsLock? Lock { get; init; }
@@ -52,6 +57,7 @@ internal sealed class ResultsFolder(UserPath path)
         // with the files that a dry run or the instructor may put there before the grading.
         bool isEmpty = InputException.WrapFileErrors($"{path} can't be written", () => Directory.CreateDirectory(path)
             .EnumerateFileSystemInfos().Select(entry => entry.Name)
+            .Where(name => !MovedFile.IsNewName(name))
             .All(name => ResultsLayout.IsTemporaryFile(name) || name.StartsWith('.') || ResultsLayout.IsAllowedBeforeGrading(name)));
         // A batch copies students' sources into a subfolder. If a subfolder of that name exists without the grader's list of its copies, it
         // is somebody else's, and must not be written to.
@@ -118,7 +124,8 @@ internal sealed class ResultsFolder(UserPath path)
     /// <summary>Deletes the temporary files that a killed grader has left at the top of the folder.</summary>
     public void DeleteTemporaryFiles()
     {
-        foreach (string temporaryFile in Directory.EnumerateFiles(path, $"*{AtomicFile.TempExtension}")) File.Delete(temporaryFile);
+        foreach (string file in Directory.EnumerateFiles(path).Where(file => ResultsLayout.IsOwnTemporaryFile(Path.GetFileName(file))))
+            File.Delete(file);
     }
 
     private BatchSettings[] ReadSettingsHistory()

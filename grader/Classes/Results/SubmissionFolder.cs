@@ -15,8 +15,13 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed class SubmissionFolder(ResultsFolder results, string name)
 {
+    private const string ReportName = "report.txt";
+
     /// <summary>Whether the submission has a result.</summary>
     public bool HasResult => results.Layout.HasResult(name);
+
+    /// <summary>Whether the folder has a report from a release that kept no list of its files.</summary>
+    public bool HasUnlistedReport => File.Exists(Folder.Combine(ReportName)) && results.Output.In(name).LacksList;
 
     private UserPath Folder => results.Folder.Combine(name);
 
@@ -53,22 +58,23 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     }
 
     /// <summary>Writes the student's report. It creates the folder, because a preview may write a report before any other file.</summary>
-    public void Write(StudentReport report)
-    {
-        OutputFile.CreateFolder(Folder);
-        results.Write(Path.Combine(name, "report.txt"), stream => TextFile.Write(stream, report));
-    }
+    public void Write(StudentReport report) => results.Output.Write(FileOf(report), subfolder: name);
+
+    /// <summary>Takes the folder's report for unedited if it equals this report.</summary>
+    public void Recognize(StudentReport report) => results.Output.In(name).Adopt([FileOf(report)]);
 
     /// <summary>Writes the pictures of failed trials, given as HTML pages by file name, and deletes any other pictures.</summary>
     public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)
     {
-        foreach (string old in Directory.EnumerateFiles(Folder, "picture-*.html"))
-            if (!pages.ContainsKey(Path.GetFileName(old))) File.Delete(old);
+        foreach (string old in Directory.EnumerateFiles(Folder).Select(file => Path.GetFileName(file)).Where(FailurePictures.IsName))
+            if (!pages.ContainsKey(old)) File.Delete(Folder.Combine(old));
         foreach (var (file, page) in pages) Write(file, page);
     }
 
     /// <summary>Maps the names of the failed scenarios that were drawn to the paths of their pictures.</summary>
     public IReadOnlyDictionary<string, string> PicturesOf(LabResult result) => FailurePictures.Find(result, Folder);
+
+    private static SourceFile FileOf(StudentReport report) => SourceFile.WrittenBy(ReportName, stream => TextFile.Write(stream, report));
 
     private static string ResultFileNameOf(SubmittedVersion version) => $"candidate-{version.Hash[..16]}.json";
 

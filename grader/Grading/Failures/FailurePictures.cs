@@ -1,3 +1,4 @@
+using System.Globalization;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -15,6 +16,11 @@ internal static class FailurePictures
     /// <summary>Returns the name of a picture's file.</summary>
     /// <param name="scenario">The scenario's index in the result.</param>
     public static string NameOf(int scenario) => $"picture-{scenario + 1}.html";
+
+    /// <summary>Whether <see cref="NameOf"/> gives this name to some picture.</summary>
+    public static bool IsName(string name) =>
+        int.TryParse(string.Concat(name.Where(char.IsAsciiDigit)), CultureInfo.InvariantCulture, out int number)
+        && name == NameOf(number - 1);
 
     /// <summary>Maps the name of each scenario that was drawn to the path of its picture, which shows the scenario's
     /// <see cref="BugOrder.FailureOf"/>.</summary>

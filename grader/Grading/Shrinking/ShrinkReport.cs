@@ -82,6 +82,12 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         Print($"  {replay}");
     }
 
+    /// <summary>Prints the sentences about files that were moved to make room for a saved run.</summary>
+    public void PrintMoved(IEnumerable<string> sentences)
+    {
+        foreach (string sentence in sentences) Print(sentence);
+    }
+
     /// <summary>Prints where to find the run's picture, an HTML diagram.</summary>
     /// <remarks>The sentence about the debugger assumes that the caller saves the shrunk run as the trial to debug.</remarks>
     /// <param name="path">Null if the picture could not be made.</param>

@@ -20,13 +20,14 @@ internal sealed class ShrinkSession(LabCatalog catalog, LoadedSubmission submiss
     }
 
     /// <summary>Prints the smallest run, saves it at the given path, and returns its failure report.</summary>
-    public ShownFailure PrintAndSave(ShrinkResult shrunk, UserPath path)
+    /// <param name="isNamedByUser">Whether an option names the path, so that any file there may be replaced.</param>
+    public ShownFailure PrintAndSave(ShrinkResult shrunk, UserPath path, bool isNamedByUser = false)
     {
         var smallest = shrunk.Shrinker.Best;
         // The seed alone would replay the unshrunk trial, so the report must offer the command that replays the saved file.
         var shown = shrunk.Show(scenario, submission.InTerminal(catalog).WithCommand(Files.CommandFor(smallest, path)));
         report.Print(scenario, shrunk, shown);
-        Files.Save(smallest, path, traced: shown.Run);
+        report.PrintMoved(Files.Save(smallest, path, isNamedByUser, traced: shown.Run));
         return shown;
     }
 }

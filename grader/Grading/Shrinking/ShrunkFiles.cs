@@ -1,4 +1,5 @@
 using System.Text;
+using Labs.Grader.Files;
 using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
@@ -14,13 +15,14 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
 {
     private const string ScheduleExtension = ".json";
 
+    private string DefaultFolder => Path.Combine(catalog.Root, ".labs");
+
     /// <summary>Returns the path to use if the user names no file, and creates its folder.</summary>
     public UserPath DefaultPath(ulong seed)
     {
-        string folder = Path.Combine(catalog.Root, ".labs");
-        OutputFile.CreateFolder(folder);
+        OutputFile.CreateFolder(DefaultFolder);
         string extension = scenario.IsSearch ? PlanFile.Extension : ScheduleExtension;
-        string full = Path.Combine(folder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
+        string full = Path.Combine(DefaultFolder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
         string relative = Path.GetRelativePath(catalog.WorkingFolder, full);
         // A UserPath has one form for messages and one for the file system. Show the relative path if it stays in the working folder.
         return new UserPath(relative.StartsWith("..", StringComparison.Ordinal) ? full : relative, full);
@@ -37,14 +39,30 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
 
     /// <summary>Writes a run to a file, in the format that the scenario and the path call for.</summary>
     /// <param name="traced">A replay of the same run with its events, which are used to describe the faults; null if there is none.</param>
-    public void Save(FailingRun finding, UserPath path, TrialResult? traced = null)
+    /// <param name="isNamedByUser">Whether an option names the file. If not, a file at that path may be one that the user has edited, as a
+    /// plan's header invites, and it is moved aside.</param>
+    /// <returns>The sentence about the moved file, if there is one.</returns>
+    public IEnumerable<string> Save(FailingRun finding, UserPath path, bool isNamedByUser, TrialResult? traced = null)
     {
-        finding = finding with { Result = traced ?? finding.Result };
+        var file = FileOf(finding with { Result = traced ?? finding.Result }, path);
+        if (isNamedByUser)
+        {
+            OutputFile.Write(path, file.Content);
+            return [];
+        }
+
+        var folder = OwnedFolder.Shared(path.Folder(), "--out", list: "shrunk");
+        var moved = InputException.WrapFileErrors($"{path} can't be written", () => folder.MakeRoomFor(file));
+        folder.Write([file]);
+        return moved is null ? [] : MovedFile.Describe([moved]);
+    }
+
+    private SourceFile FileOf(FailingRun finding, UserPath path)
+    {
         if (!IsPlan(path))
         {
             var schedule = ScheduleFile.Of(replay.Lab, scenario.Name, finding) with { CourseRelease = CourseRelease.Of(catalog.Root) };
-            OutputFile.Write(path, schedule.Write);
-            return;
+            return SourceFile.WrittenBy(Path.GetFileName(path), schedule.Write);
         }
 
         // The plan's header has the command that runs it, and an instructor may hand the plan out later. replay.Submission is the folder
@@ -54,7 +72,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",
             "You can remove, change and add steps; see labs/REFERENCE.md#the-search. To run it:",
             $"  {command}");
-        OutputFile.Write(path, Encoding.UTF8.GetBytes(text));
+        return new SourceFile(Path.GetFileName(path), Encoding.UTF8.GetBytes(text));
     }
 
     private bool IsPlan(string path) => scenario.IsSearch && !path.EndsWith(ScheduleExtension, StringComparison.OrdinalIgnoreCase);

@@ -116,6 +116,10 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>Whether a name is that of a temporary file, which is renamed once it is completely written.</summary>
     public static bool IsTemporaryFile(string name) => name.EndsWith(AtomicFile.TempExtension, StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether a name is that of a batch's temporary file. A browser's unfinished download has the same extension.</summary>
+    public static bool IsOwnTemporaryFile(string name) => IsTemporaryFile(name) && (name.StartsWith(".labs-", StringComparison.Ordinal)
+        || Reserved.Any(own => name.StartsWith($"{own}.", StringComparison.OrdinalIgnoreCase) && own != CopiesName));
+
     /// <summary>Runs an action that modifies the results folder, and turns a file error into a message that says how to resume.</summary>
     /// <param name="problem">The start of that message, such as "x can't be written".</param>
     /// <exception cref="GraderException">The action fails with a file error.</exception>

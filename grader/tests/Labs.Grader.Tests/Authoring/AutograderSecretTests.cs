@@ -77,6 +77,24 @@ public sealed class AutograderSecretTests
         Assert.That($"{_course.Path}/students", Does.Not.Exist);
     }
 
+    [Test]
+    public void An_autograder_replaces_its_own_files_but_not_an_edited_one()
+    {
+        _course.Write("labs/echo/src/Dropped.cs", "// Soon gone.\n");
+        HandOut("--gradescope", "term");
+        File.Delete($"{_course.Path}/labs/echo/src/Dropped.cs");
+        string lab = _course.Read("labs/echo/lab.json");
+        _course.Write("labs/echo/lab.json", lab.Replace("\"title\": \"", "\"title\": \"New ", StringComparison.Ordinal));
+
+        Assert.That(HandOut("--gradescope", "term"), Does.Contain("files for Gradescope"));
+        Assert.That(_course.Read("term/echo/labs/echo/lab.json"), Does.Contain("New "));
+        Assert.That(FileSetWriter.FilesIn($"{_course.Path}/term"), Has.None.EndWith("Dropped.cs"));
+
+        _course.Write("term/echo/setup.sh", "Mine.");
+        Assert.That(HandOut("--gradescope", "term"), Does.Contain("contains setup.sh").And.Contain("and delete that folder"));
+        Assert.That(_course.Read("term/echo/setup.sh"), Is.EqualTo("Mine."));
+    }
+
     // With a named feed, the command needs no time to write packages. It never contacts the feed.
     private string HandOut(params string[] arguments)
     {

@@ -46,7 +46,10 @@ public sealed partial class BatchTests
         Assert.That(lines, Does.Contain("heidi.cs is skipped: to grade it, move it into a folder with the student's name."));
         Assert.That(lines[^5], Does.StartWith("echo: 7 submissions, 1 with all points, 4 not run; in "));
         Assert.That(_class.Files("out").Keys.Where(file => file.StartsWith("bob", StringComparison.Ordinal)), Is.EqualTo(
-            new[] { "bob/failures.html", "bob/log.txt", "bob/picture-1.html", "bob/picture-2.html", "bob/report.txt", "bob/result.json" }));
+            [
+                "bob/.labs-results", "bob/failures.html", "bob/log.txt", "bob/picture-1.html", "bob/picture-2.html", "bob/report.txt",
+                "bob/result.json",
+            ]));
         Assert.That(_class.Read("out/grace/report.txt"), Does.Contain("busy-loop: "));
         Assert.That(_class.Read("out/carol/report.txt"), Does.Contain("echo/src/Theirs.cs:6:61: error RS0030: 'System.IO' can't be used"));
         string alice = _class.Read("out/gradebook.csv").Split("\r\n")[1];
@@ -241,7 +244,7 @@ public sealed partial class BatchTests
             """));
         Assert.That(dry.Output, Does.Contain("\n  ana may have several submissions: echo-ana; echo-ana-1.\n"));
         Assert.That(
-            written.Select(file => file.Split('/', '\\')[0]).Except([".labs-lock"]),
+            written.Select(file => file.Split('/', '\\')[0]).Except([".labs-lock", ".labs-results"]),
             Is.EqualTo(["adjustments.csv", "attempts.csv", "decisions.csv", "matching.csv", "options.csv", "submissions", "versions.csv"]));
         Assert.That((graded.Status, graded.Error), Is.EqualTo((0, "")));
         Assert.That(_class.Read("out/decisions.csv"), Does.EndWith("\"echo-ana-1\",\"ana\",\"\",\"ana may have several submissions: echo-ana; echo-ana-1\"\r\n"));
@@ -307,7 +310,7 @@ public sealed partial class BatchTests
         }
 
         Assert.That(_class.GradeStudent(compiler, "alice", "out").Score, Is.EqualTo(5));
-        Assert.That(_class.Files("out/alice").Keys, Is.EqualTo(["log.txt", "report.txt", "result.json"]));
+        Assert.That(_class.Files("out/alice").Keys, Is.EqualTo([".labs-results", "log.txt", "report.txt", "result.json"]));
     }
 
     [TestCase("")]

@@ -121,6 +121,23 @@ public sealed class DebugTests
     }
 
     [Test]
+    public void Shrinking_again_replaces_its_own_file_and_keeps_an_edited_one()
+    {
+        using var course = new KeeperCourse();
+        string server = File.ReadAllText(course.PathOf(KeeperCourse.Server));
+        course.Write(KeeperCourse.Server, server.Replace("new Saved(value)", "new Saved(\"\")", StringComparison.Ordinal));
+        course.Grade("--trials", "1");
+        course.Run("shrink", "--jobs", "1");
+        Assert.That(course.Run("shrink", "--jobs", "1").Output, Does.Contain("Saved in").And.Not.Contain("moved"));
+        string saved = Directory.GetFiles(course.PathOf(".labs"), "keeper-*").Single();
+        File.AppendAllText(saved, "\n\n");
+        string edited = File.ReadAllText(saved);
+
+        Assert.That(course.Run("shrink", "--jobs", "1").Output, Does.Contain("You have edited these files"));
+        Assert.That(File.ReadAllText(Directory.GetFiles(course.PathOf(".labs"), "keeper-*-kept-1.*").Single()), Is.EqualTo(edited));
+    }
+
+    [Test]
     public void A_debugger_takes_the_failure_of_a_submission_that_names_the_own_code()
     {
         using var course = new KeeperCourse();

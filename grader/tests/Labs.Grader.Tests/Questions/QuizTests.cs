@@ -66,12 +66,35 @@ public sealed class QuizTests : IDisposable
     public void The_same_secret_gives_the_same_sheet_and_only_missing_ones_are_made_again()
     {
         string sheet = _folder.Read("out/sheets/bo.html");
-        File.Move(Path.Combine(_folder.Path, "out", "sheets", "bo.html"), Path.Combine(_folder.Path, "out", "sheets", "gone.html"));
+        File.Delete(Path.Combine(_folder.Path, "out", "sheets", "bo.html"));
 
         Assert.That(Quiz("out").Error, Does.Contain("already contains sheets; add --resume"));
         Assert.That(Quiz("out", "--resume").Output, Does.Contain("Wrote 1 sheet, and kept 2."));
         Assert.That(_folder.Read("out/sheets/bo.html"), Is.EqualTo(sheet));
-        Assert.That(Path.Combine(_folder.Path, "out", "sheets", "gone.html"), Does.Not.Exist);
+    }
+
+    [Test]
+    public void Only_unedited_files_of_the_quiz_are_deleted()
+    {
+        using var folder = new ScratchFolder();
+        foreach (string name in (string[])["ana", "bo", "cy"]) folder.Write($"class/{name}/keeper/src/KeeperServer.cs", "class A {");
+        folder.Write("secret", "0123456789abcdef0123");
+        string[] command = ["quiz", "keeper", "class", "--out", "out", "--seed-secret", "secret", "--jobs", "1", "--resume"];
+        LabsProcess.RunIn(folder.Path, command);
+        string[] staying = ["sheets/cover.html", "keys/ana/marks.txt", "keys/bo/key.html"];
+        string[] inTheWay = ["sheets/ana.html", "keys/ana/key.html", "print.html"];
+        foreach (string path in staying.Concat(inTheWay)) File.AppendAllText($"{folder.Path}/out/{path}", "4 of 5");
+        folder.Write("class/ana/keeper/src/KeeperServer.cs", "class B {");
+        foreach (string name in (string[])["bo", "cy"]) Folders.Delete($"{folder.Path}/class/{name}");
+
+        string output = LabsProcess.RunIn(folder.Path, command).Output;
+
+        string[] kept = [.. staying, .. inTheWay.Select(path => path.Replace(".", "-kept-1.", StringComparison.Ordinal))];
+        Assert.That(kept.Select(path => folder.Read($"out/{path}")), Has.All.EndWith("4 of 5"));
+        var visible = Authoring.FileSetWriter.FilesIn($"{folder.Path}/out").Where(path => !path.StartsWith('.'));
+        Assert.That(visible, Is.EquivalentTo([.. kept, .. inTheWay]));
+        Assert.That(inTheWay.Select(path => folder.Read($"out/{path}")), Has.None.Contains("4 of 5"));
+        Assert.That(output, Does.Contain("key-kept-1.html").And.Contain(": keys/ana/marks.txt; keys/bo; sheets/cover.html."));
     }
 
     [Test]

@@ -69,7 +69,7 @@ public sealed class CanvasTests
     {
         using var course = ClassOf(Alone, OfAna, "itoben_12_501_Server.cs");
         HandBack(course);
-        course.Folder.Write("back/itoben_12/report.md", "Ben, please come to my office hour.");
+        File.AppendAllText($"{course.Folder.Path}/back/itoben_12/report.md", "Ben, please come to my office hour.");
 
         HandBack(course);
 

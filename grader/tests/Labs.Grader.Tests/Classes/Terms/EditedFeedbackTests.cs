@@ -41,6 +41,32 @@ public sealed class EditedFeedbackTests
         Assert.That(new[] { course.Output, course.Folder.Read("out/index.html") }, Has.All.Contains("out of date: rothana_11/report.md."));
     }
 
+    [TestCase("student,set,reason\nana,21,Oral exam\n", "21 of 30")]
+    [TestCase("student,remark\nana,Well done\n", "Well done")]
+    public void An_edit_of_an_older_copy_is_not_current(string adjustments, string news)
+    {
+        using var course = HandedBack();
+        string olderCopy = course.Folder.Read(AnasReport) + Remark;
+        course.Folder.Write("out/adjustments.csv", adjustments);
+        HandBack(course);
+        course.Folder.Write(AnasReport, olderCopy);
+
+        Assert.That(HandBack(course), Does.Contain("out of date: rothana_11/report.md.").And.Not.Contain("still current"));
+        Assert.That(AnasComment(course), Does.Contain(news).And.Not.Contain(Remark));
+        Assert.That(course.Folder.Read(AnasReport), Is.EqualTo(olderCopy));
+    }
+
+    [TestCase(AnasReport)]
+    [TestCase("back/rothana_11/report.html")]
+    public void A_report_with_a_typed_score_is_not_current(string path)
+    {
+        using var course = HandedBack();
+        course.Folder.Write(path, course.Folder.Read(path).Replace(": 30 of 30", ": 130 of 30", StringComparison.Ordinal));
+
+        Assert.That(HandBack(course), Does.Contain($"out of date: {path["back/".Length..]}."));
+        Assert.That(AnasComment(course), Does.Not.Contain("130"));
+    }
+
     [Test]
     public void A_report_stays_out_of_date_until_it_is_moved_away()
     {
