@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// it goes to the students of the first of these rules that finds any:
 /// <list type="number">
 /// <item>the students whom the instructor names beside it in <c>decisions.csv</c>;</item>
-/// <item>the students of a downloaded submission with the same participant number from Moodle;</item>
+/// <item>the students of a downloaded submission with the same participant number from Moodle, unless it counted for others;</item>
 /// <item>the students on the roster for whom it counted in earlier runs.</item>
 /// </list>
 /// If no rule finds a student, the submission is <i>unowned</i>, and <see cref="WorkArchive"/> asks about it.</remarks>
@@ -16,6 +16,7 @@ internal sealed class RemovedSubmissions
     private readonly ClassImport _import;
     private readonly AttemptLog _log;
     private readonly ILookup<string?, ClassSubmission> _byParticipant;
+    private readonly HashSet<string> _logins;
     private readonly ILookup<string, string> _byLogin;
 
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
@@ -23,12 +24,14 @@ internal sealed class RemovedSubmissions
     {
         (_import, _log) = (import, log);
         _byParticipant = import.Submissions.ToLookup(submission => MoodleNames.ParticipantIn(submission.Name));
-        var logins = import.Settings.Roster.Members.Select(member => member.Login).ToHashSet();
+        _logins = [.. import.Settings.Roster.Members.Select(member => member.Login)];
         Names = [.. log.BySubmission.Select(attempts => attempts.Key).Except(import.Listing.Submissions.Select(one => one.Name))];
-        var owners = Names.SelectMany(name => ConfirmedLoginsOf(name) is [_, ..] confirmed
-            ? confirmed
-            : log.BySubmission[name].Select(attempt => attempt.Login).Where(logins.Contains).Distinct(),
-            (name, login) => (Name: name, Login: login)).ToList();
+        List<(string Name, string Login)> owners =
+        [
+            .. from name in Names
+               from login in ConfirmedLoginsOf(name) is [_, ..] confirmed ? confirmed : EarlierLoginsOf(name)
+               select (name, login),
+        ];
         _byLogin = owners.ToLookup(owner => owner.Login, owner => owner.Name);
         Unowned = [.. Names.Except(owners.Select(owner => owner.Name))];
     }
@@ -64,9 +67,13 @@ internal sealed class RemovedSubmissions
     private string[] ConfirmedLoginsOf(string name)
     {
         var roster = _import.Settings.Roster;
-        var students = _import.Settings.Decisions.ChoiceOf(name) is { NamesStudents: true } decision && roster.Members.Count > 0
-            ? DecidedStudents.Resolve(decision, roster)
-            : MoodleNames.ParticipantIn(name) is { } number ? _byParticipant[number].SelectMany(_import.Authorship.StudentsOf) : [];
-        return [.. students.Select(student => student.Login)];
+        if (_import.Settings.Decisions.ChoiceOf(name) is { NamesStudents: true } decision && roster.Members.Count > 0)
+            return [.. DecidedStudents.Resolve(decision, roster).Select(student => student.Login)];
+
+        var sameNumber = MoodleNames.ParticipantIn(name) is { } number ? _byParticipant[number] : [];
+        string[] logins = [.. sameNumber.SelectMany(_import.Authorship.StudentsOf).Select(student => student.Login)];
+        return EarlierLoginsOf(name).Except(logins).Any() ? [] : logins;
     }
+
+    private string[] EarlierLoginsOf(string name) => [.. _log.BySubmission[name].Select(attempt => attempt.Login).Intersect(_logins)];
 }

@@ -19,7 +19,7 @@ internal sealed partial record MoodlePlatform()
 
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
-        new MoodleNames(settings.EarlierNames).WithEarlierNames([.. Parse(entries, settings)]);
+        new MoodleNames(settings).WithEarlierNames([.. Parse(entries, settings)]);
 
     /// <inheritdoc/>
     protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>

@@ -34,6 +34,21 @@ public sealed class RenamedStudentTests
     }
 
     [Test]
+    public void A_student_does_not_inherit_the_attempt_of_a_group_with_the_same_number()
+    {
+        using var course = new OneStudent { HasPenalty = false };
+        course.Folder.Write("roster.csv", "login,name,team\nana,Ana Vell,\nben,Ben Ito,Red\ncy,Cy Fox,Red\n");
+        course.Download(("Red_70_assignsubmission_file/Server.cs", 99));
+        course.Run("--teams", "yes");
+
+        course.Download(($"{Named}/Server.cs", 0));
+        course.Run();
+
+        Assert.That(Column(course, "final_score"), Is.EqualTo(["0", "", ""]));
+        Assert.That(course.Output, Does.Contain("Ben Ito (ben) has no submission, but an earlier download had"));
+    }
+
+    [Test]
     public void Any_other_attempt_without_a_student_holds_up_the_students_without_points()
     {
         using var course = Renamed(passes: 0);
