@@ -50,6 +50,7 @@ internal sealed partial class MomentParser(string text, DateOrder order, Moment?
         if (SpreadsheetSerial().IsMatch(_remaining))
             return OfSpreadsheet(double.Parse(_remaining.Replace(',', '.'), CultureInfo.InvariantCulture));
         _remaining = AllDashes().Replace(_remaining, "${date} ${hour}:${minute}:${second}");
+        _remaining = FromSpeedGrader().Replace(_remaining, "${time}");
         _remaining = CanvasDay().Replace(_remaining, WithYear);
         CheckIsNoRange();
         // The order matters. A time with a colon can't be confused with a date, so it goes first. A time such as '23.59' could match within
@@ -195,6 +196,10 @@ internal sealed partial class MomentParser(string text, DateOrder order, Moment?
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AllDashes();
+
+    // Canvas's SpeedGrader shows a time between a label and a mark, as in 'Submitted: Oct 17 at 9:30am LATE'. People copy those, too.
+    [GeneratedRegex(@"^(submitted:?\s*)?(?<time>.* at .*?)\s*(late|\(late\))?$", Options, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex FromSpeedGrader();
 
     // The text up to the time of day in 'Oct 17 at 9:30am', or in 'Tue 17 Oct by 23:59' with British settings. Canvas writes 'by' in a due
     // date. No digit may come before, because that could be a year.

@@ -17,11 +17,15 @@ public sealed class MomentTests
     [TestCase("Dec 31 at 11pm", "2027-01-02", "2026-12-31 23:00")]
     [TestCase("Feb 29 at 1pm", "2028-02-27", "2028-02-29 13:00")]
     [TestCase("Oct 17, 2025 at 9:30am", "2026-10-15", "2025-10-17 09:30")]
+    [TestCase("Oct 17 at 9:30am LATE", "2026-10-15", "2026-10-17 09:30")]
+    [TestCase("Submitted: Oct 17 at 11pmLate", "2026-10-15", "2026-10-17 23:00")]
+    [TestCase("17 Oct 2025 at 21:30 (late)", "2026-10-15", "2025-10-17 21:30")]
     public void A_time_from_Canvas_gets_the_year_that_is_nearest_to_the_deadline(string text, string deadline, string time) =>
         Assert.That($"{Moment.Parse(text, deadline: Moment.Parse(deadline))}", Is.EqualTo(time));
 
     [TestCase("Feb 29 at 1pm", "2027-02-27", "there is no day")]
     [TestCase("Oct 17 at 9", "2026-10-15", "'9'")]
+    [TestCase("Oct 17 at 9am EXCUSED", "2026-10-15", "'EXCUSED'")]
     [TestCase("Oct 17", "2026-10-15", "has no date with a year")]
     [TestCase("Oct 17 at 11pm", null, "has no year, and no deadline shows it")]
     public void A_time_without_a_year_is_otherwise_refused(string text, string? deadline, string message) => Assert.That(
