@@ -20,17 +20,6 @@ internal sealed class RosterColumns
     /// <summary>The fields that identify a student.</summary>
     public static readonly RosterField[] Ids = [RosterField.Login, RosterField.Email, RosterField.Number, RosterField.Id];
 
-    // Some platforms' exports are read as ordinary tables, not as grade files. These are their harmless headings, in lowercase and without
-    // spaces or punctuation. The first heading of a list identifies the export: the list applies only to a table that has that heading.
-    private static readonly string[][] OwnHeadingsOfExports =
-    [
-        ["sisloginid", "rootaccount"], // Canvas's gradebook without assignments
-        ["canvasgroupid", "groupid"], // Canvas's group set
-        ["githubid"], // GitHub's rosters
-        ["sid", "submissioncount", "totalscore", "maxpoints", "submissionid", "latenesshms", "viewcount"], // Gradescope
-        ["submissionid", "status"], // Gradescope, too; an instructor's own roster may have both 'SID' and 'Status'
-    ];
-
     // AssignByHeading adds an entry for every field, which is empty if the field has no column.
     private readonly Dictionary<RosterField, int[]> _columnsByField = [];
 
@@ -77,14 +66,7 @@ internal sealed class RosterColumns
     public IEnumerable<int> Read => Used.Union(MoodlesExtensionColumns()).Union(Assignment is { } scores ? [scores] : []);
 
     /// <summary>The columns that a platform writes into each of its exports, such as totals. Assignments are not among them.</summary>
-    public IEnumerable<int> OfPlatform
-    {
-        get
-        {
-            var headings = OwnHeadingsOfExports.Where(own => _headingLetters.Contains(own[0])).SelectMany(own => own).ToList();
-            return All.Where(column => headings.Contains(_headingLetters[column])).Concat(Sheet?.OwnColumns ?? []);
-        }
-    }
+    public IEnumerable<int> OfPlatform => ExportColumns.In(this).Concat(Sheet?.OwnColumns ?? []);
 
     /// <summary>The column for this lab's scores in a grade file; null if there is none, or if it is not certain which it is.</summary>
     public int? Assignment { get; }

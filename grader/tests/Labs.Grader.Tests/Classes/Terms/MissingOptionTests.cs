@@ -126,6 +126,13 @@ public sealed class MissingOptionTests
         "Identifier,Full name,Email address,Status,Marker,Grade,Maximum Grade,Grade can be changed,Last modified (submission),Online text,"
             + "Last modified (grade),Feedback comments",
         "Participant 1,Ana,ana@uni.example,Submitted,Tom,4,5.00,Yes,17 October 2026 10:00,Hello,20 October 2026 10:00,Good")]
+    [TestCase(
+        "Name,SID,Email,Sections,section_name,Total Score,Max Points,Status,Submission ID,Submission Time,Lateness (H:M:S),View Count,"
+            + "Submission Count,1: Autograder (30.0 pts),2.1 (0.5 pts)",
+        "Ana,41,ana@uni.example,A,Monday,4,5,Graded,77,2026-10-17 10:00:00 -0400,34:00:00,1,1,4,0.5")]
+    [TestCase(
+        "Name,SID,Email,Sections,section_name,Quiz,Quiz - Max Points,Quiz - Lateness (H:M:S),Total Lateness (H:M:S)",
+        "Ana,41,ana@uni.example,A,Monday,4,5,34:00:00,34:00:00")]
     public void The_own_columns_of_a_platform_are_not_unknown(string header, string row)
     {
         using var folder = new ScratchFolder();
@@ -137,6 +144,21 @@ public sealed class MissingOptionTests
 
         IEnumerable<string> Unknown(string file) =>
             Classes.RosterFile.Read($"{folder.Path}/{file}").Members[0].UnknownCells.Select(cell => cell.Column.Heading);
+    }
+
+    [TestCase("kv-server", "Quiz")]
+    [TestCase("kv-server", "Slip days", "Slip days")]
+    [TestCase("kv-server", "kv-server redo", "kv-server redo - Submission Time")]
+    [TestCase("Lab 1", "Quiz", "Lab 1 - Submission Time", "Quiz - Submission Time")]
+    public void Of_Gradescopes_assignments_only_what_may_be_the_labs_time_or_an_extension_is_asked_about(
+        string lab, string other, params string[] asked)
+    {
+        using var folder = ClassWith($"Email,{HeadingsOf(lab)},{HeadingsOf(other)},Total Lateness (H:M:S)\n"
+            + $"ana@uni.example\nbo@uni.example,4,5,{Late},34:01:00,2,5,{Late},00:10:00,34:11:00");
+
+        Assert.That(RefusedBatch.Of(() => Run(folder, First()))?.Columns ?? [], Is.EqualTo(asked));
+
+        static string HeadingsOf(string name) => $"{name},{name} - Max Points,{name} - Submission Time,{name} - Lateness (H:M:S)";
     }
 
     [TestCase("Lab 1 (1),kv-server demo (2)")]
