@@ -88,7 +88,7 @@ internal sealed class SkippedRows
     {
         if (_columns.Sheet is not { SecondRow.Line: var last } sheet || row.Line < Header.Line || row.Line > last) return [];
         var assignments = sheet.Assignments.Select(assignment => assignment.Index);
-        if (row.Line == last) return assignments.Concat(sheet.OwnColumns);
+        if (row.Line == last) return assignments.Concat(sheet.OwnColumns).Concat(sheet.ReadOnlyColumns);
         return last < _topOfStudents ? assignments : [];
     }
 

@@ -52,12 +52,23 @@ internal sealed partial class CanvasSheet : GradeSheet
         .. from column in Columns.HeaderRow.Cells.Index()
            let heading = AssignmentHeading().Match(column.Item.Trim())
            let possible = _pointsRow?[column.Index].Trim() ?? ""
-           where heading.Success && !IsTotal(column.Item, column.Index)
+           where heading.Success && !IsReadOnly(column.Index) && !HasHeadingOfTotal(column.Item)
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, possible),
     ];
 
     // The columns that Canvas generates, apart from the assignments. The grader never asks whether these hold deadline extensions.
-    public override IEnumerable<int> OwnColumns => Indexes(StudentColumns).Concat(OtherColumns(IsTotal));
+    // A custom column, which may hold anything, can be read-only like a total. But it comes before the assignments, and totals after them.
+    public override IEnumerable<int> OwnColumns
+    {
+        get
+        {
+            int first = Assignments is [var assignment, ..] ? assignment.Index : 0;
+            return Indexes(StudentColumns)
+                .Concat(OtherColumns((heading, column) => HasHeadingOfTotal(heading) || (column > first && IsReadOnly(column))));
+        }
+    }
+
+    public override IEnumerable<int> ReadOnlyColumns => OtherColumns((_, column) => IsReadOnly(column));
 
     // Whether the file is really from Canvas, since an instructor's own roster may also have the headings 'Student', 'ID' and 'Extension
     // (2)'. The 'Points Possible' row or a column of SIS (student information system) ids points to Canvas. Without those, require that
@@ -97,9 +108,12 @@ internal sealed partial class CanvasSheet : GradeSheet
     private static bool IsPointsPossible(TableRow row) =>
         row.Cells.Any(cell => Typography.Normalize(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
 
-    // A total has '(read only)' in place of its maximum points. Canvas translates that text, so look only for the parenthesis.
-    private bool IsTotal(string heading, int column) => _pointsRow?[column].Trim() is ['(', ..]
-        || TotalHeadings.Any(total => heading.Contains(total, StringComparison.OrdinalIgnoreCase));
+    private static bool HasHeadingOfTotal(string heading) =>
+        TotalHeadings.Any(total => heading.Contains(total, StringComparison.OrdinalIgnoreCase));
+
+    // Such a column has '(read only)' in place of its maximum points. Canvas translates that text, so look only for the parenthesis. But
+    // '(hours)' is the instructor's.
+    private bool IsReadOnly(int column) => _pointsRow?[column].Trim() is ['(', ..] mark && !ExtensionHeading.Read(mark).NamesUnit;
 
     // The heading of an assignment: its name and its number in Canvas, as in 'Raft (4711)'.
     [GeneratedRegex(@"^(?<name>.*)\((?<id>[0-9]+)\)$", RegexOptions.Singleline, matchTimeoutMilliseconds: 60_000)]

@@ -36,6 +36,9 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// exempt.</remarks>
     public abstract IEnumerable<int> OwnColumns { get; }
 
+    /// <summary>The columns in which the platform marks its <see cref="SecondRow"/> as read-only, in place of the maximum points.</summary>
+    public virtual IEnumerable<int> ReadOnlyColumns => [];
+
     /// <summary>Whether the file is certainly the platform's export, and not an instructor's own roster with some of the same
     /// headings.</summary>
     public virtual bool IsCertain => Assignments.Count > 0;
