@@ -39,6 +39,9 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         List<string> warnings = [.. import.Warnings()];
         if (rules.AttemptsOption == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(GradescopeWarning);
 
+        if (import.Settings is { HasTeams: not false, Roster: { HasGroups: true, HasSharedGroups: false, Members.Count: > 1 } })
+            warnings.Add("No two students of the roster share a team. If its rows are teams, give each member a row, or the others get no score.");
+
         // A Git clone may come with a note, for example that its time is unknown. Clones with the same note share one warning.
         var byNoteOfClone = rows.Where(row => row.CountedVersion.Git?.Value.Note is not null)
             .GroupBy(row => row.CountedVersion.Git!.Value.Note, row => row.Submission.Name);

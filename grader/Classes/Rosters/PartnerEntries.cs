@@ -28,6 +28,13 @@ internal static partial class PartnerEntries
             + "members of a team the same entry, such as 'Team 1'. If the students work alone, ignore or delete the column");
     }
 
+    /// <summary>Splits an entry that may list several students, as 'Bo and Cy' does.</summary>
+    public static IEnumerable<string> Split(string entry) => Separator().Split(entry).Select(name => name.Trim());
+
+    /// <summary>Lists the students for whom a text may stand, be it an id, a name, or one word of a name.</summary>
+    public static IEnumerable<RosterStudent> StudentsMeantBy(Roster roster, string name) =>
+        StudentsCalled(roster, name).Concat(StudentsWithWord(roster, name));
+
     private static bool HasHeadingOfPartners(Roster roster) => roster.Sources.Select(source => source.Columns)
         .Any(columns => columns[RosterField.Group].Any(column => RosterWords.SuggestsPartners(columns.Header[column])));
 
@@ -45,7 +52,7 @@ internal static partial class PartnerEntries
     }
 
     // An entry may be one name, such as 'Vell, Ana', or list several. A short number is a team's, even if it is also a student's id.
-    private static IEnumerable<string> NamesIn(string entry) => Separator().Split(entry).Append(entry).Select(name => name.Trim())
+    private static IEnumerable<string> NamesIn(string entry) => Split(entry).Append(entry.Trim())
         .Where(name => !NameText.IsShortNumber(name) && !NameText.IsGroupName(name));
 
     // FindSimilar also accepts a name without its middle name.

@@ -42,7 +42,7 @@ internal static class RosterFile
         string[] hiddenSheets = [.. table.HiddenSheets.Where(name => !IsIgnored(name, options))];
         // Canvas's 'Test Student' stays on the roster, but is not counted.
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
-        return new Roster([.. students.Select(line => line.Student)])
+        var roster = new Roster([.. students.Select(line => line.Student)])
         {
             Sources = [new(file, columns, table.Sheet, unreadSheets, hiddenSheets)],
             LeftOut = [.. leftOutReasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
@@ -50,6 +50,8 @@ internal static class RosterFile
             Facts = [$"{PlainText.Line(path)} ({table.Form}) has {count}. {columns.Describe()}"],
             Notes = [.. NoteOnUnknownRoles(rows)],
         };
+        TeamRows.RefuseIn(roster, columns, rows);
+        return roster;
     }
 
     // Unless the instructor has chosen a sheet, reads the first sheet that has a roster's header and is not ignored, because a workbook may

@@ -27,7 +27,7 @@ internal static class RosterHeader
 
         CheckNamedColumns(path, columns);
         return columns.HasIds ? columns : throw new InputException(
-            $"{path} has no column with logins, e-mail addresses or student numbers; {Quote(columns.Header)}. Name the column, as in --roster-column login=HEADING");
+            $"{path} has no column with logins, e-mail addresses or student numbers; {Quote(columns.Header)}. Name the column, as in --roster-column login=HEADING. Labs needs a row for each student, even in a team");
 
         RosterColumns BestWith(RosterOptions given) => sheet is null ? BestOfTopRows(rows, given) : RosterColumns.Of(sheet, given);
     }

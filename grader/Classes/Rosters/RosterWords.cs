@@ -16,6 +16,7 @@ internal static class RosterWords
     // student.
     private static readonly string[] Totals = Split(
         "pointspossible total totals grandtotal subtotal sum average mean median count overallaverage classaverage summe gesamt gesamtsumme "
+        + "totalstudents studentstotal numberofstudents totalnumberofstudents studentcount totalenrolled classsize "
         + "insgesamt durchschnitt mittelwert anzahl 合计 总计 小计 平均 平均分 总人数 人数 合計 總計 小計 總人數");
 
     private static readonly string[] Staff = Split(
@@ -46,7 +47,9 @@ internal static class RosterWords
     // Kinds of coursework other than a lab's code.
     private static readonly string[] OtherWork = Split(
         "quiz exam midterm reading paper report writeup essay survey questions review discussion lecture presentation attendance "
-        + "klausur bericht 测验 报告");
+        + "absence absences klausur bericht 测验 报告");
+
+    private static readonly string[] Excuses = Split("excuse excuses excused exempt exempted exemption exemptions entschuldigt befreit 免交");
 
     private static readonly string[] PointStems = Split("credit score point");
 
@@ -172,6 +175,23 @@ internal static class RosterWords
     /// 2'.</summary>
     public static bool IsOfOtherWork(string assignment) =>
         NameText.Words(assignment).Any(word => OtherWork.Contains(word.Trim([.. "0123456789"])));
+
+    /// <summary>Whether a heading announces the students who needn't do a lab. 'Exempt?' does, but 'Excused absences' doesn't.</summary>
+    public static bool IsOfExcuses(string heading) => NameText.Words(heading).Any(Excuses.Contains) && !IsOfOtherWork(heading);
+
+    /// <summary>Whether a cell may say that a student is excused, as 'EX' and 'excused by the dean' do, but not 'non-exempt'.</summary>
+    public static bool SaysExcused(string cell)
+    {
+        string[] words = NameText.Words(cell);
+        return words is ["ex"]
+            || words.Zip(words.Prepend("")).Any(pair => Excuses.Contains(pair.First) && pair.Second is not ("not" or "non"));
+    }
+
+    /// <summary>Whether a text outside the table may describe the extensions. It names them, or speaks of numbers in general, as 'Unit:
+    /// hours' does, or has nothing but a unit.</summary>
+    public static bool MayDescribeExtensions(string text) => IsAboutExtensions(text) || IsOfUnits(text)
+        || NameText.Words(text).Any(word => word is "numbers" or "values" or "figures" or "entries" or "durations" or "angaben")
+        || NameText.Words(text).All(word => word is "in" or "all" || TimeUnit.Of(word) is not null);
 
     /// <summary>Whether a heading speaks of teams, as 'Group number' and 'Partner' do.</summary>
     public static bool SuggestsTeams(string heading) => NameText.IsGroupName(heading) || SuggestsPartners(heading);

@@ -51,6 +51,7 @@ internal sealed class SkippedRows
         RefuseSecondTable(skips);
         if (skips.OfType<Skip>().Where(skip => ScoreColumnIn(skip) is not null).ToArray() is [var first, .. var more])
             throw Refusal(first, more);
+        RefuseOtherUnit(skips);
         return Array.ConvertAll(skips, skip => skip?.ToLeftOut());
     }
 
@@ -66,6 +67,7 @@ internal sealed class SkippedRows
         if (HasTotals(row, cells, ids)) return new Skip(row, "it has totals", Filled: []) { NeedsWarning = ids.Length > 0 };
         if (ids.Length == 0) return WithText(row, "it has no login, e-mail address or number");
         if (IsRemark(row, cells)) return WithText(row, "it is a remark");
+        if (IsFooter(row, ids)) return WithText(row, "it is a footer");
         string role = row[RosterField.Role];
         return RosterWords.IsStaff(role) ? new Skip(row, $"the role is {role}", Filled: []) { NeedsWarning = true } : null;
     }
@@ -112,6 +114,11 @@ internal sealed class SkippedRows
         return _columns.Used.Count > 1 || only.StartsWith('#');
     }
 
+    // A footer has a label and a number. The label ends in a colon, as in 'Exported on:', or the number stands in place of an address.
+    private static bool IsFooter(RosterRow row, string[] ids) =>
+        (ids.Append(row.FullName()).Where(text => text.Any(char.IsLetter)).ToArray() is [var label] && label[^1] is ':' or '：')
+        || (ids.All(NameText.IsShortNumber) && ids.SequenceEqual(row.All(RosterField.Email)));
+
     // Such a row was inserted too high. Or it belongs to the first of two tables, and the second has the more complete header.
     private void RefuseStudentAboveHeader(Skip?[] skips)
     {
@@ -132,6 +139,24 @@ internal sealed class SkippedRows
         if (headers.FirstOrDefault() is not (var row, _, [.., var column])) return;
         throw row.CreateError(
             $"a second table begins here, with '{row.TextIn(column)}' in the column {_columns.Heading(column)}. {OneTable}");
+    }
+
+    // A title or a footer that says 'Extensions are in hours' needn't stand in that column. If a heading's unit is unclear, its plain
+    // numbers are refused anyway.
+    private void RefuseOtherUnit(Skip?[] skips)
+    {
+        var refusals =
+            from skip in skips.OfType<Skip>()
+            let text = string.Join(", ", skip.Filled.Select(skip.Row.WholeTextIn))
+            where RosterWords.MayDescribeExtensions(text) && !_columns.Options.Labs.MentionsOnlyOtherWork(text)
+            from column in _columns[RosterField.ExtraDays]
+            let unit = ExtensionHeading.Read(Header[column]).Unit
+            where unit is not null && ExtensionHeading.StatesOtherUnit(text, unit)
+            select skip.Row.CreateError(
+                $"'{PlainText.Line(text)}' gives the extensions another unit than the heading {_columns.Heading(column)}, under which "
+                + $"plain numbers count as {unit.Name}. Put the right unit into the heading, as in 'Extension (hours)'. If the text means "
+                + "something else, reword it");
+        if (refusals.FirstOrDefault() is { } error) throw error;
     }
 
     private int? ScoreColumnIn(Skip skip) =>

@@ -121,7 +121,7 @@ internal sealed class StudentReader
         foreach (int[] repeated in _columnsThatMustAgree)
         {
             if (repeated.Select(row.TextIn).Except([""]).ToArray() is [var first, var second, ..])
-                throw row.CreateError($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; delete or rename one column, and move the entries of any second table into the rows of their students");
+                throw row.CreateError($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; Labs needs one table, with a row for each student. Move the entries of any second table or teammate into their students' rows, and then delete or rename one column");
         }
     }
 

@@ -38,6 +38,14 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     private static readonly string[] AmbiguousAbbreviations = ["h", "hr", "std", "min"];
     private static readonly string[] WordsThatPrecedeUnits = [.. ExtensionNoun.Split('|'), "in", "en", "extra"];
 
+    // In a sentence, a unit is stated after one of these words, as in 'are in hours'. After others, as in 'credit hours', it means
+    // something else.
+    private static readonly string[] WordsThatStateUnits =
+    [
+        .. WordsThatPrecedeUnits,
+        .. "extensions verlängerungen are is as of count counts mean means unit units column whole late slip grace sind".Split(' '),
+    ];
+
     /// <summary>Whether the heading names <see cref="Unit"/> explicitly; false if days are merely assumed.</summary>
     public bool NamesUnit { get; private init; }
 
@@ -75,6 +83,19 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     public static bool NamesOtherTimeUnit(string text) =>
         OtherTimeUnit().IsMatch(Normalize(text)) || OtherDays().IsMatch(Normalize(text));
 
+    /// <summary>Whether a sentence about extensions, such as a table's title, says that they are counted in anything but the given
+    /// unit.</summary>
+    public static bool StatesOtherUnit(string sentence, TimeUnit unit)
+    {
+        string text = NumberingOrLimit().Replace(Normalize(sentence), " ");
+        var unsupported = OtherDays().Matches(text).Concat(OtherTimeUnit().Matches(text));
+        return MentionsIn(text).Exists(mention => mention.IsCertain && mention.Unit != unit && StatesUnit(mention.WordBefore))
+            || unsupported.Any(match => StatesUnit(Token().Matches(text[..match.Index]).LastOrDefault()?.Value ?? ""));
+
+        // The beginning of the text, punctuation and Chinese words have no ASCII letter or digit.
+        static bool StatesUnit(string before) => !before.Any(char.IsAsciiLetterOrDigit) || WordsThatStateUnits.Contains(before);
+    }
+
     // Splits a heading into lowercase words: 'ExtraHours_week2' becomes 'extra hours week 2'.
     private static string Normalize(string heading)
     {
@@ -87,8 +108,13 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     {
         // The empty strings give the first and the last token a neighbor on each side.
         string[] tokens = ["", .. Token().Matches(text).Select(token => token.Value), ""];
-        var mentions = Enumerable.Range(1, tokens.Length - 2).Select(i => MentionOf(tokens[i - 1], tokens[i], tokens[i + 1]));
-        return [.. mentions.OfType<Mention>()];
+        return
+        [
+            .. from i in Enumerable.Range(1, tokens.Length - 2)
+               let mention = MentionOf(tokens[i - 1], tokens[i], tokens[i + 1])
+               where mention is not null
+               select mention with { WordBefore = tokens[i - 1] },
+        ];
     }
 
     // Decides from a word's neighbors whether it is meant as the unit; null if it has nothing to do with a unit. A neighbor is empty at
@@ -141,9 +167,11 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     private static partial Regex Token();
 
     // A phrase that numbers the work, as in 'week 2', '3. Woche' or '第3周' (week 3), or that states a limit, as in 'max. 3 days'.
+    // 'Office hours' name no unit, either.
     [GeneratedRegex(
         $@"\b({SingularWeek}|{SingularDay}|{WorkNoun})[ .:#]*[0-9]+|[0-9]+( (st|nd|rd|th|e|re|ème|ª)|\.) ?({SingularWeek}|{SingularDay})\b"
-        + @"|第 ?[0-9一二三四五六七八九十]+ [周週天]|\b(max\.?|maximum|up to|at most|bis zu) [0-9]+ (days?|tagen?|jours?|días?)\b",
+        + @"|第 ?[0-9一二三四五六七八九十]+ [周週天]|\b(max\.?|maximum|up to|at most|bis zu) [0-9]+ (days?|tagen?|jours?|días?)\b"
+        + @"|\b((office|business) hours|sprechstunden)\b",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NumberingOrLimit();
@@ -189,5 +217,8 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     {
         /// <summary>Whether the word follows a number, as in '48 hours'.</summary>
         public bool IsAmount { get; init; }
+
+        /// <summary>The word or the punctuation mark before it; empty at the beginning of the text.</summary>
+        public string WordBefore { get; init; } = "";
     }
 }

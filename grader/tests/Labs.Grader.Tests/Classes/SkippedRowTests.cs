@@ -88,8 +88,85 @@ public sealed class SkippedRowTests
     [TestCase("login,Section\nbo,A\n\nlogin,Extra hours\nbo,48", "line 4: a second table begins here, with 'Extra hours'")]
     [TestCase("login,Section\nbo,A\n\nUsername,Extra hours\nbo,48", "line 4: a second table begins here, with 'Extra hours'")]
     [TestCase("login,Section,,login,Extension\nana,A,,bo,2\nbo,A,,,", "line 2: the two columns 'login' have 'ana' and 'bo'")]
+    [TestCase("Student,ID,SIS Login ID,Extension,Lab (1)\nPoints Possible,,,(hours),30\nBo,11,bo,12,", "line 2: '(hours)' in the column")]
     public void A_row_that_could_change_a_score_is_refused(string roster, string message) =>
         Assert.That(() => Read(roster), Throws.TypeOf<InputException>().With.Message.Contains(message));
+
+    [TestCase("Extensions are in hours", "Extension")]
+    [TestCase("CS 451 (all extensions given in hrs and not days)", "Extension")]
+    [TestCase("Extensions,hours", "Extension")]
+    [TestCase("Unit: hours", "Extension")]
+    [TestCase("Lab 1 late hours", "Extension")]
+    [TestCase("(in hours)", "Extension")]
+    [TestCase("All numbers are weeks", "Extension (kv-server)")]
+    [TestCase("Extensions count working days", "Extension")]
+    [TestCase("Extensions in days", "Extra hours")]
+    [TestCase("Verlängerungen in Stunden", "Verlängerung")]
+    [TestCase("延期单位：小时", "延期")]
+    public void A_title_or_a_footer_that_gives_the_extensions_another_unit_is_refused(string text, string heading)
+    {
+        string table = $"login,name,{heading}\nbo,Bo Berg,24", footer = $",{text.Replace(',', ' ')}";
+
+        foreach (string roster in (string[])[$"{text}\n{table}", $"{text}\n\n{table}", $"{table}\n{footer}"])
+        {
+            Assert.That(() => Read(roster),
+                Throws.TypeOf<InputException>().With.Message.Contains("another unit").And.Message.Not.Contains("delete"), roster);
+        }
+    }
+
+    [TestCase("Extensions (ask in office hours)", "Extension")]
+    [TestCase("Extensions need 48 hours notice", "Extension")]
+    [TestCase("Extensions need two working days of notice", "Extension")]
+    [TestCase("Extensions for weeks 3-4", "Extension")]
+    [TestCase("Extensions for raft are in hours", "Extension (kv-server)")]
+    [TestCase("Extensions are in hours", "Extension (hours)")]
+    [TestCase("Extensions: see the minutes of the meeting", "Extension")]
+    [TestCase("Hours: Monday afternoon", "Extension")]
+    public void A_title_that_only_mentions_a_unit_is_quoted(string title, string heading) =>
+        Assert.That(Read($"{title}\nlogin,{heading}\nbo,2").SkippedText().Single(), Does.Contain(title));
+
+    [TestCase("name,email", "Total students:,7")]
+    [TestCase("name,email", "Students enrolled,7")]
+    [TestCase("name,SID", "Number of students,7")]
+    [TestCase("name,SID", "Exported on:,2026-10-01")]
+    [TestCase("login,name", "Total students:,7")]
+    [TestCase("login,Extension", "Total students,7")]
+    public void A_footer_is_not_a_student(string header, string footer)
+    {
+        string student = header == "name,email" ? "Mean Sok,sok@north.example" : "sok,1";
+
+        Assert.That(Read($"{header}\n{student}\n{footer}").Members.Single().Place, Does.EndWith("line 2"));
+    }
+
+    [TestCase("Team,Member 1,Member 2\n1,ana,bo\n2,cy,")]
+    [TestCase("Team,Member 1,Member 2\n1,ana,bo\n2,cy,", "login=Member 1")]
+    [TestCase("Team,Member 1,Member 2\n1,ana,bo\n2,cy,", "login=Member 1", "ignore=Member 2")]
+    [TestCase("Team,Member 1,Member 2\n1,ana,bo\n2,cy,", "login=Team")]
+    [TestCase("Student A,Student B\nana,bo", "login=Student B")]
+    [TestCase("Coder #1,Coder #2\nana,bo", "login=Coder #1")]
+    [TestCase("Team,Email (member 1),Email (member 2)\n1,ana@north.example,bo@north.example")]
+    [TestCase("Team,Email,Email\n1,ana@north.example,bo@north.example")]
+    [TestCase("Team,Login,Login\n1,ana,bo")]
+    [TestCase("Name,Email,Name 2,Email 2\nAna Vell,ana@north.example,Bo Tarn,bo@north.example")]
+    [TestCase("login,Second member\nana,bo")]
+    [TestCase("login,Partner's login\nana,bo\ncy,di\ned,alone")]
+    [TestCase("login,Team members\nana,\"ana, bo\"")]
+    [TestCase("Team,login\n1,ana bo\n2,cy")]
+    [TestCase("Members\n\"ana, bo\"\ncy", "login=Members")]
+    public void A_roster_with_a_row_for_each_team_is_refused(string roster, params string[] columns) => Assert.That(
+        () => Read(roster, columns), Throws.TypeOf<InputException>().With.Message.Contains("a row for each student"));
+
+    [TestCase("login,Email 1,Email 2\nana,ana@north.example,av@south.example\nbo,,")]
+    [TestCase("login,Lab 1,Lab 2,Major 2,Member since,Student type\nana,7,8,Law,2024,guest\nbo,,,,,")]
+    [TestCase("login,Member 1,Member 2\nana,ana,bo\nbo,ana,bo")]
+    [TestCase("login,name,Partner\nana,Ana Vell,Bo\nbo,Bo Tarn,\"Vell, Ana\"")]
+    [TestCase("login,name,Partner\nana,Ana Vell,Bo Tarn\nbo,Bo Tarn,Zoe Gone")]
+    [TestCase("login,Partner\nana,Team 1\nbo,alone")]
+    [TestCase("login,Partner\nana,Bobby\nbo,Annie", "ignore=Partner")]
+    [TestCase("login,Partner\nana,yes\nbo,yes")]
+    [TestCase("Who,Team\n\"Vell, Ana\",1\n\"Tarn, Bo\",1", "login=Who")]
+    public void A_roster_in_which_each_student_has_a_row_is_accepted(string roster, params string[] columns) =>
+        Assert.That(Read(roster, columns).Members, Has.Count.EqualTo(2));
 
     // Without the row, the roster would be accepted, and give a wrong extension.
     [TestCase(",hours")]
@@ -109,6 +186,7 @@ public sealed class SkippedRowTests
     [TestCase($"{Canvas}Bo Berg,11,bo,A\n,,,,until Saturday\nPoints Possible,,,,30,(read only)", "'until Saturday'")]
     [TestCase("Distributed systems,Week 3\nlogin,Extension\nbo,2", "'Distributed systems', 'Week 3'")]
     [TestCase("Extensions in days\nExtension,login\n2,bo", "'Extensions in days'")]
+    [TestCase("Extensions (ask in office hours)\nExtension,login\n2,bo", "'Extensions (ask in office hours)'")]
     public void Any_other_skipped_text_is_quoted(string roster, string quote) =>
         Assert.That(Read(roster).SkippedText().Single(), Does.StartWith("roster.csv, line ").And.EndWith($"says {quote}."));
 
