@@ -37,11 +37,8 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The name of the workbook's sheet; null for a text file.</summary>
     public string? Sheet { get; init; }
 
-    /// <summary>The names of the workbook's other sheets that are visible and not empty.</summary>
-    public IReadOnlyList<string> OtherSheets { get; init; } = [];
-
-    /// <summary>The names of the workbook's other sheets that are hidden and not empty.</summary>
-    public IReadOnlyList<string> HiddenSheets { get; init; } = [];
+    /// <summary>The workbook's other sheets that are not empty.</summary>
+    public IReadOnlyList<OtherSheet> OtherSheets { get; init; } = [];
 
     /// <summary>Reads a table from a file.</summary>
     /// <param name="path">The file. The path carries the value of <c>--encoding</c>, which applies to text that is not Unicode.</param>
@@ -74,6 +71,10 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
         if (cells > CellsMax) throw new InputException($"{name} has {cells:N0} cells, but a table may have at most {CellsMax:N0}; {Fix}");
     }
 }
+
+/// <summary>A sheet of a workbook besides the one that was asked for.</summary>
+/// <param name="Rows">All rows; null if the sheet is too large.</param>
+internal sealed record OtherSheet(string Name, bool IsHidden, IReadOnlyList<TableRow>? Rows);
 
 /// <summary>A row of a table.</summary>
 /// <param name="Line">The 1-based line or row number that an editor or a spreadsheet shows, for use in messages.</param>

@@ -67,31 +67,43 @@ internal static class Workbook
     }
 
     // The reader is a cursor: NextResult moves to the next sheet, Read moves to that sheet's next row, and FieldCount is its number of
-    // columns. Visit all sheets, so that the user can be told which were not read.
+    // columns. Visit all sheets, so that the user can be told what was not read.
     private static Table Read(string name, IExcelDataReader reader, string? sheet)
     {
         (string Name, List<TableRow> Rows)? chosen = null;
-        List<string> others = [], hidden = [];
+        List<OtherSheet> others = [];
         do
         {
-            bool isVisibleAndNonEmpty = reader.VisibleState is null or "visible" && reader.FieldCount > 0;
-            bool isWanted = sheet is null ? isVisibleAndNonEmpty : string.Equals(reader.Name, sheet, StringComparison.OrdinalIgnoreCase);
+            bool isHidden = reader.VisibleState is not (null or "visible"), isEmpty = reader.FieldCount == 0;
+            bool isWanted = sheet is null ? !isHidden && !isEmpty : string.Equals(reader.Name, sheet, StringComparison.OrdinalIgnoreCase);
             if (chosen is null && isWanted) chosen = (reader.Name, Rows(name, reader));
-            else if (isVisibleAndNonEmpty) others.Add(reader.Name);
-            else if (reader.FieldCount > 0) hidden.Add(reader.Name);
+            else if (!isEmpty) others.Add(new(reader.Name, isHidden, RowsIfSmall(name, reader, others)));
         }
         while (reader.NextResult());
 
-        string otherNames = string.Join(", ", others.Select(other => $"'{other}'"));
+        string visible = string.Join(", ", others.Where(other => !other.IsHidden).Select(other => $"'{other.Name}'"));
         if (chosen is not var (title, rows))
-            throw new InputException(others.Count == 0 ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {otherNames}");
-        return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {otherNames})")}")
+            throw new InputException(visible is "" ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {visible}");
+        return new Table(rows, $"workbook, sheet '{title}'{(visible is "" ? "" : $" (not read: {visible})")}")
         {
             Name = name,
             Sheet = title,
             OtherSheets = others,
-            HiddenSheets = hidden,
         };
+    }
+
+    // A large sheet that nobody has asked for is no reason to refuse the file. Many of them must not exhaust memory, either.
+    private static List<TableRow>? RowsIfSmall(string name, IExcelDataReader reader, List<OtherSheet> earlier)
+    {
+        if (earlier.SelectMany(sheet => sheet.Rows ?? []).Sum(row => row.Cells.Count + 1) > Table.CellsMax) return null;
+        try
+        {
+            return Rows(name, reader);
+        }
+        catch (InputException)
+        {
+            return null;
+        }
     }
 
     // A sheet can have formatted but empty rows far below its last value. These trailing rows are dropped, and don't count toward the

@@ -17,44 +17,45 @@ internal sealed class ChecklistNotes(
     private IEnumerable<GradedSubmission> WithPenalty =>
         WithLateVersion(lateness => lateness.ScoreAfterPenalty(Rules.MaxScore) < Rules.MaxScore);
 
+    // Canvas marks work as late without giving its time.
+    private IEnumerable<GradedSubmission> MayGetPenalty => Rules.Deadline is null ? [] :
+        WithPenalty.Concat(WithLateVersion(lateness => lateness is { At: null, Version.IsLate: true }));
+
     /// <summary>Lists all remarks.</summary>
     /// <param name="aboutDecisions">The warnings about rows of <c>decisions.csv</c> that have no effect.</param>
     /// <param name="aboutGradeFile">What goes into the platform's grade file; null if there is no such file.</param>
     public string[] All(IEnumerable<string> aboutDecisions, IEnumerable<string>? aboutGradeFile) =>
     [
-        .. Roster.SkippedText(), .. CellsOfLateStudents(), .. CellsOfStudentsWithoutWork(), .. aboutDecisions, .. FewerTrials(),
-        .. Coverage(), .. Disclosures(),
+        .. Roster.SkippedText(), .. UnreadText(), .. aboutDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(),
         .. aboutGradeFile ?? [$"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}."],
         .. AboutLateness(),
     ];
 
-    private static string[] Quote(string advice, IEnumerable<RosterStudent> students, bool withUnknown)
-    {
-        var quotes =
-            from student in students
-            let cells = student.QuoteUnreadCells(withUnknown)
-            where cells.Length > 0
-            select $"  {student.Label}: {cells}.";
-        return quotes.Distinct().ToArray() is [_, ..] lines ? [advice, .. lines] : [];
-    }
-
     private IEnumerable<GradedSubmission> WithLateVersion(Func<Lateness, bool> isLate) => rows.Where(row =>
         row.Grades.Any(grade => !grade.Recipient.IsSetOrExcused) && row.VersionsWhoseTimeMatters.Any(version => isLate(version.Lateness)));
 
-    // A column stays ignored, so nobody is asked about an extension that is written there later. A late student's cell in an unknown column
-    // has already raised a question.
-    private string[] CellsOfLateStudents() => Quote(
-        "These late students have entries in ignored columns. If one is an extension, write its days in a column 'extension':",
-        WithPenalty.SelectMany(row => Rules.Authorship.CopiesOf(row.Submission)).SelectMany(Rules.Authorship.StudentsOf),
-        withUnknown: false);
+    // A column stays ignored, and a sheet unread, so nobody is asked about what is written there later.
+    private string[] UnreadText()
+    {
+        if (Roster.Unread.Count == 0) return [];
 
-    // An untouched clone of the starter code is no work, either.
-    private string[] CellsOfStudentsWithoutWork() => Quote(
-        $"These students have no work. If one is excused, say so in {ResultsLayout.Adjustments}:",
-        from grade in rows.Where(row => !row.Submission.MayHaveWork).SelectMany(row => row.Grades).Concat(withoutSubmission)
-        where grade.Recipient is { IsSetOrExcused: false, Member.IsEnrolled: true }
-        select grade.Recipient.Member!,
-        withUnknown: true);
+        var authors = rows.SelectMany(row => row.Grades).Select(grade => grade.Recipient);
+        var others = withoutSubmission.Select(grade => grade.Recipient).Where(student => student.Member is { IsEnrolled: true }).ToList();
+        // An untouched clone of the starter code is no work, either. And even an excused member may have the extension of a late team.
+        var withoutWork = authors.Where(student => student.Submission is { MayHaveWork: false }).Concat(others);
+        var late = MayGetPenalty.SelectMany(row => Rules.Authorship.CopiesOf(row.Submission)).SelectMany(Rules.Authorship.StudentsOf);
+        HashSet<string> losingPoints =
+            [.. late.Select(student => student.Login), .. LoginsOf(withoutWork.Where(student => !student.IsSetOrExcused))];
+        HashSet<string> withScore = [.. losingPoints, .. LoginsOf(authors.Concat(others).Where(student => student.Excuse is null))];
+
+        string advice = $"Not read (* = late or no work; with --out, {MatchingTable.FileName} has it all). An extension belongs in a column "
+            + $"'extension', and an excuse or a bonus in {ResultsLayout.Adjustments}:";
+        string[] lines = [.. new UnreadQuotes(Roster, losingPoints, withScore).Lines().Select(line => $"  {line}")];
+        return lines.Length > 0 ? [advice, .. lines] : [];
+
+        static IEnumerable<string> LoginsOf(IEnumerable<GradeRecipient> students) =>
+            students.Select(student => student.Member?.Login).OfType<string>();
+    }
 
     // The refusal to grade this folder with other trials says how to move to a new one.
     private IEnumerable<string> FewerTrials()
@@ -94,8 +95,8 @@ internal sealed class ChecklistNotes(
             yield break;
         }
 
-        // Canvas marks work as late without giving its time. Moodle's worksheet has the extensions that were granted there.
-        bool mayLosePoints = WithPenalty.Any() || WithLateVersion(lateness => lateness is { At: null, Version.IsLate: true }).Any();
+        // Moodle's worksheet has the extensions that were granted there.
+        bool mayLosePoints = MayGetPenalty.Any();
         bool readsExtensions =
             Roster.Sources.Any(source => source.Columns.Has(RosterField.ExtraDays) || source.Columns.Sheet is MoodleSheet);
         if (mayLosePoints && !readsExtensions)

@@ -1,5 +1,6 @@
 using Labs.Grader.Files;
 using Labs.Reporting;
+using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
@@ -37,6 +38,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             AboutZone(),
             AboutTimes(),
             AboutColumns(),
+            .. _unreadInput.ColumnsOfExcuses().Select(AboutExcuses),
         ];
         string[] questions = [.. all.OfType<string>()];
         if (questions.Length > 0)
@@ -54,7 +56,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         string answer = source.Columns.Options.TakesScores
             ? $"that sheet. Then add --roster-column '{RosterOptions.Ignore}={RosterOptions.HeadingOfSheet("NAME")}' for each other sheet."
             : "the roster's sheet. Then name that sheet with --roster-sheet NAME.";
-        string others = string.Join(", ", source.UnreadSheets.Select(name => $"'{name}'"));
+        string others = string.Join(", ", source.UnknownSheets.Select(sheet => $"'{sheet.Name}'"));
         return PlainText.Line(
             $"Labs reads only one sheet of {source.File}, now '{source.Sheet}'. There may be extensions, times or teams in {others}. "
                 + $"Copy any that count for this lab into {answer}{AboutFormulas(UnreadInput.CellsOfSheets(source))}",
@@ -89,7 +91,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 
     private string? AboutColumns()
     {
-        string[] columns = [.. _unreadInput.ColumnsThatMatter().Select(Describe)];
+        string[] columns = [.. _unreadInput.ColumnsThatMatter().Select(column => Describe(column, [.. _unreadInput.CellsOf(column)]))];
         return columns.Length == 0 ? null : string.Join("\n  ", [
             "What do these columns hold? A * marks a student who may be late.",
             .. columns.Select(column => $"  {column}"),
@@ -99,10 +101,15 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         ]);
     }
 
-    private string Describe(UnknownColumn column)
+    // The results folder may not exist yet, so this says how to begin the file.
+    private string AboutExcuses(IGrouping<UnknownColumn, UnknownCell> column) =>
+        $"Who is excused? {Describe(column.Key, [.. column])} Labs doesn't read that column. In {ResultsLayout.Adjustments} in the "
+        + "results folder, write 'excused' under 'set' for each student who is. If the file is missing, create it with the header "
+        + $"student,set,reason. Then add --roster-column {ShellWord.Quote($"{RosterOptions.Ignore}={column.Key.Heading}")}.";
+
+    private string Describe(UnknownColumn column, UnknownCell[] cells)
     {
         var file = settings.Roster.Sources.First(source => source.Columns == column.Columns).File;
-        UnknownCell[] cells = [.. _unreadInput.CellsOf(column)];
         return $"{column.Title} in {PlainText.Line(file.Shown)} has {ColumnEntries.Describe(cells)}."
             + AboutFormulas(cells.Select(cell => cell.Text));
     }

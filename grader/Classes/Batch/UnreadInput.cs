@@ -65,12 +65,19 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
             : DeadlineWithPenalty is null || TimedLogins.Contains(login) ? WorkTiming.OnTime
             : WorkTiming.Unknown);
 
-    /// <summary>Lists the unknown columns that could change a score.</summary>
+    /// <summary>Lists the unknown columns whose headings announce excuses, with their filled cells. An excuse changes any score.</summary>
+    public IEnumerable<IGrouping<UnknownColumn, UnknownCell>> ColumnsOfExcuses() =>
+        from cell in UnknownCells
+        where cell.Column.IsOfExcuses
+        group new UnknownCell(cell.Student.Login, cell.Text, WorkTiming.OnTime) { IsExcuse = true } by cell.Column;
+
+    /// <summary>Lists the other unknown columns that could change a score.</summary>
     public IEnumerable<UnknownColumn> ColumnsThatMatter()
     {
         bool lacksTimes = LacksTimes;
         var relevant =
             from cell in UnknownCells
+            where !cell.Column.IsOfExcuses
             // A gradebook's column for an assignment may record extensions, but not times or teams.
             let mayBeTimeOrTeam = !cell.Column.IsAssignment
                 && (MayHaveTeams(cell.Column.Heading) || MayBeLateTime(cell.Text, cell.Column.Zone))
@@ -79,14 +86,15 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         return relevant.Distinct().OrderBy(column => column.Index);
     }
 
-    /// <summary>Whether the unread sheets of a workbook could change a score. Their rows can't be tied to students, so any late student is
-    /// enough.</summary>
-    public bool SheetsMatter(RosterSource source) => source.UnreadSheets.Count > 0
-        && (LacksTimes || LateLogins.Count > 0 || CellsOfSheets(source).Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
+    /// <summary>Whether the unknown sheets of a workbook could change a score. Their rows can't be tied to students with certainty, so any
+    /// late student is enough.</summary>
+    public bool SheetsMatter(RosterSource source) => source.UnknownSheets.Any()
+        && (LacksTimes || LateLogins.Count > 0 || source.UnknownSheets.Any(sheet => sheet.Rows is null)
+            || CellsOfSheets(source).Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
 
-    /// <summary>Lists the texts in the unread sheets of a workbook.</summary>
+    /// <summary>Lists the texts in the unknown sheets of a workbook.</summary>
     public static IEnumerable<string> CellsOfSheets(RosterSource source) =>
-        source.UnreadSheets.SelectMany(sheet => Table.Read(source.File, sheet).Rows).SelectMany(row => row.Cells);
+        source.UnknownSheets.SelectMany(sheet => sheet.Rows ?? []).SelectMany(row => row.Cells);
 
     // Parses a cell as a time in both orders of day and month, since 10/11/2026 could mean either.
     private static IEnumerable<Moment> TimesIn(string text, Moment due) =>
@@ -121,7 +129,11 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
 }
 
 /// <summary>A student's filled cell in a column that Labs doesn't know.</summary>
-internal sealed record UnknownCell(string Login, string Text, WorkTiming Timing);
+internal sealed record UnknownCell(string Login, string Text, WorkTiming Timing)
+{
+    /// <summary>Whether the cell may excuse the student, so that it matters whatever the timing is.</summary>
+    public bool IsExcuse { get; init; }
+}
 
 /// <summary>Whether a student could need an extension, the likeliest case first.</summary>
 internal enum WorkTiming

@@ -24,6 +24,8 @@ internal sealed class MatchingTable
     /// <summary>The <see cref="MatchingRow.Source"/> for a row of the roster or of the platform's grade file.</summary>
     public const string OfRoster = "roster";
 
+    private readonly Roster _roster;
+
     /// <summary>Builds the rows. The submissions need not have been run yet.</summary>
     public MatchingTable(ClassImport import, IReadOnlyList<GradedSubmission> rows)
     {
@@ -47,13 +49,13 @@ internal sealed class MatchingTable
         var claims = import.Submissions.SelectMany(authorship.WinningClaimsOf).ToDictionary(claim => claim.Member.Login);
         var questionsByLogin = authorship.StudentsWithoutWork
             .ToDictionary(student => student.Member.Login, student => student.Question);
-        var roster = import.Settings.Roster;
+        _roster = import.Settings.Roster;
         Rows =
         [
             .. submittedEntries.Concat(leftOutEntries).OrderBy(row => row.Item, StringComparer.OrdinalIgnoreCase),
-            .. roster.Members.Select(member =>
+            .. _roster.Members.Select(member =>
                 RowOfStudent(member) with { Source = OfRoster, Item = member.Place, Students = [member.Label], Teammates = [] }),
-            .. roster.LeftOut.Select(row => RowOfLeftOut(OfRoster, row)),
+            .. _roster.LeftOut.Select(row => RowOfLeftOut(OfRoster, row)),
         ];
 
         // The caller fills in the source and the item, which are empty here. The cases are, in order:
@@ -82,9 +84,16 @@ internal sealed class MatchingTable
         string[] header = ["source", "item", "outcome", "submission", "students", "matched_by", "handed_in", "note"];
         var rows = Rows.Select(row =>
             (string[])[row.Source, row.Item, row.OutcomeInWords, row.Submission, row.AllStudents, row.By, row.Time, row.Note])
+            .Concat(RowsOfUnreadText())
             .Concat(facts.Select(fact => (string[])["settings", "", "", "", "", "", "", fact]));
         return Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(rows.Prepend(header).Select(row => row.Select(CsvFile.EscapeFormula))));
     }
+
+    // The checklist only counts some of this text. The unread columns of one line of the roster share a row.
+    private IEnumerable<string[]> RowsOfUnreadText() =>
+        from row in _roster.Unread.SelectMany(part => part.Rows)
+        group row.Entries by (row.Place, Students: string.Join("; ", row.Students.Select(student => student.Label))) into line
+        select (string[])["unread", line.Key.Place, "", "", line.Key.Students, "", "", UnreadEntry.Join(line.SelectMany(cells => cells))];
 
     private static MatchingRow RowOfLeftOut(string source, LeftOut item) =>
         new(source, item.Name, item.Outcome)

@@ -1,3 +1,5 @@
+using Labs.Grader.Files;
+
 namespace Labs.Grader.Classes;
 
 /// <summary>The students of a course, with the lookups by id, name and group that are needed to match submissions with them.</summary>
@@ -54,7 +56,10 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Whether any group has several students, so that it matters whether the groups are teams.</summary>
     public bool HasSharedGroups => _groupsByName.Values.Any(group => group.Length > 1);
 
-    /// <summary>Quotes the skipped rows that have text, and names the hidden sheets, in one sentence each.</summary>
+    /// <summary>The columns and sheets that are not read.</summary>
+    public IReadOnlyList<UnreadPart> Unread => field ??= [.. UnreadPart.AllOf(this)];
+
+    /// <summary>Quotes the skipped rows that have text, in one sentence each.</summary>
     public IEnumerable<string> SkippedText()
     {
         // Rows with words come first, so that a long run of rows that are merely numbered can't crowd out a remark.
@@ -62,11 +67,6 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
         foreach (var row in rows.Take(QuotedRowsMax)) yield return $"{row.Name} is skipped: {row.ReasonAndCells}.";
         if (rows.Length > QuotedRowsMax)
             yield return $"Further skipped rows: {rows.Length - QuotedRowsMax:N0}. With --out, matching.csv quotes them all.";
-        foreach (var source in Sources)
-        {
-            var names = source.HiddenSheets.Select(name => $"'{name}'");
-            foreach (string line in NameList.SentenceIfAny($"Hidden sheets of {source.File} that are not read", names)) yield return line;
-        }
     }
 
     /// <summary>Returns the members of a group; empty if there is no such group.</summary>
@@ -136,7 +136,13 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 
 /// <summary>A file from which students were read.</summary>
 /// <param name="Sheet">The name of the sheet that was read; null for a text file.</param>
-/// <param name="UnreadSheets">The other visible sheets, unless the instructor has chosen a sheet or said to ignore them.</param>
-/// <param name="HiddenSheets">The workbook's hidden sheets that were not read, unless the instructor has said to ignore them.</param>
-internal sealed record RosterSource(
-    UserPath File, RosterColumns Columns, string? Sheet, IReadOnlyList<string> UnreadSheets, IReadOnlyList<string> HiddenSheets);
+/// <param name="OtherSheets">The workbook's other sheets.</param>
+internal sealed record RosterSource(UserPath File, RosterColumns Columns, string? Sheet, IReadOnlyList<OtherSheet> OtherSheets)
+{
+    /// <summary>The file's name without its folder.</summary>
+    public string FileName => Path.GetFileName(File.Shown);
+
+    /// <summary>The other visible sheets, unless the instructor has chosen a sheet or said to ignore them.</summary>
+    public IEnumerable<OtherSheet> UnknownSheets =>
+        OtherSheets.Where(other => !other.IsHidden && Columns.Options.Sheet is null && !Columns.Options.IgnoresSheet(other.Name));
+}

@@ -25,6 +25,13 @@ internal static partial class RosterCell
         return text is "-" or "–" or "—" or "--" or "/" or "?" or "N/A" or "#N/A" or "n/a" or "NULL" ? "" : text;
     }
 
+    /// <summary>Returns a cell's text for a quotation, however long it is, because an extension may be anywhere in a remark.</summary>
+    public static string Quotation(string cell) => PlainText.Line(WholeText(cell) is [_, ..] text ? text : cell.Trim(), most: int.MaxValue);
+
+    /// <summary>Whether a cell says anything but 'none', which may be written as a blank, a word or a zero. A question mark counts as a
+    /// value.</summary>
+    public static bool HasValue(string cell) => cell.Length > 0 && (cell.Trim() == "?" || !RosterWords.IsNone(Text(cell)));
+
     /// <summary>Returns the id in a cell, such as 007 for <c>="007"</c>; empty if no letter or digit is left.</summary>
     public static string Id(string cell)
     {

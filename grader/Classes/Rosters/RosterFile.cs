@@ -38,13 +38,11 @@ internal static class RosterFile
         var students = linesByStudent.ConvertAll(lines => Combine(path, lines));
         CheckNumbersAreUnique(path, students);
 
-        string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !IsIgnored(name, options))];
-        string[] hiddenSheets = [.. table.HiddenSheets.Where(name => !IsIgnored(name, options))];
         // Canvas's 'Test Student' stays on the roster, but is not counted.
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
         var roster = new Roster([.. students.Select(line => line.Student)])
         {
-            Sources = [new(file, columns, table.Sheet, unreadSheets, hiddenSheets)],
+            Sources = [new(file, columns, table.Sheet, table.OtherSheets)],
             LeftOut = [.. leftOutReasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
             // Facts tell the instructor how the file was read, such as its encoding (table.Form). Notes say what to check.
             Facts = [$"{PlainText.Line(path)} ({table.Form}) has {count}. {columns.Describe()}"],
@@ -59,12 +57,12 @@ internal static class RosterFile
     private static Table ReadTable(UserPath file, RosterOptions options)
     {
         var first = Table.Read(file, options.Sheet);
-        if (options.Sheet is not null || first.OtherSheets.Count == 0) return first;
-        var sheets = first.OtherSheets.Select(name => Table.Read(file, name)).Prepend(first);
-        return sheets.FirstOrDefault(sheet => !IsIgnored(sheet.Sheet!, options) && RosterHeader.IsIn(sheet, options), first);
-    }
+        if (options.Sheet is not null || first.OtherSheets.Count == 0 || IsRoster(first.Sheet!, first.Rows)) return first;
+        var later = first.OtherSheets.FirstOrDefault(other => !other.IsHidden && IsRoster(other.Name, other.Rows ?? []));
+        return later is null ? first : Table.Read(file, later.Name);
 
-    private static bool IsIgnored(string sheet, RosterOptions options) => options.Ignores(RosterOptions.HeadingOfSheet(sheet));
+        bool IsRoster(string sheet, IReadOnlyList<TableRow> rows) => !options.IgnoresSheet(sheet) && RosterHeader.IsIn(rows, options);
+    }
 
     // Recognizes the table of grades that a learning platform such as Canvas exports; returns null for an ordinary table. An instructor's
     // own roster may share some headings with such an export. So an uncertain match counts only if the lab's scores will be entered into

@@ -33,8 +33,8 @@ internal static class RosterHeader
     }
 
     /// <summary>Whether one of the top rows of a table has the heading of a column that identifies students.</summary>
-    public static bool IsIn(Table table, RosterOptions options) =>
-        table.Rows.Take(NamedColumns.TitleRowsMax).Any(row => RosterColumns.Of(row, rowBelow: null, options).HasIds);
+    public static bool IsIn(IEnumerable<TableRow> rows, RosterOptions options) =>
+        rows.Take(NamedColumns.TitleRowsMax).Any(row => RosterColumns.Of(row, rowBelow: null, options).HasIds);
 
     // Prefers a row with a heading for ids, then the row with the most recognized fields, and then the topmost row.
     private static RosterColumns BestOfTopRows(IReadOnlyList<TableRow> rows, RosterOptions options) => rows

@@ -65,6 +65,9 @@ internal sealed record RosterOptions
     /// matter.</summary>
     public bool Ignores(string heading) => Ignored.Any(ignored => KeyOf(ignored) == KeyOf(heading));
 
+    /// <summary>Whether the instructor has asked to ignore a sheet of a workbook.</summary>
+    public bool IgnoresSheet(string name) => Ignores(HeadingOfSheet(name));
+
     /// <summary>Whether a cell is a time without a year, and there is no deadline to supply it.</summary>
     /// <remarks>Such a cell is no error, because nobody can then be late. So a command without a deadline can read the roster.</remarks>
     public bool CannotDate(string cell) => Deadline is null && MomentParser.LacksYear(cell);

@@ -1,5 +1,4 @@
 using Labs.Grader.Files;
-using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
@@ -48,13 +47,11 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     /// <summary>Returns the same as <see cref="TextIn"/>, but keeps a question mark, which may be an extension of unknown length.</summary>
     public string TextOrQuestionMarkIn(int column) => row[column].Trim() == "?" ? "?" : TextIn(column);
 
-    /// <summary>Returns a cell's text for a quotation, however long it is, because an extension may be anywhere in a remark.</summary>
-    public string WholeTextIn(int column) =>
-        PlainText.Line(RosterCell.WholeText(row[column]) is [_, ..] text ? text : row[column].Trim(), most: int.MaxValue);
+    /// <inheritdoc cref="RosterCell.Quotation"/>
+    public string WholeTextIn(int column) => RosterCell.Quotation(row[column]);
 
-    /// <summary>Whether a cell says anything but 'none', which may be written as a blank, a word or a zero. A question mark counts as a
-    /// value.</summary>
-    public bool HasValue(int column) => !RosterWords.IsNone(TextOrQuestionMarkIn(column));
+    /// <inheritdoc cref="RosterCell.HasValue"/>
+    public bool HasValue(int column) => RosterCell.HasValue(row[column]);
 
     /// <summary>Lists the row's ids of all kinds.</summary>
     public string[] AllIds() => [.. RosterColumns.Ids.SelectMany(All)];

@@ -51,7 +51,7 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     public IReadOnlyList<(UnknownColumn Column, string Text)> UnknownCells { get; init; } = [];
 
     /// <summary>The student's filled cells in the columns that the instructor has ignored. Students must not see them.</summary>
-    public IReadOnlyList<(string Heading, string Text)> IgnoredCells { get; init; } = [];
+    public IReadOnlyList<(UnknownColumn Column, string Text)> IgnoredCells { get; init; } = [];
 
     /// <summary>Whether this is Canvas's 'Test Student', the account with which instructors try out a course.</summary>
     public bool IsTest { get; init; }
@@ -85,14 +85,6 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
 
     /// <summary>Lists this row and the other rows about the student.</summary>
     public IEnumerable<RosterStudent> Rows() => OtherRows.Prepend(this);
-
-    /// <summary>Quotes the student's filled cells in ignored columns, and perhaps in unknown ones; empty if there are none.</summary>
-    public string QuoteUnreadCells(bool withUnknown) => string.Join("; ",
-        from row in Rows()
-        let unknown = row.UnknownCells.Select(cell => (Heading: cell.Column.Columns.Heading(cell.Column.Index), cell.Text))
-        let cells = row.IgnoredCells.Concat(withUnknown ? unknown : []).Select(cell => $"'{cell.Text}' in the column {cell.Heading}")
-        where cells.Any()
-        select $"{row.Place} has {string.Join(", ", cells)}");
 
     /// <summary>Returns the time of the submission in the first row that has one; null if none has.</summary>
     public Moment? ListedTime() => HandedInAt ?? OtherRows.Select(row => row.HandedInAt).FirstOrDefault(at => at is not null);

@@ -16,7 +16,7 @@ internal sealed class StudentReader
     private readonly RosterColumns _columns;
     private readonly DateOrder _dateOrder;
     private readonly ExtensionReader _extensions;
-    private readonly int[] _ignoredColumns;
+    private readonly UnknownColumn[] _ignoredColumns;
     private readonly int[][] _columnsThatMustAgree;
 
     /// <summary>Prepares to read a table's rows. It needs all of them up front, because one unambiguous date such as 15/10/2026 settles the
@@ -24,7 +24,8 @@ internal sealed class StudentReader
     public StudentReader(RosterColumns columns, RosterRow[] rows)
     {
         _columns = columns;
-        _ignoredColumns = [.. columns.All.Except(columns.Read).Where(column => columns.Options.Ignores(columns.Header[column]))];
+        _ignoredColumns = [.. columns.All.Except(columns.Read).Where(column => columns.Options.Ignores(columns.Header[column]))
+            .Select(column => new UnknownColumn(columns, column, IsAssignment: false))];
         _columnsThatMustAgree = ColumnsThatMustAgree(columns);
         var dates = rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]);
         _dateOrder = Moment.InferDateOrder(dates, columns.Options.Deadline);
@@ -63,16 +64,21 @@ internal sealed class StudentReader
             IsUnassigned = GradeSheet.IsUnassigned(scoreCell),
             PossibleExcuses = [.. _columns.PossibleAssignments.Where(column => GradeSheet.IsExcused(row.Raw[column.Index]))
                 .Select(column => PossibleExcuseIn(row, column))],
-            // Cells in unrecognized columns are kept, since they may hide an extension. A unit such as 'hours' is accounted for.
-            UnknownCells = [.. _columns.Unknown.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
-                .Select(column => (column, row.WholeTextIn(column.Index)))],
-            IgnoredCells = [.. _ignoredColumns.Where(row.HasValue).Select(column => (_columns.Heading(column), row.WholeTextIn(column)))],
+            UnknownCells = UnreadCellsOf(row, _columns.Unknown),
+            IgnoredCells = UnreadCellsOf(row, _ignoredColumns),
             IsTest = isTest,
             IsEnrolled = !isTest,
             Place = row.Place,
             Person = looksLikeFullName ? person with { Name = shownName } : person,
         };
     }
+
+    // These cells are kept, since they may hide an extension. A unit such as 'hours' is accounted for.
+    private (UnknownColumn, string)[] UnreadCellsOf(RosterRow row, IEnumerable<UnknownColumn> columns) =>
+    [
+        .. columns.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
+            .Select(column => (column, row.WholeTextIn(column.Index))),
+    ];
 
     // Chooses what to display for a student without a name. In a roster from GitHub, many students have none, but the identifier that the
     // instructor gave them is often their name.

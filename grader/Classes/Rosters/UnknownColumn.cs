@@ -20,6 +20,9 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
     /// <summary>The time zone that the heading mentions; empty if there is none.</summary>
     public string Zone => Columns.ZoneOf(Index);
 
+    /// <summary>Whether the heading says that the column lists the students who are excused, possibly from this lab.</summary>
+    public bool IsOfExcuses => RosterWords.IsOfExcuses(Heading) && !Columns.Options.Labs.MentionsOnlyOtherWork(Heading);
+
     /// <summary>Lists the unknown columns of a table.</summary>
     public static IEnumerable<UnknownColumn> FindIn(RosterColumns columns)
     {

@@ -26,7 +26,7 @@ internal static class TableValidator
             columns.HeaderRow.Cells.Count(cell => NameText.LettersAndDigits(cell) == heading) > 1) is { } repeated)
             throw new InputException($"{path}, line {columns.HeaderRow.Line}: two columns are called '{repeated}', but only one would count; keep one of them");
 
-        if (columns.Table.OtherSheets is [var sheet, ..])
-            throw new InputException($"{path} has a further sheet, '{PlainText.Line(sheet)}', which would not count; move its rows to the first sheet, or delete it");
+        if (columns.Table.OtherSheets.FirstOrDefault(other => !other.IsHidden) is { } sheet)
+            throw new InputException($"{path} has a further sheet, '{PlainText.Line(sheet.Name)}', which would not count; move its rows to the first sheet, or delete it");
     }
 }

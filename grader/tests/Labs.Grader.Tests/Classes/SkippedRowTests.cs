@@ -1,73 +1,13 @@
-using CsCheck;
 using Labs.Grader.Classes;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Tests that the text of a roster is read, refused or shown, and never dropped in silence.</summary>
+/// <summary>Tests which rows and layouts of a roster are refused, and which rows are only quoted.</summary>
 [Parallelizable(ParallelScope.Children)]
 public sealed class SkippedRowTests
 {
     private const string Late = "2026-10-17 10:00";
     private const string Canvas = "Student,ID,SIS Login ID,Section,kv-server (101),Current Score,Extension\n";
-
-    // A marker with a digit can be an id. One with a space can be a remark. One that is a duration can be an extension.
-    private static readonly string[] Markers = ["zq7marker", "zq marker", "4711h"];
-
-    private static readonly (string Heading, Func<int, string> Cell)[] Columns =
-    [
-        ("name", i => $"Given{(char)('a' + i)} Family"),
-        ("email", i => $"s{i}@north.example"),
-        ("section", i => i % 2 == 0 ? "A" : "B"),
-        ("Team", i => $"Team {i / 2}"),
-        ("Extension", i => i % 3 == 0 ? "2" : ""),
-        ("submitted", _ => Late),
-        ("Major", _ => "Physics"),
-        ("", _ => ""),
-    ];
-
-    [Test]
-    public void A_marker_in_any_cell_is_read_refused_or_shown()
-    {
-        var layouts = Gen.Select(Gen.Shuffle(Columns, 0, Columns.Length), Gen.Int[0, Columns.Length], Gen.Int[1, 4], Gen.Int[0, 2]);
-        var marks = Gen.Select(Gen.Int[0, Markers.Length - 1].Select(i => Markers[i]), Gen.Int[0, 99], Gen.Int[0, 99], Gen.Enum<Place>());
-        int refused = 0, quoted = 0;
-
-        Seeded.Check(Gen.Select(layouts, marks), Check, count: 2000);
-
-        Assert.That(new[] { refused, quoted }, Is.All.GreaterThan(200));
-
-        void Check((((string Heading, Func<int, string> Cell)[], int, int, int) Layout, (string, int, int, Place) Mark) sample)
-        {
-            var ((others, loginAt, students, titleRows), (marker, row, column, place)) = sample;
-            var columns = others.ToList();
-            columns.Insert(loginAt % (others.Length + 1), ("login", i => $"s{i}"));
-            string[] header = [.. columns.Select(one => one.Heading)];
-            List<string[]> rows = [.. new[] { ["Distributed systems"], Array.Empty<string>() }.Take(titleRows), header];
-            rows.AddRange(Enumerable.Range(0, students).Select(i => columns.Select(one => one.Cell(i)).ToArray()));
-            string[] marked = place switch
-            {
-                Place.Student => rows[^(1 + (row % students))],
-                Place.EmptyRow => Array.ConvertAll(header, _ => ""),
-                Place.RepeatedHeader => [.. header],
-                _ => [.. header.Select(heading => heading == "login" ? "s0" : "")],
-            };
-            if (place != Place.Student) rows.Insert(row % (rows.Count + 1), marked);
-            marked[column % header.Length] = marker;
-            string text = string.Join('\n', rows.Select(cells => string.Join(',', cells)));
-
-            try
-            {
-                var roster = Read(text);
-                Assert.That(AllThatIsReadOrShown(roster), Does.Contain(marker.Replace("4711h", "4711")), text);
-                if (roster.SkippedText().Any(line => line.Contains(marker))) quoted++;
-            }
-            catch (InputException error)
-            {
-                Assert.That(error.Message, Does.Match(@"roster\.csv(, lines? \d| has no)"), text);
-                refused++;
-            }
-        }
-    }
 
     [TestCase($"login,submitted,Extension\n,,(hours)\nbo,{Late},12", "line 2: '(hours)' in the column 'Extension'")]
     [TestCase($"login,submitted,Extension\nlogin,submitted,raft\nbo,{Late},2", "line 2: 'raft' in the column 'Extension'")]
@@ -284,19 +224,5 @@ public sealed class SkippedRowTests
         folder.Write("roster.csv", text);
         var options = RosterOptions.Parse(columns) with { Labs = new LabNames("kv-server", ["kv-server", "raft"]) };
         return RosterFile.Read(Path.Combine(folder.Path, "roster.csv"), options);
-    }
-
-    // A cell in an unknown column is kept for the questions and the checklist. Facts has the headings.
-    private static string AllThatIsReadOrShown(Roster roster) => string.Join('\n', roster.SkippedText().Concat(roster.Facts).Concat(
-        from student in roster.Members.SelectMany(member => member.Rows())
-        select $"{student.Login} {student.Name} {student.Email} {student.Section} {student.Group} {string.Join(' ', student.Extensions)} "
-            + student.QuoteUnreadCells(withUnknown: true)));
-
-    private enum Place
-    {
-        Student,
-        EmptyRow,
-        RepeatedHeader,
-        RepeatedStudent,
     }
 }

@@ -147,13 +147,14 @@ public sealed class TableTests
     private static Table Parse(string text) => Table.Parse("t.csv", Encoding.UTF8.GetBytes(text));
 
     /// <summary>Makes a workbook with two sheets, of which the first is usually empty.</summary>
-    internal static byte[] Book(string rows, string cover = "", string format = "000000", string merges = "", string settings = "")
+    internal static byte[] Book(
+        string rows, string cover = "", string format = "000000", string merges = "", string settings = "", string state = "visible")
     {
         var content = new MemoryStream();
         using (var zip = new ZipArchive(content, ZipArchiveMode.Create))
         {
             Add("xl/workbook.xml", $"<workbook xmlns='{Spreadsheet}' xmlns:r='{Relationships}'><sheets>"
-                + "<sheet name='Empty' sheetId='1' r:id='r1'/><sheet name='Class' sheetId='2' r:id='r2'/></sheets>"
+                + $"<sheet name='Empty' sheetId='1' r:id='r1'/><sheet name='Class' state='{state}' sheetId='2' r:id='r2'/></sheets>"
                 + $"{settings}</workbook>");
             Add("xl/_rels/workbook.xml.rels", "<Relationships xmlns='http://schemas.openxmlformats.org/package/2006/relationships'>"
                 + $"<Relationship Id='r1' Type='{Relationships}/worksheet' Target='worksheets/sheet1.xml'/>"

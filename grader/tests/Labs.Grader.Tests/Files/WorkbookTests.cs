@@ -64,15 +64,14 @@ public sealed class WorkbookTests
     }
 
     [Test]
-    public void A_hidden_sheet_is_named_until_it_is_ignored()
+    public void The_other_sheets_come_with_their_rows_and_a_hidden_one_is_never_the_first()
     {
-        using var folder = new ScratchFolder();
-        string path = Path.Combine(folder.Path, "roster.xlsx");
-        byte[] book = TableTests.Book($"<row>{Row("login")}</row><row>{Row("ana")}</row>", cover: $"<row>{Row("ana", "2")}</row>");
-        File.WriteAllBytes(path, Edited(book, xml => xml.Replace("name='Empty'", "name='Days' state='hidden'", StringComparison.Ordinal)));
+        byte[] book = Edited(
+            TwoSheets.Of("ana|2", "login/ana"), xml => xml.Replace("name='Empty'", "name='Days' state='hidden'", StringComparison.Ordinal));
 
-        Assert.That(RosterFile.Read(path).SkippedText().Single(), Does.EndWith("roster.xlsx that are not read: 'Days'."));
-        Assert.That(RosterFile.Read(path, RosterOptions.Parse(["ignore=sheet Days"])).SkippedText(), Is.Empty);
+        var other = Table.Parse("t.xlsx", book).OtherSheets.Single();
+
+        Assert.That((other.Name, other.IsHidden, other.Rows![0][1]), Is.EqualTo(("Days", true, "2")));
     }
 
     // Style 4 is a date, and style 5 a date with a time.

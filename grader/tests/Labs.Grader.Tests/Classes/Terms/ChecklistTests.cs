@@ -40,9 +40,9 @@ public sealed class ChecklistTests
 
         string checklist = ChecklistIn(Run(folder, "--roster-column", "ignore=Major"));
 
-        Assert.That(checklist, Does.Contain("bo: roster.csv, line 3 has 'medical leave' in the column 'Status'."));
-        Assert.That(checklist, Does.Contain("'on leave'"));
-        Assert.That(checklist, Does.Not.Contain("auditing").And.Not.Contain("in hospital"));
+        Assert.That(checklist, Does.Contain("Column 'Status': 'medical leave' (bo*), 'auditing' (ana)."));
+        Assert.That(checklist, Does.Contain("Column 'Major': 'on leave' (cy*)."));
+        Assert.That(checklist, Does.Not.Contain("in hospital"));
     }
 
     [Test]
@@ -52,7 +52,7 @@ public sealed class ChecklistTests
 
         Assert.That(() => Run(folder, "--roster-column", "group=Partner", "--teams", "yes"),
             Throws.TypeOf<InputException>().With.Message.StartsWith("roster.csv, line 2: the team of ana is 'bo'"));
-        Assert.That(Run(folder, "--roster-column", "ignore=Partner"), Does.Contain("bo: roster.csv, line 3 has 'ana'"));
+        Assert.That(Run(folder, "--roster-column", "ignore=Partner"), Does.Contain("'ana' (bo*)"));
     }
 
     [TestCase($"login,submitted\nbo,{Late}", true, true)]

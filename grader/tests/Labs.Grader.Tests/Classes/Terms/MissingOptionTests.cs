@@ -382,22 +382,10 @@ public sealed class MissingOptionTests
         return folder;
     }
 
-    // In each sheet, slashes separate the rows, and bars the cells.
     private static ScratchFolder ClassWithSheets(string first, string second)
     {
         var folder = ClassWith("");
-        File.WriteAllBytes($"{folder.Path}/roster.csv", TableTests.Book(Rows(second), cover: Rows(first)));
+        File.WriteAllBytes($"{folder.Path}/roster.csv", TwoSheets.Of(first, second));
         return folder;
-
-        static string Rows(string sheet) =>
-            string.Concat(sheet.Split('/').Select((row, i) => $"<row r='{i + 1}'>{Cells(row, i + 1)}</row>"));
-
-        static string Cells(string row, int line) =>
-            string.Concat(row.Split('|').Select((text, i) => Cell($"{(char)('A' + i)}{line}", text)));
-
-        // A text that begins with = is a formula without a stored value.
-        static string Cell(string place, string text) => text.StartsWith('=')
-            ? $"<c r='{place}'><f>{text[1..]}</f></c>"
-            : $"<c r='{place}' t='inlineStr'><is><t>{text}</t></is></c>";
     }
 }

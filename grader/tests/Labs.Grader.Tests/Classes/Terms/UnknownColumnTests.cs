@@ -69,7 +69,7 @@ public sealed class UnknownColumnTests
         string output = Run(folder, "--feedback", "feedback");
 
         string[] checklist = [output[output.IndexOf("Check before", StringComparison.Ordinal)..], folder.Read("out/index.html")];
-        Assert.That(checklist, Is.All.Contains("in hospital").And.None.Contains("prefers email"));
+        Assert.That(checklist, Is.All.Contains("in hospital").And.All.Contains("prefers email"));
         var ofStudents = ((string[])["out/bo", "feedback"]).SelectMany(
             name => Directory.GetFiles($"{folder.Path}/{name}", "*", SearchOption.AllDirectories));
         Assert.That(ofStudents.Select(File.ReadAllText).Append(folder.Read("out/gradebook.csv")), Has.None.Contains("in hospital"));
