@@ -1,3 +1,4 @@
+using Labs.Grader.Files;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -13,12 +14,18 @@ internal sealed record UnreadPart(string Title, IReadOnlyList<UnreadRow> Rows, b
     public static IEnumerable<UnreadPart> AllOf(Roster roster) => roster.Sources.SelectMany(source =>
     {
         string ofFile = roster.Sources.Count > 1 ? $" of {PlainText.Line(source.FileName)}" : "";
-        return ColumnsOf(roster, source, ofFile).Concat(source.OtherSheets.Select(sheet => new UnreadPart(
-            $"{(sheet.IsHidden ? "Hidden sheet" : "Sheet")} '{PlainText.Line(sheet.Name)}'{ofFile}"
-                + (sheet.Rows is null ? ", which is too large to show" : ""),
-            new UnreadSheet(roster, source, sheet).ReadRows(),
-            IsSheet: true)));
+        return ColumnsOf(roster, source, ofFile).Concat(source.OtherSheets.Select(sheet => OfSheet(roster, source, sheet, ofFile)));
     });
+
+    // A sheet with far more rows than there are students is a log of some kind, which would flood any message.
+    private static UnreadPart OfSheet(Roster roster, RosterSource source, OtherSheet sheet, string ofFile)
+    {
+        string title = $"{(sheet.IsHidden ? "Hidden sheet" : "Sheet")} '{PlainText.Line(sheet.Name)}'{ofFile}";
+        int rowsMax = 100 + (3 * roster.Members.Count);
+        return sheet.Rows is null || sheet.Rows.Count(row => row.Cells.Any(RosterCell.HasValue)) > rowsMax
+            ? new($"{title}, which is too large to show", Rows: [], IsSheet: true)
+            : new(title, new UnreadSheet(roster, source, sheet).ReadRows(), IsSheet: true);
+    }
 
     private static IEnumerable<UnreadPart> ColumnsOf(Roster roster, RosterSource source, string ofFile) =>
         from student in roster.Members

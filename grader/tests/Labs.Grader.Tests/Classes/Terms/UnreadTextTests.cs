@@ -115,6 +115,15 @@ public sealed class UnreadTextTests
         Assert.That(Quotes(Run(folder, FirstSheet)), Is.EqualTo(["Sheet 'Class', which is too large to show."]));
     }
 
+    [TestCase("bo|visit", ", which is too large to show.")]
+    [TestCase("|FALSE", ": '2 days' (bo*).")]
+    public void A_log_is_only_named_but_empty_rows_make_no_log(string row, string quote)
+    {
+        using var folder = ClassWithSheet(TwoSheets.Of(Three, string.Join('/', Enumerable.Repeat(row, 120).Prepend("bo|2 days"))));
+
+        Assert.That(Quotes(Run(folder, FirstSheet)), Is.EqualTo([$"Sheet 'Class'{quote}"]));
+    }
+
     [TestCase("Excused")]
     [TestCase("exempt?")]
     [TestCase("Excused from kv-server")]
