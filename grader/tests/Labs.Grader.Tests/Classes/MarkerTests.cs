@@ -6,7 +6,7 @@ namespace Labs.Grader.Tests;
 /// <summary>Tests that the text of a roster is read, refused or shown, and never dropped in silence.</summary>
 /// <remarks>A random cell of a random roster gets a marker. All students are on time, for whom the checklist quotes the least.</remarks>
 [Parallelizable(ParallelScope.Children)]
-public sealed class MarkerTests
+public sealed class MarkerTests : IDisposable
 {
     // A marker with a digit can be an id. One with a space can be a remark. One that is a duration can be an extension.
     private static readonly Gen<string> Markers = Gen.OneOf("zq7marker", "zq marker", "4711h", "zq excused");
@@ -33,6 +33,9 @@ public sealed class MarkerTests
 
     private static readonly Gen<Mark> Marks = Gen.Select(
         Markers, Gen.Int[0, 99], Gen.Int[0, 99], Gen.Enum<Place>(), (text, row, column, place) => new Mark(text, row, column, place));
+
+    // Deleting a folder for each sample would take longer than the checks.
+    private readonly ScratchFolder _folder = new();
 
     private enum Place
     {
@@ -84,6 +87,8 @@ public sealed class MarkerTests
         Assert.That(Quotes(roster), Does.Contain(mark.Text), sheet);
     }, count: 300);
 
+    public void Dispose() => _folder.Dispose();
+
     // In a column that all of three or more students have filled, only an excuse is quoted for a student who was on time.
     private static (List<string[]> Rows, bool IsInFullColumn) RowsOf(Layout layout, Mark mark)
     {
@@ -105,10 +110,9 @@ public sealed class MarkerTests
         return (rows, isOfStudent && layout.Students > 2 && header[mark.Column % header.Length] is "Major" or "Year");
     }
 
-    private static Roster Read(byte[] content)
+    private Roster Read(byte[] content)
     {
-        using var folder = new ScratchFolder();
-        string path = Path.Combine(folder.Path, "roster.csv");
+        string path = Path.Combine(_folder.Path, $"{Guid.NewGuid():N}-roster.csv");
         File.WriteAllBytes(path, content);
         return RosterFile.Read(path, RosterOptions.Parse(["ignore=Notes", "ignore=Year"]));
     }
