@@ -111,10 +111,11 @@ public sealed class TermTruthTests
             from student in later.Students
             select $"{student.Login} {week.Part} {column}: {string.Join("; ", FactsIn(run.Cell(student, week, column)))}";
 
-        // Only the resumed folder has graded the earlier work.
+        // Only the resumed folder has graded the earlier work, and so can tell that other work is newer than a set score.
         static IEnumerable<string> FactsIn(string cell) =>
             cell.TrimEnd(')').Split("; ").Select(fact => fact.TrimEnd(')'))
-                .Where(fact => !fact.Contains(" would get ", StringComparison.Ordinal));
+                .Where(fact => !fact.Contains(" would get ", StringComparison.Ordinal))
+                .Where(fact => !fact.StartsWith("the set score replaces ", StringComparison.Ordinal));
     }
 
     [TestCaseSource(nameof(Seeds), new object[] { 18, 2 })]
