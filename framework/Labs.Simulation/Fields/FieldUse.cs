@@ -11,6 +11,9 @@ internal readonly record struct FieldUse(UseKind Kind, object Owner, object? Mem
     /// <summary>The number of the next trace event, which places the use in the trace.</summary>
     public int NextEvent { get; init; }
 
+    /// <summary>For an assignment, the value that the field had until then.</summary>
+    public object? Overwritten { get; init; }
+
     /// <summary>The <see cref="FieldPath.Name"/> of the field or item, such as <c>_term</c> or <c>[2]</c>. It is null for a whole
     /// collection, and for a key that is not a scalar, because formatting such a key could run the submission's code.</summary>
     public string? PartName => Kind switch
@@ -19,6 +22,12 @@ internal readonly record struct FieldUse(UseKind Kind, object Owner, object? Mem
         UseKind.ReadsItem when Member is not null && FieldText.IsScalar(Member.GetType()) => FieldText.OfKey(Member),
         _ => null,
     };
+
+    /// <summary>Whether the field had this scalar, or this null, just before the assignment.</summary>
+    /// <remarks>Other values are not compared, because that could run the submission's code.</remarks>
+    public bool Overwrites(FieldValue? value) => Overwritten is null
+        ? value is { Source: null, Text: ValueText.Null }
+        : FieldText.IsScalar(Overwritten.GetType()) && Overwritten.Equals(value?.Source);
 }
 
 /// <summary>The ways in which code uses a field or a collection.</summary>

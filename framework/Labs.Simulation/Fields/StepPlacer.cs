@@ -79,12 +79,9 @@ internal sealed class StepPlacer(RenumberedEvents events)
     private static bool IsInput(TraceEvent happened) => happened.Event is EventKind.Receive or EventKind.Enter;
 
     // Picks a source line to represent the step: that of its first event with a line. Waits are skipped, because a wait for a lock precedes
-    // the real work. For a save, the caller's line says more, because all saves usually go through one small helper.
-    private static SourceLine? RepresentativeLine(List<TraceEvent> eventsOfStep)
-    {
-        var first = eventsOfStep.Find(happened => happened.Source is not null && happened.Event != EventKind.Waits);
-        return first?.Event == EventKind.Save ? first.Caller ?? first.Source : first?.Source;
-    }
+    // the real work. So are saves, because they usually all go through one small helper.
+    private static SourceLine? RepresentativeLine(List<TraceEvent> eventsOfStep) =>
+        eventsOfStep.Find(happened => happened is { Source: not null, Event: not (EventKind.Waits or EventKind.Save) })?.Source;
 
     // Returns null if the event was dropped from the trace, or happened on another node or at another time than the step.
     private TraceEvent? FindAtNodeAndTimeOf(FieldStep step, int numberInRun) =>

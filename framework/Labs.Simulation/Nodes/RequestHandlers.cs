@@ -105,7 +105,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         if (!mayReply)
             return;
         _openRequests.Remove(request);
-        Network.SendReply(owner, request, reply, Kernel.LineRecorders?.Sources.OriginOfReply(reply) ?? fallbackOrigin);
+        Network.SendReply(owner, request, reply, Kernel.LineRecorders?.Replies.OriginOf(reply) ?? fallbackOrigin);
         owner.EndEffect(EffectKind.Reply);
     }
 
@@ -127,12 +127,13 @@ internal sealed class RequestHandlers(Incarnation owner)
         }
     }
 
-    // Lets a report show the fields of the handler's object. Returns the student's line that registers the handler, if it is known.
+    // Lets a report show the fields of the handler's object. Returns the origin for a reply whose line is unknown. The student's line that
+    // registers the handler hasn't made that reply, so it is only the caller.
     private Origin? RecordRegistration(Delegate handler)
     {
-        var line = Kernel.LineRecorders?.Sources.TakeEffectOrigin();
+        var registration = Kernel.LineRecorders?.Sources.TakeEffectOrigin();
         Kernel.FieldRecorder?.AddObject(handler);
-        return line;
+        return registration is null ? null : new Origin(Line: null, Caller: registration.Line);
     }
 
     // NotImplementedException makes the report say that the code hasn't been written yet, instead of presenting a bug.

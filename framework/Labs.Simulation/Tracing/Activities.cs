@@ -15,9 +15,10 @@ internal sealed class Activities(bool isTraced)
     // .NET carries this value across each await, and the kernel clears it before it runs a callback.
     private static readonly AsyncLocal<int> Running = new();
 
-    private int _count;
-
     public static int Current => Running.Value;
+
+    /// <summary>The highest number that an activity has got so far.</summary>
+    public int Newest { get; private set; }
 
     /// <summary>Assigns the running code, and its continuations after each await, to the given activity, or by default to a new
     /// one.</summary>
@@ -28,5 +29,5 @@ internal sealed class Activities(bool isTraced)
     }
 
     /// <summary>Reserves a number for an activity, without assigning the running code to it.</summary>
-    public int NewNumber() => ++_count;
+    public int NewNumber() => ++Newest;
 }

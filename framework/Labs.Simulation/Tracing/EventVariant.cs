@@ -106,9 +106,8 @@ public enum EventVariant
     /// <summary>A write has stored only the first part of its text so far, or a read has found no file.</summary>
     Incomplete,
 
-    /// <summary>A node sends a reply object that it created earlier and kept, so the event's source line ran at that earlier
-    /// time.</summary>
-    MadeEarlier,
+    /// <summary>A node crashes in the middle of running code, and a save that the code would have made next never happens.</summary>
+    BeforeSave,
 
     /// <summary>A note holds a row that the suite adds to the timeline in the failure report.</summary>
     Remark,

@@ -54,21 +54,11 @@ internal static class MessageEvents
         EventAt(call, at, kind, $"{message} to {PeerOf(call, at)}") with
         {
             Value = message,
-            Variant = VariantOf(origin, at.Kernel.Now),
+            Variant = origin?.SuiteCall is null ? EventVariant.None : EventVariant.FromSuite,
             Source = origin?.Line,
             Caller = origin?.Caller,
             Outer = origin?.Outer,
         };
-
-    // Flags the two cases in which the origin's line didn't simply send the message:
-    // - FromSuite: the line called a method of the lab's tests, and that method sent the request.
-    // - MadeEarlier: the line created the reply object at an earlier time, and the node kept it until now.
-    private static EventVariant VariantOf(Origin? origin, long now)
-    {
-        if (origin?.SuiteCall is not null)
-            return EventVariant.FromSuite;
-        return origin?.MadeAt < now ? EventVariant.MadeEarlier : EventVariant.None;
-    }
 
     // An arrival counts as delayed if it took long, or if the message of a later call has overtaken it.
     private static TraceEvent Arrival(Envelope call, SimulatedNode at, EventKind kind, string message, int sendEvent)

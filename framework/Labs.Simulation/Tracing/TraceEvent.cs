@@ -112,7 +112,8 @@ public sealed record TraceEvent(TimeSpan At, string Node, string Kind, string Te
     public SourceLine? Source { get; init; }
 
     /// <summary>The line that called the method containing <see cref="Source"/>; <see langword="null"/> if the framework called the method,
-    /// or if the method has since been suspended at an await.</summary>
+    /// or if the method has since been suspended at an await. A reply whose line is unknown has the line that registered its
+    /// handler.</summary>
     public SourceLine? Caller { get; init; }
 
     /// <summary>For a request that one class of the submission sends on behalf of another, the calling line in the outermost class;

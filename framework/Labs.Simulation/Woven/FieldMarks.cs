@@ -76,7 +76,10 @@ public static class FieldMarks
     private static void Add(UseKind kind, object? owner, object? member, string? file, int line)
     {
         // Skip static constructors. They run only once per process, so the record would depend on which trials have run before.
-        if (SourceMarks.Kernel?.FieldRecorder is { } fields && owner is not null && !StaticConstructorGuard.IsRunning)
-            fields.AddUse(new FieldUse(kind, owner, member, file, line));
+        if (SourceMarks.Kernel is not { FieldRecorder: { } fields } kernel || owner is null || StaticConstructorGuard.IsRunning)
+            return;
+        fields.AddUse(new FieldUse(kind, owner, member, file, line));
+        if (kind == UseKind.WritesField && line != 0)
+            kernel.LineRecorders!.Replies.RecordWrite(owner, file!, line);
     }
 }

@@ -85,6 +85,13 @@ public static class SourceMarks
             kernel.LineRecorders!.RecordCreation(reply, new SourceLine(file, line), method);
     }
 
+    /// <summary>Marks a line that returns a reply, which the server may have stored earlier. Line 0 stands for an unknown line.</summary>
+    public static void ReturnsReply(object? reply, string file, int line)
+    {
+        if (Kernel is { } kernel && reply is not null && line != 0)
+            kernel.LineRecorders!.Replies.RecordReturn(reply, new SourceLine(file, line));
+    }
+
     /// <summary>Keeps the next call of a contract's method out of the trace, because the submission makes it, and not the tests.</summary>
     /// <param name="method">The callee, in one of two forms. <c>Put</c> hides the call wherever the callee is. <c>Kv:Put</c> hides it only
     /// if the callee is in the assembly <c>Kv</c>. So with that form, Raft's call of a state machine in another lab's solution is still

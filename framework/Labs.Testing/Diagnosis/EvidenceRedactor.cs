@@ -31,7 +31,7 @@ internal sealed class EvidenceRedactor(RunIndex index, Func<SourceLine, bool> is
         if (happened.Peer is null)
             return !fact.Sources.All(isOwn) || IsForeign(happened.Source);
         if (index.CallOf(happened) is { } call)
-            return IsForeign(call.Send.Source) || IsForeign(call.Reply?.Source) || IsForeign(happened.Source);
+            return IsForeign(call.Send.Source) || IsForeign(call.Reply?.AnyLine()) || IsForeign(happened.AnyLine());
         // A long trace has dropped the request, so judge by other requests of the same type. Without any, assume that it is foreign.
         var sameType = index.Calls.Where(other => other.Send.Type == happened.Type).ToList();
         return sameType.Count == 0 || sameType.Exists(other => IsForeign(other.Send.Source));

@@ -48,20 +48,22 @@ internal static class RowMerge
             FieldPaths = [.. facts.SelectMany(fact => fact.FieldPaths).Distinct()],
         };
         // A reader takes the source line below a list of changes for the line that made them, so show the line of the first change.
-        bool listsChanges = row is { DescribesTurn: true, Sources.Count: > 0, Details: [], Changes: [_, ..] };
-        return listsChanges ? row with { Sources = row.Changes[0].Lines } : row;
+        if (!row.DescribesTurn)
+            return row;
+        if (facts.Find(fact => fact.DescribesTurn && fact.Details.Count > 0 && PathsInDetailsOf(fact).Count > 0) is { } listedFirst)
+            return row with { Sources = listedFirst.Sources };
+        return row is { Sources.Count: > 0, Changes: [var change, ..] } ? row with { Sources = change.Lines } : row;
     }
 
-    // Collects the details (free text), and the paths (numbers that identify fields) that they describe. We assume that a fact's details
-    // describe those of its FieldPaths that are not in its Changes. If earlier details cover all these paths, this fact's details are left
-    // out.
+    // Collects the details (free text), and the paths (numbers that identify fields) that they describe. If earlier details cover all
+    // of a fact's paths, this fact's details are left out.
     private static (List<string> Details, HashSet<int> Paths) DetailsOf(List<Evidence> facts)
     {
         List<string> details = [];
         HashSet<int> pathsInDetails = [];
         foreach (var fact in facts.Where(fact => fact.Details.Count > 0))
         {
-            var paths = fact.FieldPaths.Except(fact.Changes.Select(change => change.Path)).ToList();
+            var paths = PathsInDetailsOf(fact);
             bool isRepetition = paths.Count > 0 && pathsInDetails.IsSupersetOf(paths);
             if (!isRepetition)
                 details.AddRange(fact.Details);
@@ -70,6 +72,9 @@ internal static class RowMerge
 
         return (details, pathsInDetails);
     }
+
+    // We assume that a fact's details describe those of its FieldPaths that are not in its Changes.
+    private static List<int> PathsInDetailsOf(Evidence fact) => [.. fact.FieldPaths.Except(fact.Changes.Select(change => change.Path))];
 
     private abstract record Subject;
 

@@ -20,19 +20,20 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
     public SourceLine? LineOfBug(Diagnosis? diagnosis) =>
         diagnosis?.Lead is { } lead && Ranking.TrustIn(lead) == Trust.Line ? LineOf(lead) : null;
 
-    /// <summary>Returns the line to show for a fact of the report, which is usually the fact's own line; null if it has none.</summary>
-    public SourceLine? LineOf(Evidence evidence)
+    /// <summary>Returns the one line at which to look for the bug behind a fact; null if the fact has no line of its own.</summary>
+    public SourceLine? LineOf(Evidence evidence) => CallerOfHelper(evidence) ?? evidence.Source;
+
+    /// <summary>Returns the calling line if a fact's line is in a small helper, whose caller made the decision that matters; otherwise
+    /// null.</summary>
+    public SourceLine? CallerOfHelper(Evidence evidence)
     {
-        if (evidence.Source is not { } line)
+        if (evidence is not { Source: { } line, Caller: { } caller })
             return null;
-        // A line that begins with an access modifier is a whole one-line method. Its caller made the decision that matters, so show the
-        // calling line instead. But a calling line such as "node.Handle((Ping p) => OnPing(p))" only registers a handler, and would say
-        // less.
-        bool isWholeMethod = Quote(line)?.Split(' ')[0] is "public" or "private" or "internal";
-        if (!isWholeMethod || evidence.Caller is not { } caller || Quote(caller) is not { } call)
-            return line;
-        bool isRegistration = call.Contains($".{nameof(Framework.INode.Handle)}", StringComparison.Ordinal);
-        return isRegistration ? line : caller;
+        // A line that begins with an access modifier is a whole one-line method. And all saves usually go through one helper.
+        bool isInHelper = evidence.Event.Event == EventKind.Save || Quote(line)?.Split(' ')[0] is "public" or "private" or "internal";
+        // A calling line such as "node.Handle((Ping p) => OnPing(p))" only registers a handler.
+        bool isRegistration = Quote(caller)?.Contains($".{nameof(Framework.INode.Handle)}", StringComparison.Ordinal) == true;
+        return isInHelper && !isRegistration ? caller : null;
     }
 
     /// <summary>Returns the text of a line; null if it is unknown. If a condition directly above guards the line, the quote includes it, as

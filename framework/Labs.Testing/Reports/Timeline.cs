@@ -28,7 +28,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         int timeWidth = facts.Max(fact => PhraseFormatter.FormatTime(fact.At).Length);
         int nodeWidth = facts.Max(fact => NameOf(fact).Length);
         List<ReportLine> lines = [];
-        HashSet<(string Sources, SourceLine? OuterCaller)> shownLocations = [];
+        HashSet<(string Sources, SourceLine? Caller, SourceLine? OuterCaller)> shownLocations = [];
         foreach (var fact in Diagnosis.InOrderOfTime(facts))
         {
             bool isLead = fact == _lead;
@@ -42,7 +42,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
             lines.Add(new ReportLine(head, sentence + eventNumber, isLead ? LineStyle.Lead : LineStyle.Plain));
             string indent = new(' ', head.Length);
             lines.AddRange(fact.DetailLines.Select(text => new ReportLine(indent, TraceText.Plain(text))));
-            bool isNewLocation = shownLocations.Add((string.Join(' ', fact.Sources), fact.OuterCaller));
+            bool isNewLocation = shownLocations.Add((string.Join(' ', fact.Sources), code.CallerOfHelper(fact), fact.OuterCaller));
             // A fact with IsBlankTurn says only that the node's code ran, so it would be useless without its location.
             if (isNewLocation || fact.IsBlankTurn || ShouldQuoteCode(fact) || isLead)
                 lines.AddRange(CodeOf(fact).Select(text => new ReportLine(indent, TraceText.Plain(text), LineStyle.Code)));
@@ -57,7 +57,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 
     private IEnumerable<string> CodeOf(Evidence fact)
     {
-        var lines = code.LineOf(fact) is { } only ? [only] : fact.Candidates;
+        var lines = fact.Sources;
         if (lines.Count == 0)
             yield break;
         foreach (var (index, line) in lines.Index())
@@ -69,9 +69,13 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 
         // Caller is the direct caller. OuterCaller is set only if one class sent a request on behalf of another. For example, if a lock
         // calls a client stub, the fact's own line is in the stub, and OuterCaller is the line in the lock.
-        SourceLine?[] callers = [IsVerbose ? fact.Caller : null, fact.OuterCaller];
+        SourceLine?[] callers = [IsVerbose ? fact.Caller : code.CallerOfHelper(fact), fact.OuterCaller];
         foreach (var caller in callers.OfType<SourceLine>().Except(lines))
+        {
             yield return $"called from {code.Place(caller)}";
+            if (ShouldQuoteCode(fact) && caller == code.CallerOfHelper(fact) && code.Quote(caller) is { } quote)
+                yield return $"| {quote}";
+        }
     }
 
     private string NameEvent(Evidence fact)

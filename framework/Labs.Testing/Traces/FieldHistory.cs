@@ -123,19 +123,13 @@ internal sealed class FieldHistory
 
     /// <summary>Lists the source line at which a step changed a path, or all the lines at which it may have. The list is empty if they are
     /// unknown, or if the step didn't change the path.</summary>
-    /// <remarks>If only values inside the path have changed, their lines count.</remarks>
+    /// <remarks>A report shows a value with its parts, so the lines of the changes inside the path count, too.</remarks>
     public IReadOnlyList<SourceLine> LinesThatChange(int stepIndex, int path)
     {
         var step = Steps[stepIndex];
-        if (step.Changes.ContainsKey(path))
-            return step.Lines.GetValueOrDefault(path, []);
         var inside = step.Changes.Keys.Where(changed => AncestryOf(changed).Contains(path));
-        return AllOrNone(inside.Select(changed => LinesThatChange(stepIndex, changed)));
+        return AllOrNone(inside.Select(changed => step.Lines.GetValueOrDefault(changed, [])));
     }
-
-    /// <summary>Like <see cref="LinesThatChange(int, int)"/>, for the first of the paths whose lines are known.</summary>
-    public IReadOnlyList<SourceLine> LinesThatChange(int stepIndex, IEnumerable<int> paths) =>
-        paths.Select(path => LinesThatChange(stepIndex, path)).FirstOrDefault(lines => lines.Count > 0, defaultValue: []);
 
     /// <summary>Joins the lines of several changes. If those of one change are unknown, the others would mislead, so none is
     /// returned.</summary>

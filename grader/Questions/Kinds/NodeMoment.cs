@@ -133,7 +133,7 @@ internal sealed record CrashMoment(QuizRun Run, TraceEvent Save, TraceEvent Cras
         string timing = followsOutputAtOnce ? $"The crash comes right after row {rows.Count - 1}, before the next statement. " : "";
         return (
             $"{timing}With what state does {NodeName} restart: what is in the {TypeOf(Save)} on its disk?",
-            $"Only the last save survives. It is at {RunDescriber.FormatTime(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {AnswerText}.");
+            $"Only the last save survives. It is at {RunDescriber.FormatTime(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Source)}: {AnswerText}.");
     }
 
     // Source is the line that saves, and Caller, if known, is the line that called Source's method.

@@ -12,6 +12,8 @@ internal sealed class LineRecorders(Kernel kernel)
 {
     public SourceTracker Sources { get; } = new();
 
+    public ReplyOrigins Replies { get; } = new(kernel);
+
     public EntryEvents Entries { get; } = new(kernel);
 
     public ExitEvents Exits { get; } = new(kernel);
@@ -36,7 +38,7 @@ internal sealed class LineRecorders(Kernel kernel)
     {
         // 'method' names the method that contains the line. OriginOf uses that name to add the line that called the method.
         var maker = Sources.OriginOf(line, method);
-        Sources.SetReplyOrigin(made, maker with { MadeAt = kernel.Now });
+        Replies.RecordCreation(made, maker);
         Bytes.LastMade = maker;
     }
 

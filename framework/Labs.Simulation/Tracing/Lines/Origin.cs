@@ -1,14 +1,12 @@
 namespace Labs.Simulation;
 
 /// <summary>The place in the submission's code that caused a trace event, with the context that a report shows for it.</summary>
-/// <param name="Line">The line that caused the event, for example by sending a request or creating a reply.</param>
+/// <param name="Line">The line that caused the event, for example by sending a request or creating a reply. It is null only for a reply
+/// whose line is unknown.</param>
 /// <param name="Caller">The line that called the method containing <paramref name="Line"/>; null if it is unknown. Callers are remembered
 /// only for the current turn of the event loop.</param>
-internal sealed record Origin(SourceLine Line, SourceLine? Caller)
+internal sealed record Origin(SourceLine? Line, SourceLine? Caller)
 {
-    /// <summary>The virtual time in ticks at which the line created a reply, which may be sent later; null for other lines.</summary>
-    public long? MadeAt { get; init; }
-
     /// <summary>For a request that one class of the submission sends for another, the outermost calling line; otherwise null.</summary>
     public SourceLine? Outer { get; init; }
 

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace Labs.Simulation;
 
 /// <summary>Tells the simulator which line of the submission is behind an effect, such as a message or a save, for use in
@@ -9,14 +7,13 @@ namespace Labs.Simulation;
 /// the <i>effect's origin</i>. For example, line 10 calls <c>Persist</c>, which saves at line 50. Line 10 is reported to
 /// <see cref="AddCaller"/>, and then line 50 to <see cref="SetEffectLine"/>. When the disk records the save, it gets both from
 /// <see cref="TakeEffectOrigin"/>.</para>
-/// <para>That doesn't work for a reply, which is sent only after its handler has returned. So the line that creates a reply is attached to
-/// the reply object instead.</para>
+/// <para>That doesn't work for a reply, which is sent only after its handler has returned. <see cref="ReplyOrigins"/> has those
+/// lines.</para>
 /// </remarks>
 internal sealed class SourceTracker
 {
     // By method name, the last line that called the method in the current turn of the event loop.
     private readonly Dictionary<string, SourceLine> _callers = new(StringComparer.Ordinal);
-    private readonly ConditionalWeakTable<object, Origin> _replyOrigins = [];
     private Origin? _effectOrigin;
 
     /// <summary>Forgets the callers and the effect's origin, which are valid for only one turn of the event loop.</summary>
@@ -44,9 +41,4 @@ internal sealed class SourceTracker
         _effectOrigin = null;
         return origin;
     }
-
-    public void SetReplyOrigin(object reply, Origin maker) => _replyOrigins.AddOrUpdate(reply, maker);
-
-    /// <summary>Returns the line that created a reply; null if it is unknown.</summary>
-    public Origin? OriginOfReply(object reply) => _replyOrigins.TryGetValue(reply, out var origin) ? origin : null;
 }

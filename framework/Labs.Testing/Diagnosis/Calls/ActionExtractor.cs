@@ -168,12 +168,12 @@ internal sealed class ActionExtractor(RunIndex index)
     }
 
     // Whether "exit" is the return of the suite method that made this call. The call must have begun while the method ran (Wait.Lasted is
-    // the method's duration), and a server of the suite must have answered it. Only the student's replies have a Source line.
+    // the method's duration), and a server of the suite must have answered it. Only the student's replies have a line.
     private static bool IsSuiteResultOf(OperationAction action, TraceEvent exit)
     {
         if (exit is not { Event: EventKind.Exit, Variant: EventVariant.FromSuite })
             return false;
-        bool isAnsweredBySuite = action is { Fate: CallFate.Answered, SuiteResult: null, Reply.Source: null };
+        bool isAnsweredBySuite = action is { Fate: CallFate.Answered, SuiteResult: null, Reply: { } reply } && reply.AnyLine() is null;
         return isAnsweredBySuite && action.Event.At >= exit.At - exit.Wait?.Lasted;
     }
 

@@ -79,10 +79,12 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     /// <summary>Returns the row of the step that has made a change, with details such as <c>_table["k"]: "ab" -> "aba"</c>.</summary>
     public Evidence RowOf(EntryChange change)
     {
-        var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
+        // A loss comes first, so that it is never left out.
+        var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change)
+            .OrderByDescending(other => change.IsLoss && other.Entry == change.Entry).Take(EntriesPerRowMax).ToList();
         var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());
-        // RowOfStep says which command or message made the step run, and points to the line that set the entry.
-        var row = new TurnRows(scene).RowOfStep(change.StepIndex, details, [change.Entry]);
+        // RowOfStep says which command or message made the step run, and points to the line that set the first listed entry.
+        var row = new TurnRows(scene).RowOfStep(change.StepIndex, details, ofStep.ConvertAll(other => other.Entry));
         // An earlier write may have the same value as the failing write, and readers would confuse the two without this remark.
         bool isEarlierWrite = scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
         return isEarlierWrite ? row with { TextSuffix = ", before the failing operation begins" } : row;

@@ -31,10 +31,15 @@ internal static class RemarkFinder
         var at = note.At - about.Lasted!.Value;
         var citedEvent = scene.Index.Find(about.Event);
         var rowEvent = citedEvent ?? scene.Index.Events.LastOrDefault(one => one.At == at && one.Node == node) ?? note;
-        // All saves usually go through one small helper method, so the line that called the helper is more informative.
-        var line = citedEvent?.Caller ?? citedEvent?.Source;
         // Origin says whose code the text can reveal, so that a report can hide rows about our secret solution of an earlier lab.
-        return new Evidence(note.Value!, rowEvent) { At = at, Node = node, Source = line, Caller = null, Origin = EvidenceOrigin.Suite };
+        return new Evidence(note.Value!, rowEvent)
+        {
+            At = at,
+            Node = node,
+            Source = citedEvent?.Source,
+            Caller = citedEvent?.Caller,
+            Origin = EvidenceOrigin.Suite,
+        };
     }
 
     // The saved size of each field is unknown, so assume that the collections with the most values take the most space. Returns null if the

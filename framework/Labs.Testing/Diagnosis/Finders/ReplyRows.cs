@@ -37,10 +37,7 @@ internal sealed class ReplyRows(FailureScene scene)
         // of another method, the line that produced the result is more useful. The exit event then has that line in Source, and the other
         // method's name in Wait.What.
         var origin = call.LastExitInHandler(index) is { Source: not null, Wait.What: [_, ..] } forwarded ? forwarded : call.Reply!;
-        // A cached reply was created earlier, so its line did not run for this call and would mislead.
-        return origin.Variant == EventVariant.MadeEarlier
-            ? new Evidence(text, call.Reply!) { Source = null, Caller = null }
-            : new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
+        return new Evidence(text, call.Reply!) { Source = origin.Source, Caller = origin.Caller };
     }
 
     /// <summary>Whether the server got confirmation from its peers before it replied, or had no peer to ask.</summary>

@@ -28,7 +28,7 @@ internal sealed class SliceRows(FailureScene scene)
             Kind = step is { Suspicion: Suspicion.UndoneByOldMessage, Distance: 1 } ? FactKind.Undoing : FactKind.Other,
             Changes = changes,
             FieldPaths = paths,
-            Sources = _fields.LinesThatChange(step.StepIndex, paths),
+            Sources = changes.Count > 0 ? changes[0].Lines : [],
         };
     }
 

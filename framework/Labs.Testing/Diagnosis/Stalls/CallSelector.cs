@@ -43,7 +43,8 @@ internal sealed class CallSelector(StalledRun run, PhraseFormatter words, string
 
     /// <summary>Whether the test suite, rather than the submission, replied to any of these calls. The sign is that the request has a
     /// source line but the reply has none.</summary>
-    public static bool IsToSuite(TracedCall[] calls) => calls.Any(call => call is { Send.Source: not null, Reply.Source: null });
+    public static bool IsToSuite(TracedCall[] calls) =>
+        calls.Any(call => call is { Send.Source: not null, Reply: { } reply } && reply.AnyLine() is null);
 
     /// <summary>Returns the last calls to the <i>blocker</i>: the server that keeps an operation from finishing, by delaying its reply or
     /// by refusing. Returns null if there is no such server.</summary>

@@ -72,8 +72,8 @@ internal sealed class TurnRows(FailureScene scene)
     /// <remarks>In labs that build on a replicated log, such as Raft's, a node executes the log's entries as <i>commands</i>. If the step
     /// executed one, the row names that command, which says more than the message that happened to start the turn.</remarks>
     /// <param name="details">Lines to show in place of the step's changes.</param>
-    /// <param name="paths">The values that the row is about, as indexes into <see cref="FieldHistory.Paths"/>. They determine its source
-    /// line.</param>
+    /// <param name="paths">The values that the row is about, as indexes into <see cref="FieldHistory.Paths"/>. The first supplies its
+    /// source lines, so it must be the first that the details list.</param>
     public Evidence RowOfStep(int stepIndex, IEnumerable<string> details, IReadOnlyList<int> paths)
     {
         // The row keeps the turn's input and DescribesTurn, so unless it names a command, it merges with other rows about that turn.
@@ -82,7 +82,7 @@ internal sealed class TurnRows(FailureScene scene)
         {
             Details = [.. details],
             FieldPaths = paths,
-            Sources = _fields.LinesThatChange(stepIndex, paths),
+            Sources = paths.Count > 0 ? _fields.LinesThatChange(stepIndex, paths[0]) : [],
         };
         return ExecutesCommand(_fields.Steps[stepIndex]) ? AsRowOfCommand(row, stepIndex) : row;
     }
@@ -101,7 +101,7 @@ internal sealed class TurnRows(FailureScene scene)
     {
         // The turn handles a request, so the best line is the one that replies.
         if (turn.Input is { Event: EventKind.Receive } arrival)
-            return ReplyCreatedAt(turn.At, arrival) is { } reply ? reply.Source : FirstLineOfSteps(turn);
+            return ReplySentAt(turn.At, arrival)?.Source ?? FirstLineOfSteps(turn);
 
         // If the input is a reply or a timeout, the last resort is the line that sent the request. Other inputs belong to no call.
         var call = turn.Input is null ? null : _index.CallOf(turn.Input);
@@ -111,17 +111,13 @@ internal sealed class TurnRows(FailureScene scene)
     private SourceLine? FirstLineOfSteps(InputTurn turn) =>
         turn.StepIndexes.Select(stepIndex => _fields.Steps[stepIndex].Source).FirstOrDefault(line => line is not null);
 
-    // Returns the event in which a request's handler replies, if the handler both created and sent the reply at the given time.
-    private TraceEvent? ReplyCreatedAt(TimeSpan time, TraceEvent arrival)
+    // Returns the event in which a request's handler replies, if it does so at the given time.
+    private TraceEvent? ReplySentAt(TimeSpan time, TraceEvent arrival)
     {
         // A duplicated request is handled more than once. Each run of the handler is its own activity (a logical thread).
         var eventsOfHandler = _index.CallOf(arrival)?.Events.Where(happened => happened.Activity == arrival.Activity);
         var reply = eventsOfHandler?.FirstOrDefault(happened => happened.Event == EventKind.Reply);
-        if (reply is null || reply.At != time)
-            return null;
-        // MadeEarlier means that the node sent a reply object that it had kept, as in a cache. The event's source line created that
-        // object, and didn't run now.
-        return reply.Variant == EventVariant.MadeEarlier ? null : reply;
+        return reply?.At == time ? reply : null;
     }
 
     // Whether a step executed a command of the replicated log. step.Applied is the last log index that the node had been given.

@@ -16,8 +16,8 @@ namespace Labs.Testing;
 /// exit: SourceMarks.Exits(result, ..., line, ...); return result;
 /// </code>
 /// <para>An async method returns at its first wait, long before it has a result. So <see cref="MarkAsyncMethods"/> marks where it completes
-/// its task, whereas <see cref="MarkExits"/> marks real returns. Both leave branches in their long form, and <see cref="Weaver"/> shortens
-/// them later.</para>
+/// its task, whereas <see cref="MarkExits"/> marks real returns. Those two leave branches in their long form, and <see cref="Weaver"/>
+/// shortens them later.</para>
 /// <para>Beware that <c>InsertBefore</c> overwrites the given <see cref="Instruction"/> object, and moves the original to another object.
 /// That makes branches go through the inserted code. Check a change with <c>WeavingTests</c> and <c>SourceLineTests</c>.</para>
 /// </remarks>
@@ -48,6 +48,31 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             body.InsertAfter(end, [Call(nameof(SourceMarks.Completed))]);
             var noMethodName = Instruction.Create(OpCodes.Ldstr, "");
             body.InsertBefore(end, [.. LoadFileAndLine(method, line), noMethodName, Call(nameof(SourceMarks.Completes))]);
+        }
+    }
+
+    /// <summary>Marks each place at which a method hands a reply over, so that a stored reply gets the line that returns it.</summary>
+    /// <remarks>The reply is then on top of the stack. In C#: <c>SourceMarks.ReturnsReply(reply, file, line); return reply;</c></remarks>
+    public void MarkReplies(Predicate<TypeReference> isReply)
+    {
+        // An auto-property's getter must stay as it is, or its calls would count as steps.
+        foreach (var method in module.MethodsWithBody().Where(method => !AccessFinder.HasNoSourceCode(method)))
+        {
+            if (!method.DebugInformation.HasSequencePoints || !method.Body.Instructions.Any(HandsOverReply))
+                continue;
+            var line = TrackLine(method);
+            foreach (var end in method.Body.Instructions.Where(HandsOverReply).ToList())
+            {
+                method.Body.InsertBefore(
+                    end, [Instruction.Create(OpCodes.Dup), .. LoadFileAndLine(method, line), Call(nameof(SourceMarks.ReturnsReply))]);
+            }
+
+            // This also gives the new instructions offsets, by which a later TrackLine finds the lines.
+            method.Body.OptimizeMacros();
+
+            bool HandsOverReply(Instruction instruction) =>
+                ResultTakenBy(instruction, method) is { IsValueType: false, IsGenericParameter: false } type
+                && (type.IsGenericInstance || type is not TypeSpecification) && isReply(type);
         }
     }
 
@@ -84,6 +109,17 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             ]);
         }
     }
+
+    // The type of the result that an instruction takes from the stack, as a return, the end of an async method, or Task.FromResult do.
+    private static TypeReference? ResultTakenBy(Instruction instruction, MethodDefinition method) => instruction switch
+    {
+        { OpCode.Code: Code.Ret } => method.ReturnType,
+        { Operand: MethodReference { DeclaringType: GenericInstanceType builder } } when CompletesTask(instruction) =>
+            builder.GenericArguments[0],
+        { OpCode.Code: Code.Call, Operand: GenericInstanceMethod { Name: nameof(Task.FromResult) } call }
+            when IsTask(call.DeclaringType) => call.GenericArguments[0],
+        _ => null,
+    };
 
     private static bool CompletesTask(Instruction instruction) => instruction.Operand is MethodReference { Name: "SetResult" } callee
         && callee.DeclaringType.Name is "AsyncTaskMethodBuilder" or "AsyncTaskMethodBuilder`1";

@@ -109,7 +109,9 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         _ => false,
     };
 
-    private bool IsReply(TypeReference type) => _replyTypes.Contains(type.GetElementType().FullName);
+    /// <summary>Whether a type is that of a reply, or one of the kinds that are derived from it.</summary>
+    public bool IsReply(TypeReference type) => _replyTypes.Contains(type.GetElementType().FullName)
+        || (type.GetElementType() is TypeDefinition { BaseType: { MetadataType: not MetadataType.Object } parent } && IsReply(parent));
 
     // A replicated state machine, such as a store on top of Raft, returns each command's result as bytes. So an object that is serialized
     // is treated as a reply too.

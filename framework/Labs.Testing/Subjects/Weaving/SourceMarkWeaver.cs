@@ -43,7 +43,8 @@ internal sealed class SourceMarkWeaver
 
     /// <summary>Adds the marks to all methods that have debug symbols.</summary>
     /// <remarks>This must be the first pass that adds instructions, because it finds lines by their original IL offsets.</remarks>
-    public static void Weave(ModuleDefinition module)
+    /// <returns>The test whether a type is that of a reply, which only the original instructions reveal.</returns>
+    public static Predicate<TypeReference> Weave(ModuleDefinition module)
     {
         MarkSite[] sites = [.. module.GetTypes().SelectMany(type => type.Methods).SelectMany(MarkSite.AllIn)];
         var weaver = new SourceMarkWeaver(module, sites);
@@ -56,6 +57,8 @@ internal sealed class SourceMarkWeaver
                 weaver.Mark(site);
             body.OptimizeMacros();
         }
+
+        return weaver._classifier.IsReply;
     }
 
     // A rough filter that avoids rewriting methods that need no marks. Mark may still add nothing to a site that passes it.

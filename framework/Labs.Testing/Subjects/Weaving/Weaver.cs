@@ -70,9 +70,11 @@ internal sealed class Weaver(ModuleDefinition target)
     private static SubmissionAssembly Rewrite(ModuleDefinition module, bool isReference)
     {
         StatementPoints.Restore(module);
-        // These two add calls that tell a failure report which line caused a trace event, and which line returned a result.
-        SourceMarkWeaver.Weave(module);
-        new ReturnWeaver(module).MarkAsyncMethods();
+        // These add calls that tell a failure report which line caused a trace event, and which line returned a result.
+        var isReply = SourceMarkWeaver.Weave(module);
+        var returns = new ReturnWeaver(module);
+        returns.MarkReplies(isReply);
+        returns.MarkAsyncMethods();
         // Makes the tests' calls of the submission appear in the trace. This pass looks up lines too, for the returns. It leaves branches
         // long, and AddGuards shortens them.
         new EntryWeaver(module).Weave();

@@ -12,6 +12,7 @@ public sealed class TrueRowTests
     private const string Source = """
         public sealed record Note(int Number) : IRequest<Noted>;
         public sealed record Noted(int Number);
+        public sealed record Again : IRequest<Noted>;
         public sealed record Stored(string Text);
 
         public sealed class Toy : IToy
@@ -29,6 +30,8 @@ public sealed class TrueRowTests
             {
                 _node = node;
                 node.Handle((Note note) => OnNote(note));
+                var finished = Task.FromResult(_kept);
+                node.Handle((Again again) => finished); // registers
             }
 
             public string Ask(string command)
@@ -51,6 +54,8 @@ public sealed class TrueRowTests
                     throw new FormatException($"toy/1 sent {_kept}");
                 if (command == "compact")
                     _node.Persister.Save(new Stored(""), new byte[7]);
+                if (command == "again")
+                    _ = _node.Others[0].CallAsync(new Again());
                 if (command.StartsWith("note"))
                     _ = _node.Others[0].CallAsync(new Note(command.Length - 4));
                 return $"{_timer is null} {_callback is null} {_number}";
@@ -59,7 +64,7 @@ public sealed class TrueRowTests
             private Noted OnNote(Note note)
             {
                 if (note.Number == 0)
-                    return _kept;
+                    return _kept; // returns
                 _number = note.Number; // sets
                 return new Noted(_number);
             }
@@ -139,14 +144,27 @@ public sealed class TrueRowTests
         Assert.That(TurnOfArrival("note!!").Source?.Line, Is.EqualTo(LineOf("sets")));
 
     [Test]
-    public void A_turn_does_not_get_the_line_that_has_made_its_reply_earlier() => Assert.That(TurnOfArrival("note").Source, Is.Null);
+    public void A_turn_does_not_get_the_line_that_has_made_its_reply_earlier() =>
+        Assert.That(TurnOfArrival("note").Source?.Line, Is.EqualTo(LineOf("returns")));
+
+    [Test]
+    public void A_reply_whose_line_is_unknown_names_none_and_is_not_taken_for_the_suites()
+    {
+        var scene = ReportAfter("wait", "again", "wait").Diagnosis!.Scene;
+        var call = scene.Index.Calls.Single();
+
+        Assert.That((call.Reply!.Source, call.Reply.Caller?.Line), Is.EqualTo(((SourceLine?)null, (int?)LineOf("registers"))));
+        Assert.That(CallSelector.IsToSuite([call]), Is.False);
+        var ofForeignHandler = new EvidenceRedactor(scene.Index, isOwn: line => line == call.Send.Source);
+        Assert.That(ofForeignHandler.Redact(new ReplyRows(scene).RowOf(call, "Again")), Is.Null);
+    }
 
     [Test]
     public void An_answer_does_not_get_the_line_that_has_made_it_earlier()
     {
         var scene = ReportAfter("wait", "note", "wait").Diagnosis!.Scene;
 
-        Assert.That(new ReplyRows(scene).RowOf(scene.Index.Calls.Single(), "Note").Source, Is.Null);
+        Assert.That(new ReplyRows(scene).RowOf(scene.Index.Calls.Single(), "Note").Source?.Line, Is.EqualTo(LineOf("returns")));
     }
 
     [Test]

@@ -99,7 +99,7 @@ public sealed partial class ChangeLineTests(OptimizationLevel level)
             string name = fields.NameOf(path)["_shape.".Length..];
             var expected = code.Index().Where(line => line.Item.Split("// ") is [_, var names] && names.Split(' ').Any(IsName))
                 .Select(line => $"{file}:{line.Index + 1}");
-            Assert.That(fields.LinesThatChange(step, path).Select(line => line.ToString()), Is.EqualTo(expected), name);
+            Assert.That(fields.Steps[step].Lines.GetValueOrDefault(path, []).Select(line => $"{line}"), Is.EqualTo(expected), name);
 
             bool IsName(string listed) => listed == "*" || listed == name;
         }
