@@ -124,16 +124,16 @@ internal sealed class Trace
     /// <summary>Records how the current turn has changed the values that a report shows for a node, such as its term.</summary>
     public void RecordState(long time, string node, int incarnation, IReadOnlyList<StateValue> changes)
     {
-        // Usually, the node's first event of this turn is also the current cause, as when a request has arrived. The changes then belong to
-        // that event.
-        if (_events.FirstOfTurn(node)?.Id == Causes.Current)
+        // Usually, the current cause is the node's own event in this turn, as when a request has arrived, or while the node is calling the
+        // suite. The changes then belong to that event.
+        if (_events.IsActionOfTurn(node, Causes.Current))
         {
             Amend(Causes.Current, arrival => arrival with { State = [.. arrival.State ?? [], .. changes] });
             return;
         }
 
         // Otherwise there is no event to attach the changes to, for example because a timer began the turn. So they get a new event, which
-        // goes before the node's other events of this turn, and becomes their cause.
+        // goes between the current cause and the node's next events, and becomes their cause.
         var change = TraceEvent.Of(TimeSpan.FromTicks(time), node, EventKind.State, "") with
         {
             Id = _events.TakeNumber(),

@@ -65,15 +65,20 @@ internal sealed class TraceList(int limit)
             _turnStart++;
     }
 
-    /// <summary>Returns the event of the node's first action in the current turn; null if the node hasn't acted.</summary>
-    public TraceEvent? FirstOfTurn(string node) => _events.ElementAtOrDefault(IndexOfFirstInTurn(node));
+    /// <summary>Whether the event with a number is one of the node's own actions in the current turn.</summary>
+    public bool IsActionOfTurn(string node, int number) =>
+        _events.FindIndex(_turnStart, happened => happened.Id == number && IsActionOf(node, happened)) >= 0;
 
-    /// <summary>Inserts an event before its node's first action in this turn, and splices it into the chain of causes.</summary>
+    /// <summary>Inserts an event before its node's first action in this turn that follows the event's cause, and splices it into the chain
+    /// of causes.</summary>
     /// <remarks>For example, if A caused the turn's events B and C, and the new event N has the cause A, then N becomes the cause of B and
     /// C.</remarks>
     public void InsertAsCauseOfTurn(TraceEvent newCause)
     {
-        int first = IndexOfFirstInTurn(newCause.Node);
+        // The cause may be a reserved event, which is not in the list yet. It will be inserted after the last lower number.
+        int afterCause = _events.FindLastIndex(happened => happened.Id <= newCause.Cause) + 1;
+        int action = _events.FindIndex(Math.Max(_turnStart, afterCause), happened => IsActionOf(newCause.Node, happened));
+        int first = action < 0 ? _events.Count : action;
         for (int i = first; i < _events.Count; i++)
         {
             if (_events[i].Cause == newCause.Cause)
@@ -99,13 +104,8 @@ internal sealed class TraceList(int limit)
     public static TraceEvent Gap(TimeSpan at, int number, string text) =>
         TraceEvent.Of(at, "world", EventKind.Note, text) with { Id = number, Variant = EventVariant.Gap };
 
-    // Returns the length of the list if the node has done nothing in this turn.
-    private int IndexOfFirstInTurn(string node)
-    {
-        // Incarnation counts a node's lives from 1. It is 0 in an event that the node didn't cause itself, such as the loss of its message.
-        int index = _events.FindIndex(_turnStart, happened => happened.Node == node && happened.Incarnation > 0);
-        return index < 0 ? _events.Count : index;
-    }
+    // Incarnation counts a node's lives from 1. It is 0 in an event that the node didn't cause itself, such as the loss of its message.
+    private static bool IsActionOf(string node, TraceEvent happened) => happened.Node == node && happened.Incarnation > 0;
 
     private void MakeRoom()
     {
