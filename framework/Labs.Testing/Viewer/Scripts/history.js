@@ -178,7 +178,11 @@ class FieldHistory {
    */
   search(wanted, isHit) {
     const hitTexts = new Set(this.texts.filter((_, text) => isHit[text]));
-    const named = [...this.columns.name.keys()].filter(path => isHit[this.columns.name[path]]);
+    const { name, parent } = this.columns;
+    // A name of several parts, such as _view.Number, finds the outermost paths whose long names contain it.
+    const isLong = /.[.[]/.test(wanted);
+    const hasName = name.map((_, path) => isLong && searchForm(this.longNameOf(path)).includes(wanted));
+    const named = [...name.keys()].filter(path => isHit[name[path]] || (hasName[path] && !hasName[parent[path]]));
     const inside = new Set(named.flatMap(path => this.treeOf(path).filter(inner => inner === path || !this.columns.isTime[inner])));
     const paths = new Set(named);
     /** @type {Set<number>} */
