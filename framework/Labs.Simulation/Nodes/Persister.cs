@@ -49,7 +49,11 @@ internal sealed class Persister(Incarnation owner) : IPersister
         // Even a crashed incarnation updates its private version of the disk.
         _disk = saved;
         if (!reachesNodeDisk)
+        {
+            owner.RecordPreventedSave();
             return;
+        }
+
         owner.Node.Disk = saved;
         owner.Node.Saves++;
         // The saved bytes enter the run's hash, by which Labs checks that a seed repeats exactly.

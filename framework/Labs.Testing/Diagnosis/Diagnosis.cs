@@ -47,6 +47,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         RecentFaultFinder.Find,
         scene => new DecisionFinder(scene).FindForCaller(),
         ClockFinder.FindDrift,
+        TwoFailuresFinder.Find,
     ];
 
     /// <summary>The type name of the last exception that a finder or the search for waits threw; null if none threw.</summary>
@@ -93,7 +94,8 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         List<Evidence> found = [];
         foreach (var find in finders)
             Guarded(() => found.AddRange(find(scene)));
-        return new Diagnosis(scene, RowMerge.MergeAll(Ranking.RankFacts(scene, found))) { Error = errorType };
+        var rows = RowMerge.MergeAll(Ranking.RankFacts(scene, found));
+        return new Diagnosis(scene, rows.ConvertAll(row => InterruptedSave.Mention(scene, row))) { Error = errorType };
 
         void Guarded(Action step)
         {

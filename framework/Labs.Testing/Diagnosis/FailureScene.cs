@@ -169,17 +169,23 @@ internal sealed class FailureScene
     /// <summary>The part of the run that can have influenced the failure.</summary>
     public CausalPast Past => field ??= new CausalPast(this);
 
+    /// <summary>The event of the wrong state, if the reason tells of it and of a different failure; otherwise null. It is also null if a
+    /// report gives both the same time.</summary>
+    public TraceEvent? EarlierFailure =>
+        FirstSymptom.Event == EventKind.Explanation && Run.Failure!.Cause!.Text != Run.Failure.Violation.Text
+            && PhraseFormatter.FormatTime(FirstSymptom) != PhraseFormatter.FormatTime(FailureEvent) ? FirstSymptom : null;
+
     /// <summary>The phase that the scenario was in when the run went wrong, such as "the leader is cut off"; null if the scenario had
     /// announced none, or if that time is unknown.</summary>
+    /// <remarks>If a second failure was found in another phase, the text says that it is about the first.</remarks>
     public Announcement? AnnouncedPhase
     {
         get
         {
-            var wrong = FirstWrongEvent();
-            // If the wrong event is null, the comparison is false, and no phase matches.
-            var phase = Run.Announcements.LastOrDefault(announcement => announcement.AfterEvent < wrong?.Id);
-            // A scenario ends a phase by announcing an empty text.
-            return phase is { Text.Length: > 0 } ? phase : null;
+            var phase = PhaseAt(FirstWrongEvent());
+            if (phase is null || EarlierFailure is not { } first || PhaseAt(FailureEvent)?.Text == phase.Text)
+                return phase;
+            return phase with { Text = $"{phase.Text} (at the first failure, at {PhraseFormatter.FormatTime(first)})" };
         }
     }
 
@@ -233,6 +239,10 @@ internal sealed class FailureScene
             return FollowedOperation is null ? Index.Operations.Where(IsStillRunning) : [FollowedOperation];
         return Index.Operations.Where(operation => operation.IsWrong).Append(FollowedOperation).OfType<TracedOperation>().Distinct();
     }
+
+    // A scenario ends a phase by announcing an empty text. If the event is null, the comparison is false, and no phase matches.
+    private Announcement? PhaseAt(TraceEvent? happened) =>
+        Run.Announcements.LastOrDefault(phase => phase.AfterEvent < happened?.Id) is { Text.Length: > 0 } last ? last : null;
 
     // An operation whose node crashed has no end either, but is no longer running.
     private bool IsStillRunning(TracedOperation operation) => operation.End is null

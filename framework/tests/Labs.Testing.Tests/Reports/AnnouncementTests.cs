@@ -72,6 +72,31 @@ public sealed class AnnouncementTests
     }
 
     [Test]
+    public void A_report_of_two_failures_says_which_is_which([Values] bool isInLaterPhase)
+    {
+        var world = new World(new WorldOptions { Seed = 1, KeepTrace = true, Explains = true });
+        var run = world.Run(async () =>
+        {
+            world.Announce("first");
+            world.AddExplanation(_ => Expect.Safety(false, "shard 7 has two owners"));
+            await world.Tester.Delay(1.Seconds());
+            var client = world.AddClients("client", 1, (node, _) => node)[0];
+            await world.Tester.Delay(2.Seconds());
+            if (isInLaterPhase)
+                world.Announce("second");
+            int began = world.NoteOperation(client, "invoke", "a get", "k");
+            world.NoteOperation(client, "conflict", "it is stale", "k", began, world.NoteOperation(client, "return", "old", "k", began));
+            world.Fail(FailureKind.Safety, "an answer is wrong");
+        });
+
+        var report = new FailureReport("A", "Steps", "safety", run.Failure!.Violation) { Diagnosis = Diagnosis.Of(run) };
+
+        Assert.That(report.During, Is.EqualTo(isInLaterPhase ? "first (at the first failure, at 1.000 s)" : "first"));
+        Assert.That(report.ToString(), Does.Contain("1.000 s  the first failure: shard 7 has two owners")
+            .And.Contain("3.000 s  the tests find the second failure; the rows about clients' operations"));
+    }
+
+    [Test]
     public void A_story_changes_no_event_and_survives_a_full_trace()
     {
         var announced = Run(announces: true);

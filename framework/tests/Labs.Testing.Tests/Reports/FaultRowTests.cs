@@ -30,6 +30,12 @@ public sealed class FaultRowTests
                     _time = _node.Clock.GetUtcNow().Ticks;
                 if (command == "call")
                     _ = _node.Others[0].CallAsync(new Note());
+                for (int i = 0; i < 2 && command == "save"; i++)
+                {
+                    _time++;
+                    _node.Persister.Save(new Noted());
+                }
+
                 return $"{_time}";
             }
         }
@@ -143,6 +149,26 @@ public sealed class FaultRowTests
         });
 
         Assert.That(report, Does.Contain("0.000 s  server 0  restarts with an empty disk").And.Not.Contain("crashes"));
+    }
+
+    [TestCase(1, Boundary.Before, "server 0 crashed before a save, so that save never happened")]
+    [TestCase(1, Boundary.After, "server 0 crashed between two saves, so the second never happened")]
+    [TestCase(2, Boundary.Before, "server 0 crashed between two saves, so the second never happened")]
+    [TestCase(2, Boundary.After, null)]
+    public void A_restart_says_if_its_crash_has_prevented_a_save(int save, Boundary boundary, string? remark)
+    {
+        string report = Report(async servers =>
+        {
+            var crashed = servers[0].CrashAtEffect(EffectKind.Save, save, boundary);
+            _ = AskAsync(servers[0], "save");
+            await crashed;
+            await servers[0].World.Tester.Delay(1.Seconds());
+            servers[0].Start();
+            await AskAsync(servers[0], "wait");
+        });
+
+        Assert.That(report, Does.Contain("server 0  restarts"));
+        Assert.That(report, remark is null ? Does.Not.Contain("crashed") : Does.Match($"restarts.*\n +{remark}\n"));
     }
 
     private static async Task AskAsync(SimulatedNode server, string command)
