@@ -105,6 +105,7 @@ internal sealed class SuiteRun : IDisposable
 
     public void Dispose()
     {
+        CheckedPicture.CheckAllIn(Root);
         try
         {
             Directory.Delete(Root, recursive: true);

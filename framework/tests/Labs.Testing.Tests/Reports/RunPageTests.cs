@@ -1,4 +1,3 @@
-using System.Text;
 using Labs.Simulation;
 using NUnit.Framework;
 
@@ -15,11 +14,9 @@ public sealed class RunPageTests
         var failure = new Failure(FailureKind.Safety, Hostile, TimeSpan.Zero, Hostile);
         var events = new[] { new TraceEvent(TimeSpan.Zero, "n/0", "log", Hostile) { Id = 1 } };
         var result = new TrialResult(1, Verdict.Failed, new RunResult(failure, null, TimeSpan.Zero, 0, 1, 0, 0, [], events), Hostile);
-        using var file = new MemoryStream();
 
-        new RunPage(Hostile, result) { Replays = [Hostile] }.Write(file);
+        string page = CheckedPicture.HtmlOf(new RunPage(Hostile, result) { Replays = [Hostile] });
 
-        string page = Encoding.UTF8.GetString(file.ToArray());
         Assert.That(page, Does.Not.Contain("<img"));
         Assert.That(page, Does.Contain("&lt;img"));
         Assert.That(page, Does.Contain("default-src 'none'"));

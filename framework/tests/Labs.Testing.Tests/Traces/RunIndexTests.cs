@@ -1,5 +1,3 @@
-using System.IO.Compression;
-using System.Text;
 using System.Text.Json.Nodes;
 using Labs.Framework;
 using Labs.Simulation;
@@ -100,11 +98,7 @@ public sealed class RunIndexTests
     // Returns the data of the picture, with the words that its numbers stand for, but without the reworded texts.
     private static JsonObject Facts(RunResult run)
     {
-        using var page = new MemoryStream();
-        new RunPage("Any", new TrialResult(1, Verdict.Failed, run)).Write(page);
-        string packed = Encoding.UTF8.GetString(page.ToArray()).Split("id=\"run\">")[1].Split('<')[0];
-        using var zip = new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress);
-        var data = JsonNode.Parse(zip)!.AsObject();
+        var data = CheckedPicture.DataIn(CheckedPicture.HtmlOf(new RunPage("Any", new TrialResult(1, Verdict.Failed, run))));
         foreach (string column in (string[])["node", "kind", "peer", "type", "fate", "nodes"])
             data[column] = string.Join(' ', data[column]!.AsArray().Select(number => (string?)data["texts"]![(int)number!]));
         foreach (var row in data["evidence"]!.AsArray())

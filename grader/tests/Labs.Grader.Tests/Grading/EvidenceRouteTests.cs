@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
@@ -163,12 +162,7 @@ public sealed class EvidenceRouteTests
     private static string FirstSeed(ScratchFolder folder) =>
         $"{JsonNode.Parse(Read(folder, "result.json"))!["tests"]![0]!["failures"]![0]!["seed"]}";
 
-    private static JsonNode PictureIn(ScratchFolder folder)
-    {
-        string packed = Read(folder, "run.html").Split("id=\"run\">")[1].Split('<')[0];
-        using var data = new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress);
-        return JsonNode.Parse(data)!;
-    }
+    private static JsonObject PictureIn(ScratchFolder folder) => CheckedPicture.DataIn(Read(folder, "run.html"));
 
     private static ScratchFolder ServerWith(string statement, string member = "")
     {

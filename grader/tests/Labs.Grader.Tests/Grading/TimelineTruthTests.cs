@@ -243,6 +243,26 @@ public sealed class TimelineTruthTests
     }
 
     [Test]
+    public void A_failure_while_a_server_delivers_leads_back_to_the_message()
+    {
+        var bug = new Edit("broadcast", "BroadcastServer.cs", "_deliver(post.Value);", "_deliver(_delivered[post.Sender]);");
+
+        var run = FailureOf(bug, "The_protocol_works_without_faults", seed: 1);
+
+        var scene = Diagnosis.Of(run)!.Scene;
+        Assert.That(scene.OffendingEvent?.Event, Is.EqualTo(EventKind.Call));
+        Assert.That(scene.Index.CausesOf(scene.FailureEvent).Select(cause => cause.Event), Has.Member(EventKind.Receive));
+    }
+
+    [Test]
+    public void A_client_that_waits_for_a_free_lock_is_not_blamed_on_the_holder_of_another()
+    {
+        var run = FailureOf("kv-server", "one-key-for-all-locks");
+
+        Assert.That(run.Failure!.Reason, Does.Match(@"no client holds "".+""; as for the other locks, client\W\d has held"));
+    }
+
+    [Test]
     public void A_value_that_is_lost_inside_an_item_is_shown()
     {
         var bug = new Edit("paxos", "Paxos.Proposer.cs", "MaxBy(accepted => accepted?.Ballot ?? 0)", "LastOrDefault()");
@@ -314,7 +334,9 @@ public sealed class TimelineTruthTests
         var trials = seeds.Select(seed => TrialRunner.Run(scenario, subject, seed));
         if (trials.FirstOrDefault(trial => trial.Verdict == Verdict.Failed) is not { } failed)
             return null;
-        return TrialRunner.Run(scenario, subject, failed.Seed, new TrialOptions { KeepTrace = true, KeepFields = true }).Run;
+        var run = TrialRunner.Run(scenario, subject, failed.Seed, new TrialOptions { KeepTrace = true, KeepFields = true }).Run;
+        Assert.That(run.Trace.Where(happened => happened.Cause >= happened.Id), Is.Empty, "Events precede their causes.");
+        return run;
     }
 
     /// <summary>A bug that no mutant has, as a replacement in a file of the reference solution.</summary>

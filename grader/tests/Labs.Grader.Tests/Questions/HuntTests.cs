@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.IO.Pipes;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -94,9 +93,7 @@ public sealed class HuntTests
         _hunt.WriteDiagram(page);
 
         string html = Encoding.UTF8.GetString(page.ToArray());
-        string packed = Regex.Match(html, "id=\"run\">(?<run>[^<]*)<", RegexOptions.None, TimeSpan.FromMinutes(1)).Groups["run"].Value;
-        using var run = new StreamReader(new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress));
-        Assert.That(html + run.ReadToEnd(), Does.Contain("server 0").And.Not.Contain("KeeperServer"));
+        Assert.That(html + CheckedPicture.DataIn(html).ToJsonString(), Does.Contain("server 0").And.Not.Contain("KeeperServer"));
     }
 
     [Test]

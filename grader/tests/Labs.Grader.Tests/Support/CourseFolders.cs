@@ -26,6 +26,7 @@ internal sealed class CourseFolders
     /// <summary>Keeps a folder for the next course.</summary>
     public void Release(ScratchFolder folder)
     {
+        CheckedPicture.CheckAllIn(folder.Path);
         // Windows can't empty a folder whose assemblies a kept worker has loaded.
         if (OperatingSystem.IsWindows())
             folder.Dispose();

@@ -110,5 +110,9 @@ internal sealed class EchoSubmission : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => Directory.Delete(Folder, recursive: true);
+    public void Dispose()
+    {
+        CheckedPicture.CheckAllIn(Folder);
+        Directory.Delete(Folder, recursive: true);
+    }
 }

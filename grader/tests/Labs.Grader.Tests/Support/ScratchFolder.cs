@@ -20,6 +20,7 @@ internal sealed class ScratchFolder : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        CheckedPicture.CheckAllIn(Path);
         try
         {
             Folders.Delete(Path);

@@ -28,8 +28,7 @@ public sealed class ControlTests
         string operations = string.Concat(Enumerable.Repeat("one of many operations\n", 30));
         var failure = result.Run.Failure! with { Details = $"{operations}so it fails" };
         result = result with { Console = string.Join('\n', Enumerable.Repeat("one of many printed lines", 30)) };
-        await using var file = File.Create(Picture);
-        new RunPage("Servers hear few rumors", result with { Run = result.Run with { Failure = failure } }).Write(file);
+        CheckedPicture.Write(new RunPage("Servers hear few rumors", result with { Run = result.Run with { Failure = failure } }), Picture);
     }
 
     [SetUp]

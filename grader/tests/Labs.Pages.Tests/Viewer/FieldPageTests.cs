@@ -21,8 +21,7 @@ public sealed class FieldPageTests
     public async Task Draw()
     {
         _page = await Browser.NewPageAsync();
-        await using var file = File.Create(Picture);
-        new RunPage("A key stays", Sample()).Write(file);
+        CheckedPicture.Write(new RunPage("A key stays", Sample()), Picture);
     }
 
     [SetUp]
@@ -58,9 +57,10 @@ public sealed class FieldPageTests
     }
 
     [Test]
-    public async Task A_search_for_a_key_finds_its_entry_and_its_changes()
+    public async Task A_search_for_a_key_finds_its_entry_and_its_changes(
+        [Values("apple", "_table[\"apple\"]", "Store._table[\"apple\"]")] string name)
     {
-        await _page.GetByRole(AriaRole.Searchbox).FillAsync("apple");
+        await _page.GetByRole(AriaRole.Searchbox).FillAsync(name);
 
         await Expect(_page.Locator(".tree .found")).ToHaveTextAsync("[\"apple\"]");
         await Expect(_page.GetByRole(AriaRole.Status)).ToHaveTextAsync("2 found");

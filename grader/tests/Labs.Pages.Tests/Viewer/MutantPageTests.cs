@@ -115,6 +115,29 @@ public sealed class MutantPageTests
     }
 
     [Test]
+    public async Task The_search_finds_each_change_of_a_field_by_the_displayed_name()
+    {
+        await Open(_secondVote);
+
+        // The list of a value's changes shows names with and without their outer levels.
+        string[] missed = await _page.GetByRole(AriaRole.Searchbox).EvaluateAsync<string[]>("""
+            search => {
+              const { history } = page.tree;
+              const changes = [...history.byEvent].flatMap(([event, ofEvent]) => ofEvent.map(({ path }) => ({ event, path })));
+              const named = changes.flatMap(({ event, path }) =>
+                history.ancestryOf(path).map((_, levels) => ({ event, name: history.longNameOf(path, levels) })));
+              return [...Map.groupBy(named, ({ name }) => name)].filter(([name, ofName]) => {
+                search.value = name;
+                search.dispatchEvent(new Event('input'));
+                return ofName.some(({ event }) => !page.hits.includes(event));
+              }).map(([name]) => name);
+            }
+            """);
+
+        Assert.That(missed, Is.Empty);
+    }
+
+    [Test]
     public async Task A_search_for_a_closed_value_leads_to_an_event_at_which_a_server_has_it()
     {
         await Open(_secondVote);
@@ -220,8 +243,7 @@ public sealed class MutantPageTests
         var result = TrialRunner.Run(suite.Suite.Find(scenario)!, subject, seed, new TrialOptions { KeepTrace = true, KeepFields = true });
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Failed));
         string path = Path.Combine(_folder, $"{name}.html");
-        using var file = File.Create(path);
-        new RunPage(scenario, result).Write(file);
+        CheckedPicture.Write(new RunPage(scenario, result), path);
         return new Picture(path, mutant, result.Run.Trace);
     }
 

@@ -152,8 +152,7 @@ public sealed class PageNoticeTests
     private async Task<string> Open(TrialResult result, string address = "", PassingRun? passing = null)
     {
         string path = Path.Combine(_folder, $"{TestContext.CurrentContext.Test.ID}.html");
-        await using (var file = File.Create(path))
-            new RunPage("Servers hear few rumors", result) { Passing = passing }.Write(file);
+        CheckedPicture.Write(new RunPage("Servers hear few rumors", result) { Passing = passing }, path);
         await _page.GotoAsync(new Uri(path).AbsoluteUri + address);
         await Expect(Selected).ToBeVisibleAsync();
         return path;

@@ -130,8 +130,7 @@ public sealed partial class RunPageTests
         await Open(new SampleRun(20));
         await _page.Keyboard.PressAsync("k");
         var later = new SampleRun(30);
-        await using (var file = File.Create(new Uri(_page.Url).LocalPath))
-            new RunPage("Servers hear few rumors", later.Run()).Write(file);
+        CheckedPicture.Write(new RunPage("Servers hear few rumors", later.Run()), new Uri(_page.Url).LocalPath);
 
         await _page.ReloadAsync();
 
@@ -312,8 +311,8 @@ public sealed partial class RunPageTests
     private async Task Open(SampleRun run, PassingRun? passing = null)
     {
         string path = Path.Combine(_folder, $"{TestContext.CurrentContext.Test.ID}.html");
-        await using (var file = File.Create(path))
-            new RunPage("Servers hear few rumors", run.Run()) { Replays = ["./lab replay rumors"], Passing = passing }.Write(file);
+        var picture = new RunPage("Servers hear few rumors", run.Run()) { Replays = ["./lab replay rumors"], Passing = passing };
+        CheckedPicture.Write(picture, path);
         await _page.GotoAsync(new Uri(path).AbsoluteUri);
         await Expect(Selected).ToBeVisibleAsync();
     }

@@ -219,8 +219,8 @@ public sealed class StallPageTests
     private async Task Open(TrialResult result, string? sourceFolder, Func<string, string>? pathFor = null)
     {
         string path = Path.Combine(_folder, $"{TestContext.CurrentContext.Test.ID}.html");
-        await using (var file = File.Create(path))
-            new RunPage("Servers count rumors", result) { SourceFolder = sourceFolder, PathFor = pathFor ?? (same => same) }.Write(file);
+        var picture = new RunPage("Servers count rumors", result) { SourceFolder = sourceFolder, PathFor = pathFor ?? (same => same) };
+        CheckedPicture.Write(picture, path);
         await _page.GotoAsync(new Uri(path).AbsoluteUri);
         await Expect(Selected).ToBeVisibleAsync();
     }
