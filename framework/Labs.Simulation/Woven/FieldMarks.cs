@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Labs.Simulation;
 
 /// <summary>Hooks through which a submission reports each access to its fields and collections, so that a failure report can say which
@@ -72,7 +74,9 @@ public static class FieldMarks
     /// <summary>Notes that a run which records fields has ended.</summary>
     internal static void EndRun() => Interlocked.Decrement(ref _recordingRuns);
 
-    // 'member' is a field's name, or an item's key or index. Only writes have a file and a line.
+    // 'member' is a field's name, or an item's key or index. Only writes have a file and a line. If this were inlined, its
+    // locals would slow down the submission's methods even in runs that record nothing.
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private static void Add(UseKind kind, object? owner, object? member, string? file, int line)
     {
         // Skip static constructors. They run only once per process, so the record would depend on which trials have run before.
