@@ -13,6 +13,11 @@ internal static class SafeText
     /// <c>\u{202e}</c>.</summary>
     public static string Escape(string text)
     {
+        // GitHub's runner treats "##[" as the start of a command, even in the middle of a line.
+        text = text.Replace("##[", "# #[", StringComparison.Ordinal);
+        // Most texts are plain ASCII, and a page may have millions of them.
+        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~')) return text;
+
         var safe = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
         {
@@ -22,8 +27,7 @@ internal static class SafeText
                 safe.Append(CultureInfo.InvariantCulture, $"\\u{{{rune.Value:x}}}");
         }
 
-        // GitHub's runner treats "##[" as the start of a command, even in the middle of a line.
-        return safe.Replace("##[", "# #[").ToString();
+        return safe.ToString();
     }
 
     /// <summary>Like <see cref="Escape"/>, but writes line breaks and tabs as <c>\n</c>, <c>\r</c> and <c>\t</c>.</summary>
