@@ -28,9 +28,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     private readonly StudentGrade[] _finalGrades =
         [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
 
-    private readonly Dictionary<string, string> _authorsBySubmission =
-        rows.ToDictionary(row => row.Submission.Name, row => row.Names);
-
     /// <summary>Messages at the top, for example that the results are preliminary.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
 
@@ -122,7 +119,8 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     // hand in their common work. But if anybody else has a team's files, all of them are named.
     private IEnumerable<string[]> IdenticalFiles() =>
         from row in _graded
-        where row.Result!.Refusal is null && !row.CountedVersion.IsUnchanged
+            // Files that don't compile have a hash, but those that can't be read have none.
+        where row.Result!.SubmissionHash.Length > 0 && row.CountedVersion.MayHaveWork
         group row by row.Result!.SubmissionHash into same
         let names = same.Select(row => row.Submission.Name).ToHashSet()
         where !same.Any(row => names.IsSubsetOf(rules.Authorship.CopiesOf(row.Submission).Select(ofTeam => ofTeam.Name)))
@@ -130,14 +128,18 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
 
     // Finds the failures that several submissions share, the most widespread first. MarkOf reduces a failure to its kind and the rule that
     // was broken, without source lines, so equal marks suggest the same bug. Each student's name links to their first scenario with that
-    // mark.
+    // mark. If teammates have each handed in their common work, it counts once.
     private IEnumerable<object> SimilarFailures() =>
-        from result in _resultsThatRan
+        from row in _graded
+        where row.Result!.Refusal is null
+        group row by rules.Authorship.CopiesOf(row.Submission).Select(copy => copy.Name).Min(StringComparer.Ordinal) into work
+        let result = work.First().Result!
+        let names = string.Join("; ", work.Select(row => row.Names))
         from test in result.Tests.Index()
             // Skip optional scenarios whose code the student hasn't written.
         where !test.Item.IsUnwrittenOptional
         from failure in test.Item.Failures
-        group (result.Submission, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into sameCause
+        group (result.Submission, Authors: names, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into sameCause
         let students = sameCause.DistinctBy(one => one.Submission).ToList()
         let scenarioCount = sameCause.DistinctBy(one => one.Name).Count()
         where students.Count > 1
@@ -150,6 +152,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Scenario = ScenarioColumn.TitleOf(students[0].Name, _resultsThatRan),
             OtherScenarios = scenarioCount - 1,
             Students = students.Take(NamesPerFailureMax)
-                .Select(one => new { Name = _authorsBySubmission[one.Submission], Link = FailuresPage.Link(one.Submission, one.Index) }),
+                .Select(one => new { Name = one.Authors, Link = FailuresPage.Link(one.Submission, one.Index) }),
         };
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
@@ -11,13 +12,14 @@ namespace Labs.Grader.Classes;
 /// lines by <c>Section</c>, <c>State</c>, <c>Share</c> and <c>Fails</c>, and also searches <c>Ids</c> and <c>AllNames</c>.</para>
 /// </remarks>
 /// <param name="others">The grades of the students for whom no submission counts.</param>
-internal sealed class StudentTable(
+internal sealed partial class StudentTable(
     IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, IReadOnlyList<ScenarioColumn> scenarios, Authorship authors)
 {
     /// <summary>The number of equal ranges in the overview's histogram of scores, which has one more bar for full points.</summary>
     public const int Shares = 10;
 
     private const int StateFiltersMax = 8;
+    private const int DigitsMax = 20;
 
     private readonly string[] _parts = [.. scenarios.Select(scenario => scenario.Test.Part).Distinct()];
 
@@ -30,12 +32,12 @@ internal sealed class StudentTable(
     {
         Line[] lines = [.. rows.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade, TeamOf(row.Submission)))
             .Concat(others.Select(grade => new Line(Work: null, grade, Team: "")))
-            .OrderBy(line => PersonNames.Spellings(line.Name)[0], StringComparer.OrdinalIgnoreCase)];
+            .OrderBy(line => SortKey(PersonNames.Spellings(line.Name)[0]), StringComparer.OrdinalIgnoreCase)];
         return new
         {
             Rows = lines.Select(RowOf),
             Parts = _parts,
-            Sections = lines.Select(line => line.Section).Except([""]).Order().ToArray(),
+            Sections = lines.Select(line => line.Section).Except([""]).OrderBy(SortKey, StringComparer.OrdinalIgnoreCase).ToArray(),
             // The most common states, such as "not started", get a filter button each.
             States = lines.CountBy(line => line.State).Where(state => state.Key != GradeState.Graded)
                 .OrderByDescending(state => state.Value).Take(StateFiltersMax)
@@ -46,6 +48,12 @@ internal sealed class StudentTable(
             HasReleases = rows.Select(row => row.Result?.Framework ?? "").Except([""]).Count() > 1,
         };
     }
+
+    // Puts 'Section 2' before 'Section 10'. .NET's own numeric order needs the cultures' data, which Labs doesn't load.
+    private static string SortKey(string name) => Number().Replace(name, number => number.Value.PadLeft(DigitsMax, '0'));
+
+    [GeneratedRegex("[0-9]+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Number();
 
     // Names the students who share some work after their group, or after the submission if no group has exactly these students.
     private string TeamOf(ClassSubmission submission)

@@ -189,6 +189,20 @@ public sealed partial class BatchTests
     }
 
     [Test]
+    [Category("Thorough")]
+    public void The_common_work_of_a_team_counts_once_among_the_similar_failures()
+    {
+        File.WriteAllText(_class.PathOf("roster.csv"), "login,team\nana,Team 1\nbo,Team 1\ncy,Team 2\ndi,Team 2\ned,\n");
+        foreach (string name in (string[])["ana", "bo"]) _class.Add(name, "throw new InvalidOperationException();");
+        foreach (string name in (string[])["cy", "di", "ed"]) _class.Add(name, "return \"no\";");
+
+        _class.Grade("out", "--roster", "roster.csv", "--teams", "yes");
+
+        string similar = _class.Read("out/index.html").Split("<h2 id=\"similar\">")[1].Split("<h2>")[0];
+        Assert.That(similar, Does.Match(">2<td>.*>cy; di</a> · .*>ed</a>").And.Not.Contain(">ana"));
+    }
+
+    [Test]
     public void A_submission_that_cannot_be_read_is_not_reported_as_handed_in_again()
     {
         _class.Add("alice", "return text;");

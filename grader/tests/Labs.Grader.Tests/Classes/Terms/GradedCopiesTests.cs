@@ -169,6 +169,22 @@ public sealed class GradedCopiesTests
     }
 
     [Test]
+    public void The_overview_names_identical_files_that_do_not_compile_and_orders_numbers_in_names()
+    {
+        using var ana = new OneStudent { HasPenalty = false };
+        ana.Folder.Write("roster.csv", "login,section\ns1,10\ns10,2\ns2,1\ns3,1\ns4,1\n");
+        ana.Download(("s1/KeyValueServer.cs", -1), ("s2/KeyValueServer.cs", -1), ("s10/KeyValueServer.cs", 1));
+        foreach (string login in (string[])["s3", "s4"]) ana.Folder.Write($"class/{login}.zip", "not an archive");
+
+        ana.Grade();
+
+        string page = ana.Folder.Read("out/index.html");
+        Assert.That(page, Does.Contain("Identical files</h2>\n<ul>\n<li>2 submissions: s1 · s2\n</ul>"));
+        Assert.That(page, Does.Contain("""<option value="1">1<option value="2">2<option value="10">10"""));
+        Assert.That(page, Does.Match("""(?s)data-names="s2".*data-names="s10" """));
+    }
+
+    [Test]
     public void The_page_says_if_the_graded_files_are_lost_or_the_gradebook_is_out_of_date()
     {
         using var ana = new OneStudent();
