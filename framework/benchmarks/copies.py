@@ -8,33 +8,62 @@ class: most pairs share code, and most submissions get a page. The same size alw
 import argparse
 import os
 import random
+import re
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-OPERANDS = ("term", "1", "log.Count", "next[peer]", "Last()", "(index + 1)", "Math.Min(a, b)")
+OPERANDS = ("one", "1", "some.Count", "some[one]", "Other()", "(one + 1)", "Math.Min(one, one)")
 OPERATORS = ("+", "-", "*", "/", "%", "&", "|", "^")
+# Declares the names in the inserted statements.
+PADDING = """global using static Padding;
+
+static class Padding
+{
+    public static int one = 1;
+    public static List<int> some = [1, 1];
+    public static int Other() => 1;
+}
+"""
+# The line before a brace that opens a block of statements, and not a type, a switch or an initializer.
+BLOCK_HEAD = re.compile(r"(?!.*\b(class|record|struct|switch|new)\b).*(\)|=>|\b(else|try|finally|do))$")
 
 
 def statement(draw: random.Random) -> str:
-    """Returns a statement of a random shape. The command compiles nothing, so its names needn't exist."""
+    """Returns a statement of a random shape."""
     terms = (f" {draw.choice(OPERATORS)} {draw.choice(OPERANDS)}" for _ in range(draw.randrange(3)))
-    return f"        x = {draw.choice(OPERANDS)}{''.join(terms)};\n"
+    return f"        one = {draw.choice(OPERANDS)}{''.join(terms)};\n"
+
+
+def gaps(lines: list[str]) -> set[int]:
+    """Returns the numbers of the lines after which another statement may stand. The code must have each brace on a line of its own."""
+    found = set()
+    in_block = [False]
+    for number, line in enumerate(map(str.strip, lines)):
+        if line == "{":
+            in_block.append(BLOCK_HEAD.match(lines[number - 1].strip()) is not None)
+        elif line.startswith("}"):
+            in_block.pop()
+        elif in_block[-1] and line.endswith(";") and "//" not in line and not lines[number + 1].strip().startswith("else"):
+            found.add(number)
+    return found
 
 
 def write_class(folder: Path, students: int) -> None:
     """Writes a folder for each student."""
     sources = sorted((REPOSITORY / "solutions-private/raft/src").glob("*.cs"))
     solution = {source.name: source.read_text().splitlines(keepends=True) for source in sources}
+    places = {name: gaps(lines) for name, lines in solution.items()}
     for number in range(students):
         draw = random.Random(number)
         share = draw.random()
         target = folder / f"s{number:04}/raft/src"
         target.mkdir(parents=True)
+        (target / "Padding.cs").write_text(PADDING)
         for name, lines in solution.items():
-            edited = (one + statement(draw) if one.endswith(";\n") and draw.random() < share else one for one in lines)
+            edited = (one + statement(draw) if at in places[name] and draw.random() < share else one for at, one in enumerate(lines))
             (target / name).write_text("".join(edited))
 
 
