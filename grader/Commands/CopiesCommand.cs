@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Labs.Grader.Authoring;
 using Labs.Grader.Classes;
 using Labs.Grader.Files;
@@ -13,13 +12,11 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs copies RESULTS --out DIR</c> and <c>labs copies LAB DIR --out DIR</c>, a plagiarism check that writes HTML
 /// pages about the most similar pairs of submissions.</summary>
 /// <remarks>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
-/// reformatting. Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each
-/// other, with any outside work from <c>--against</c>, and with the course's own solutions.</remarks>
+/// restyling. The code that the course has handed out is left out. Submissions are compared with each other, with any outside work from
+/// <c>--against</c>, and with the course's own solutions.</remarks>
 internal sealed class CopiesCommand(CommandContext context)
-    : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and layout differ.")
+    : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and style differ.")
 {
-    private const string IndexName = "index.html";
-
     private readonly Argument<string?> _download = new("DIR")
     {
         Arity = ArgumentArity.ZeroOrOne,
@@ -49,43 +46,41 @@ internal sealed class CopiesCommand(CommandContext context)
         var pagesFolder = new OwnedFolder(output, _out.Name);
         var sourcesFolder = PathOf(parsed, _sources) is { } path ? new OwnedFolder(path, _sources.Name) : null;
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
-        var starter = new StarterCode(skeleton);
-        var (compared, pairs, notes, pages) = Screen.Open(Context).RunWithSpinner("Reading the submissions", showStep =>
+        var samples = PageSamples.Of(Catalog);
+        var starter = new StarterCode(skeleton, samples);
+        var (pages, sources, unread, summary) = Screen.Open(Context).RunWithSpinner("Reading the submissions", showStep =>
         {
-            var compared = ReadClasses(parsed, lab, input, output, starter);
+            var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(lab.Name, Catalog.Labs()));
+            var folders = new ClassFolders(Catalog, lab, input, OutsideFolders(parsed), output, settings);
+            var compared = folders.Read(lab, starter);
             var solutions = ReadSolutions(lab, starter, compared.Unread);
             showStep($"Comparing {Quantity.Count(compared.Submissions.Count, "submission")}");
-            var pairs = new PairList(PairFinder.Pairs(compared.Submissions, solutions));
             string[] notes = [.. compared.Notes, .. NoteOnTeams(compared.Submissions), NoteOnSolutions(solutions.Count)];
-            showStep($"Making the pages of {Quantity.Count(pairs.Listed.Count, "pair")}");
-            SourceFile[] pages =
+            LabComparison[] labs =
             [
-                .. pairs.Listed.Select((pair, i) => new SourceFile(CopyPages.NameOf(i), Encoding.UTF8.GetBytes(CopyPages.Pair(pair)))),
-                new(IndexName, Encoding.UTF8.GetBytes(CopyPages.List(lab.Title, pairs, notes, [.. compared.Unread]))),
+                new(lab.Name, new PairList(PairFinder.Pairs(compared.Submissions, solutions)), notes),
+                .. lab.BuildsOn.Intersect(Catalog.Labs())
+                    .Select(name => EarlierLab.Compare(folders, Catalog.LabOf(name), samples, compared.Submissions)),
             ];
-            return (compared, pairs, notes, pages);
+            int listed = labs.Sum(one => one.Pairs.Listed.Count);
+            showStep($"Making the pages of {Quantity.Count(listed, "pair")}");
+            string counts = $"Submissions compared: {compared.Submissions.Count:N0}. Pairs to look at: {listed:N0}, in {output.Combine(CopyPages.IndexName)}.";
+            return (
+                CopyPages.All(lab.Title, labs, compared.Unread),
+                sourcesFolder is null ? [] : ExportedSources.Of(compared.Submissions, skeleton),
+                compared.Unread,
+                labs.SelectMany(one => one.Notes).Prepend(counts).ToList());
         });
-        SourceFile[] sources = sourcesFolder is null ? [] : ExportedSources.Of(compared.Submissions, skeleton);
 
+        // Only the output is still needed. Left to itself, the collector would let a large class's memory grow while that is written.
+        GC.Collect();
         pagesFolder.CheckRoomFor(pages);
         sourcesFolder?.CheckRoomFor(sources);
         pagesFolder.Replace(pages);
         sourcesFolder?.Replace(sources);
-        foreach (string unread in compared.Unread) Context.Error.WriteLine($"labs: not compared: {unread}");
-        Context.Print($"Submissions compared: {compared.Submissions.Count:N0}. Pairs to look at: {pairs.Listed.Count:N0}, in {output.Combine(IndexName)}.");
-        foreach (string note in notes) Context.Print(note);
+        foreach (string work in unread) Context.Error.WriteLine($"labs: not compared: {work}");
+        foreach (string line in summary) Context.Print(line);
         return ExitStatus.Passed;
-    }
-
-    // Returns the shortest end of a folder's path that no other folder has, such as '2025/results' beside '2024/results'.
-    private static string NameAmong(UserPath[] folders, UserPath folder)
-    {
-        string[] parts = PartsOf(folder);
-        return string.Join('/', Enumerable.Range(1, parts.Length).Select(parts.TakeLast)
-            .FirstOrDefault(end => folders.Count(other => PartsOf(other).TakeLast(end.Count()).SequenceEqual(end)) == 1, parts));
-
-        static string[] PartsOf(UserPath path) =>
-            Path.GetFullPath(path).Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries);
     }
 
     private static IEnumerable<string> NoteOnTeams(List<ComparedSubmission> submissions) =>
@@ -116,27 +111,8 @@ internal sealed class CopiesCommand(CommandContext context)
         return (Catalog.LabOf(name), input);
     }
 
-    private ComparedClass ReadClasses(ParseResult parsed, Lab lab, UserPath input, UserPath output, StarterCode starter)
-    {
-        // Only this lab's files are compared, so a submission needn't contain the labs that this lab builds on.
-        var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(lab.Name, Catalog.Labs()))
-            .WithLab(Catalog, lab, withReference: lab.BuildsOn);
-        var compared = Read(input, settings);
-        UserPath[] outside =
-            [.. (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given)).DistinctBy(path => RealPath.Of(path))];
-        // This class's roster and platform don't apply to outside work.
-        foreach (var folder in outside)
-            compared.AddOutsideWork(Read(folder, settings with { Roster = Roster.None, Platform = null }), NameAmong(outside, folder));
-        return compared;
-
-        ComparedClass Read(UserPath folder, ImportSettings import)
-        {
-            var read = new ComparedClass(lab, starter);
-            if (ComparedClass.IsResults(folder)) read.ReadResults(folder);
-            else read.ReadDownload(folder, output, import);
-            return read;
-        }
-    }
+    private UserPath[] OutsideFolders(ParseResult parsed) =>
+        [.. (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given)).DistinctBy(path => RealPath.Of(path))];
 
     // Reads the reference solution and its variants, the other correct solutions with which the lab's author checks the tests. Students
     // could copy these, because anyone who can read the repository of Labs has them.

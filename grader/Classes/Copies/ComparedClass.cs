@@ -1,4 +1,5 @@
 using Labs.Grader.Files;
+using Labs.Grader.Submissions;
 using Labs.Reporting;
 using Labs.Testing;
 
@@ -7,7 +8,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Reads the work of a class for <c>labs copies</c>, from the results folder of a batch or from a download.</summary>
 /// <remarks>Only the results know which work was graded: that may be an earlier commit or attempt, which a student has since replaced. No
 /// work may drop out silently, because a reader would take that for an acquittal.</remarks>
-internal sealed class ComparedClass(Lab lab, StarterCode starter)
+/// <param name="lab">The lab whose files are compared: the one that the class was given, or one that it builds on.</param>
+internal sealed class ComparedClass(LabCatalog catalog, Lab lab, StarterCode starter)
 {
     public List<ComparedSubmission> Submissions { get; } = [];
 
@@ -31,7 +33,8 @@ internal sealed class ComparedClass(Lab lab, StarterCode starter)
     /// <summary>Adds each submission in the gradebook of a results folder, with all of its versions that were graded.</summary>
     public void ReadResults(UserPath folder)
     {
-        if (LabOf(folder) is var gradedLab && gradedLab != lab.Name)
+        string gradedLab = LabOf(folder);
+        if (gradedLab != lab.Name && !(catalog.Labs().Contains(gradedLab) && catalog.LabOf(gradedLab).BuildsOn.Contains(lab.Name)))
             throw new InputException($"{folder} has the results of the lab {gradedLab}, and not of {lab.Name}");
         folder = StoredOption.WithEncodingOf(folder);
         var file = folder.Combine(ResultsLayout.GradebookName);
@@ -64,7 +67,8 @@ internal sealed class ComparedClass(Lab lab, StarterCode starter)
                     LeaveOut(rows.Key, authors, $"{folder} has no intact copy of {graded.Describe(name: null)}. Resuming its batch saves one, if the download still has these files");
             }
 
-            if (versions.Count > 0) Add(rows.Key, authors, teamOf, versions);
+            if (versions.Exists(version => version.Files.Count > 0)) Add(rows.Key, authors, teamOf, versions);
+            else if (versions.Count > 0) LeaveOut(rows.Key, authors, $"it was graded without any files of its own for {lab.Name}");
         }
 
         string NameIn(TableRow row) => columns.UnescapedCell(row, "student");
@@ -136,7 +140,7 @@ internal sealed class ComparedClass(Lab lab, StarterCode starter)
             .SelectMany(attempt => submissionsByLogin[attempt.Login]).Distinct().ToList() is [var only] ? only : null;
     }
 
-    // The graded files may include those of the labs that this lab builds on.
+    // The graded files may belong to several labs, of which one builds on the others.
     private ComparedVersion VersionOf(string name, IEnumerable<SourceFile> graded)
     {
         var ofLab = graded.Where(file => file.Path.StartsWith($"{lab.Name}/", StringComparison.Ordinal));

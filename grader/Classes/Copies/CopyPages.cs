@@ -1,3 +1,4 @@
+using System.Text;
 using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
@@ -8,26 +9,39 @@ namespace Labs.Grader.Classes;
 /// properties by name.</remarks>
 internal static class CopyPages
 {
-    /// <summary>Returns the page that lists the most similar pairs, with the median similarity of all pairs for comparison.</summary>
-    /// <param name="pairs">Each of the listed pairs must get a page of its own.</param>
-    /// <param name="unread">What could not be compared.</param>
-    public static string List(string lab, PairList pairs, string[] notes, string[] unread) =>
-        HtmlPage.RenderPage($"{lab}: similar submissions", template: "copies", new
-        {
-            Notes = notes,
-            Unread = unread,
-            Count = $"{pairs.Compared:N0}",
-            Median = $"{pairs.MedianPercent()}",
-            Least = SimilarPair.PercentMin,
-            pairs.LeftOut,
-            pairs.SharingTooLittle,
-            HasVersions = pairs.Listed.Any(pair => VersionsOf(pair).Length > 0),
-            Pairs = pairs.Listed
-                .Select((pair, i) => new { pair.Percent, Link = NameOf(i), Names = NamesOf(pair), Versions = VersionsOf(pair) }),
-        });
+    public const string IndexName = "index.html";
 
-    /// <summary>Returns the file name of the page for the pair with this index in the list.</summary>
-    public static string NameOf(int index) => $"pair-{index + 1}.html";
+    /// <summary>Returns all pages: one for each listed pair, and the index.</summary>
+    /// <param name="labs">The comparison of the lab itself, followed by those of the labs that it builds on.</param>
+    /// <param name="unread">What could not be compared.</param>
+    public static SourceFile[] All(string title, IReadOnlyList<LabComparison> labs, IEnumerable<string> unread)
+    {
+        var pages = labs.SelectMany(lab => lab.Pairs.Listed).Select((pair, i) => (Pair: pair, Name: $"pair-{i + 1}.html")).ToList();
+        var links = pages.ToDictionary(page => (object)page.Pair, page => page.Name, ReferenceEqualityComparer.Instance);
+        string index = HtmlPage.RenderPage($"{title}: similar submissions", template: "copies", new
+        {
+            Unread = unread.ToArray(),
+            Least = SimilarPair.PercentMin,
+            Labs = labs.Select(lab => new
+            {
+                Name = lab.Lab,
+                lab.Notes,
+                Count = $"{lab.Pairs.Compared:N0}",
+                Median = $"{lab.Pairs.MedianPercent()}",
+                HasVersions = lab.Pairs.Listed.Any(pair => VersionsOf(pair).Length > 0),
+                Pairs = lab.Pairs.Listed.Select(Row).ToArray(),
+                lab.Pairs.LeftOut,
+                TooLittle = lab.Pairs.SharingTooLittle.Select(Row).ToArray(),
+                lab.Pairs.TooLittleLeftOut,
+            }).ToArray(),
+        });
+        return [.. pages.Select(page => File(page.Name, Pair(page.Pair))), File(IndexName, index)];
+
+        object Row(SimilarPair pair) =>
+            new { pair.Percent, Link = links.GetValueOrDefault(pair, ""), Names = NamesOf(pair), Versions = VersionsOf(pair) };
+
+        static SourceFile File(string name, string html) => new(name, Encoding.UTF8.GetBytes(html));
+    }
 
     /// <summary>Returns the page that shows the sources of a pair side by side, with the shared lines marked.</summary>
     public static string Pair(SimilarPair pair) => HtmlPage.RenderPage(
@@ -42,11 +56,11 @@ internal static class CopyPages
 
     private static object Side(PairSide own, PairSide other)
     {
+        var shared = own.Version.Prints.LinesSharedWith(other.Version.Prints);
         var files = own.Version.Files.Select((file, index) =>
         {
-            var shared = own.Version.Prints.LinesSharedWith(other.Version.Prints, index);
             var lines = RoslynCompiler.TextOf(file).Lines
-                .Select(line => new { Code = line.ToString(), IsShared = shared.Contains(line.LineNumber) });
+                .Select(line => new { Code = line.ToString(), IsShared = shared.Contains(new(index, line.LineNumber)) });
             return new { file.Path, Lines = lines };
         });
         return new { own.Submission.Name, Version = own.Version.Name, Files = files };

@@ -9,7 +9,10 @@ internal sealed class PairFinder
 {
     // The versions are numbered in the order in which they were added.
     private readonly Dictionary<ulong, List<int>> _versionsByFingerprint = [];
-    private int _versionCount;
+
+    // Each pair needs these facts. Fetching them from objects all over the memory would take longer than the rest of the comparison.
+    private readonly List<PairSide> _sides = [];
+    private readonly Dictionary<string, int> _groupNumbers = [];
 
     /// <summary>Lists each pair of submissions once, by its most similar versions.</summary>
     /// <remarks>Two submissions of the same team are not compared. Those from outside the class
@@ -24,29 +27,28 @@ internal sealed class PairFinder
         foreach (var submission in submissions)
         {
             int[][] shared = [.. submission.Versions.Select(index.CountShared)];
-            foreach (var other in earlier.Where(other => AreCompared(other.Submission, submission)))
-                yield return MostSimilarVersions(other, submission, shared);
+            var added = index.Add(submission);
+            foreach (var other in earlier)
+                if (AreCompared(other, added)) yield return index.MostSimilarVersions(other, added, shared);
 
-            var withSolutions = indexedSolutions.Select(solution => MostSimilarVersions(solution, submission, shared));
+            var withSolutions = indexedSolutions.Select(solution => index.MostSimilarVersions(solution, added, shared));
             if (!submission.IsFromOutsideClass && withSolutions.MaxBy(pair => pair.Similarity) is { } closest)
                 yield return new SimilarPair(closest.Second, closest.First, closest.Shared);
-            earlier.Add(index.Add(submission));
+            earlier.Add(added);
         }
     }
 
-    private static bool AreCompared(ComparedSubmission one, ComparedSubmission other) =>
-        one.Group != other.Group && !(one.IsFromOutsideClass && other.IsFromOutsideClass);
+    private static bool AreCompared(Indexed one, Indexed other) => one.Group != other.Group && !(one.IsOutside && other.IsOutside);
 
     // 'shared' has the result of CountShared for each version of the second submission. In a tie, the versions that count are preferred.
-    private static SimilarPair MostSimilarVersions(Indexed first, ComparedSubmission second, int[][] shared)
+    private SimilarPair MostSimilarVersions(Indexed first, Indexed second, int[][] shared)
     {
         SimilarPair? best = null;
-        for (int i = 0; i < first.Submission.Versions.Count; i++)
+        for (int i = first.Begin; i < first.End; i++)
         {
-            for (int j = 0; j < second.Versions.Count; j++)
+            for (int j = second.Begin; j < second.End; j++)
             {
-                var pair = new SimilarPair(
-                    new(first.Submission, first.Submission.Versions[i]), new(second, second.Versions[j]), shared[j][first.Number + i]);
+                var pair = new SimilarPair(_sides[i], _sides[j], shared[j - second.Begin][i]);
                 if (best is null || pair.Similarity.CompareTo(best.Similarity) > 0) best = pair;
             }
         }
@@ -57,7 +59,7 @@ internal sealed class PairFinder
     // Returns how many fingerprints a version shares with each version in the index, by that version's number.
     private int[] CountShared(ComparedVersion version)
     {
-        int[] counts = new int[_versionCount];
+        int[] counts = new int[_sides.Count];
         foreach (ulong hash in version.Prints.Hashes)
         {
             foreach (int number in CollectionsMarshal.AsSpan(_versionsByFingerprint.GetValueOrDefault(hash))) counts[number]++;
@@ -68,17 +70,18 @@ internal sealed class PairFinder
 
     private Indexed Add(ComparedSubmission submission)
     {
-        var indexed = new Indexed(submission, _versionCount);
+        int begin = _sides.Count;
         foreach (var version in submission.Versions)
         {
             foreach (ulong hash in version.Prints.Hashes)
-                (CollectionsMarshal.GetValueRefOrAddDefault(_versionsByFingerprint, hash, out _) ??= []).Add(_versionCount);
-            _versionCount++;
+                (CollectionsMarshal.GetValueRefOrAddDefault(_versionsByFingerprint, hash, out _) ??= []).Add(_sides.Count);
+            _sides.Add(new(submission, version));
         }
 
-        return indexed;
+        _groupNumbers.TryAdd(submission.Group, _groupNumbers.Count);
+        return new(_groupNumbers[submission.Group], submission.IsFromOutsideClass, begin, End: _sides.Count);
     }
 
-    // Number is that of the submission's first version, which its other versions follow.
-    private sealed record Indexed(ComparedSubmission Submission, int Number);
+    // A submission in the index. Its versions have the numbers from Begin up to, but not including, End.
+    private readonly record struct Indexed(int Group, bool IsOutside, int Begin, int End);
 }

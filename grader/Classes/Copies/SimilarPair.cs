@@ -12,17 +12,25 @@ internal sealed record SimilarPair(PairSide First, PairSide Second, int Shared)
     /// <c>IndependentWorkTests</c> shows what a change of this number does to honest students and to copies.</remarks>
     public const int SharedMin = 15;
 
+    // A small solution has fewer fingerprints than SharedMin. Its copy is still worth a look if it is nearly complete.
+    private const int NearlyAllPercent = 80;
+    private const int NearlyAllSharedMin = 10;
+
     /// <summary>The number of fingerprints of the smaller version.</summary>
-    public int Smaller { get; } = Math.Min(First.Version.Prints.Count, Second.Version.Prints.Count);
+    public int Smaller { get; } = Math.Min(First.Size, Second.Size);
 
     /// <summary>The percentage of the smaller version's fingerprints that also occur in the other version.</summary>
     public int Percent => Smaller == 0 ? 0 : Shared * 100 / Smaller;
 
-    public bool IsWorthALook => Percent >= PercentMin && Shared >= SharedMin;
+    public bool IsWorthALook => Percent >= PercentMin && Shared >= (Percent >= NearlyAllPercent ? NearlyAllSharedMin : SharedMin);
 
     /// <summary>Is greater for a more similar pair. A tiny first commit with 100 % must not outrank a later copy with 80 %.</summary>
     public (bool IsWorthALook, int Percent, int Shared) Similarity => (IsWorthALook, Percent, Shared);
 }
 
 /// <summary>One of the two submissions of a <see cref="SimilarPair"/>, and its version that was compared.</summary>
-internal readonly record struct PairSide(ComparedSubmission Submission, ComparedVersion Version);
+internal readonly record struct PairSide(ComparedSubmission Submission, ComparedVersion Version)
+{
+    /// <summary>The number of the version's fingerprints.</summary>
+    public int Size { get; } = Version.Prints.Count;
+}

@@ -1,79 +1,75 @@
+using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis.CSharp;
+
 namespace Labs.Grader.Classes;
 
-/// <summary>Recognizes the code that was handed out. All submissions have it, so it must not make them look like copies.</summary>
-/// <remarks>Students edit that code, for example by inserting <c>async</c>. So it is recognized in small parts: by runs of a few tokens,
-/// and by single lines, which may have one word more. Code that a comment dictates was handed out, too.</remarks>
-internal sealed class StarterCode
+/// <summary>Recognizes the code that was handed out. Any submission may have it, so it must not make them look like copies.</summary>
+/// <remarks>That code is the skeleton, the calls that its comments dictate, and the samples on the course's pages. Students edit it, so it
+/// is recognized in small parts: by runs of a few tokens, and by single statements.</remarks>
+internal sealed partial class StarterCode
 {
-    // The number of consecutive tokens by which starter code is recognized.
-    private const int Run = 12;
-
-    // From this many tokens on, as in 'private Reply OnGet(Request request)', a line is recognized even if its names have changed. A
-    // shorter line, such as 'a = b;', has the same shape as many of a student's own.
-    private const int DistinctiveLineTokens = 7;
+    /// <summary>The number of consecutive tokens by which starter code is recognized.</summary>
+    /// <remarks>Shorter runs would match too much of a student's own code. With longer ones, more honest pairs are listed, because the
+    /// samples show the idioms that most solutions share.</remarks>
+    public const int Run = 12;
 
     private readonly HashSet<ulong> _runs;
-    private readonly Dictionary<int, SourceToken[][]> _linesByLength;
 
-    /// <param name="skeleton">The files that were handed out.</param>
-    public StarterCode(IReadOnlyList<SourceFile> skeleton)
+    // A short statement, such as 'a = b;', has the same kinds of tokens as many of a student's own. So its names must match, too.
+    private readonly ILookup<ulong, SourceToken[]> _statementsByHash;
+
+    /// <param name="skeleton">The files that students begin with.</param>
+    /// <param name="samples">Other code that students may use.</param>
+    public StarterCode(IReadOnlyList<SourceFile> skeleton, params IEnumerable<SourceFile> samples)
     {
-        SourceTokens[] files = [.. skeleton.Select(file => new SourceTokens(file))];
-        _runs = [.. files.Concat(skeleton.SelectMany(CommentsIn)).SelectMany(tokens => SourceTokens.HashRuns(tokens.All, Run))];
-        _linesByLength = files.SelectMany(tokens => tokens.Lines()).Select(line => WithoutBraces(line).ToArray())
-            .DistinctBy(line => string.Join(' ', line.Select(token => token.Text)))
-            .GroupBy(line => line.Length).ToDictionary(same => same.Key, same => same.ToArray());
+        SourceToken[][] members = [.. skeleton.SelectMany(PlainStyle.MembersOf)];
+        var others = skeleton.SelectMany(CallsInComments).Concat(samples).SelectMany(PlainStyle.MembersOf);
+        _runs = [.. members.Concat(others).SelectMany(member => SourceToken.HashRuns(SourceToken.KindsOf(member), Run))];
+        _statementsByHash = members.SelectMany(StatementsOf, (_, statement) => statement.ToArray())
+            .ToLookup(statement => SourceToken.Hash(SourceToken.KindsOf(statement)));
     }
 
-    /// <summary>Returns for each token whether it is starter code.</summary>
-    public bool[] FindIn(SourceTokens tokens)
+    /// <summary>Returns for each token of a member whether it is starter code.</summary>
+    public bool[] FindIn(SourceToken[] member)
     {
-        bool[] isStarter = new bool[tokens.All.Length];
-        foreach (var (begin, hash) in SourceTokens.HashRuns(tokens.All, Run).Index())
-            if (_runs.Contains(hash)) Array.Fill(isStarter, true, begin, Run);
+        var kinds = SourceToken.KindsOf(member);
+        bool[] isStarter = new bool[member.Length];
+        for (int begin = 0; begin + Run <= member.Length; begin++)
+            if (_runs.Contains(SourceToken.Hash(kinds.AsSpan(begin, Run)))) Array.Fill(isStarter, true, begin, Run);
 
-        // A line between two of the student's own, such as a method's signature, may be too short for a run.
-        foreach (var line in tokens.Lines())
-            if (IsHandedOut(WithoutBraces(line))) Array.Fill(isStarter, true, line.Offset, line.Count);
+        // A statement between two of the student's own, or a method's signature, may be too short for a run.
+        foreach (var statement in StatementsOf(member))
+        {
+            foreach (var original in _statementsByHash[SourceToken.Hash(kinds.AsSpan(statement.Offset, statement.Count))])
+                if (NamesIn(original).SequenceEqual(NamesIn(statement))) Array.Fill(isStarter, true, statement.Offset, statement.Count);
+        }
+
         return isStarter;
     }
 
-    // Reads each comment as if it were code. Its prose then matches nothing, but an apostrophe would begin a literal.
-    private static IEnumerable<SourceTokens> CommentsIn(SourceFile file) =>
+    // A signature, or the head of an 'if' or a loop, counts as a statement of its own.
+    private static IEnumerable<ArraySegment<SourceToken>> StatementsOf(SourceToken[] member)
+    {
+        for (int begin = 0, end = 1; end <= member.Length; end++)
+        {
+            var last = member[end - 1].Kind;
+            if (last is not (SyntaxKind.SemicolonToken or SyntaxKind.OpenBraceToken or SyntaxKind.CloseBraceToken
+                or SyntaxKind.EqualsGreaterThanToken)) continue;
+            if (last != SyntaxKind.CloseBraceToken) yield return new(member, begin, end - begin);
+            begin = end;
+        }
+    }
+
+    private static IEnumerable<string?> NamesIn(IEnumerable<SourceToken> tokens) =>
+        tokens.Where(token => token.Kind == SyntaxKind.IdentifierToken).Select(token => token.Text);
+
+    // Reads the rest of a comment as code, from each call on. The prose after a call then matches nothing.
+    private static IEnumerable<SourceFile> CallsInComments(SourceFile file) =>
         from line in file.Text().Split('\n')
-        let parts = line.Split("//", 2)
-        where parts.Length == 2
-        select new SourceTokens(SourceFile.OfText(file.Path, parts[1].Replace('\'', ' ')));
+        let comment = line.Split("//", 2).ElementAtOrDefault(1) ?? ""
+        from Match call in Call().Matches(comment)
+        select SourceFile.OfText(file.Path, comment[call.Index..]);
 
-    // An editor may move an opening brace to the end of the line before.
-    private static ReadOnlySpan<SourceToken> WithoutBraces(ReadOnlySpan<SourceToken> line)
-    {
-        while (line is [.., { IsBrace: true }]) line = line[..^1];
-        return line;
-    }
-
-    // Whether the line has all tokens of the original, in their order.
-    private static bool Contains(ReadOnlySpan<SourceToken> line, SourceToken[] original)
-    {
-        bool ignoresNames = original.Length >= DistinctiveLineTokens;
-        int found = 0;
-        foreach (var token in line)
-        {
-            if (found == original.Length) break;
-            if (token.Kind == original[found].Kind && (ignoresNames || token.Text == original[found].Text)) found++;
-        }
-
-        return found == original.Length;
-    }
-
-    private bool IsHandedOut(ReadOnlySpan<SourceToken> line)
-    {
-        for (int length = Math.Max(1, line.Length - 1); length <= line.Length; length++)
-        {
-            foreach (var original in _linesByLength.GetValueOrDefault(length, []))
-                if (Contains(line, original)) return true;
-        }
-
-        return false;
-    }
+    [GeneratedRegex(@"(await )?[\w.]+(<[^()]*>)?\(", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
+    private static partial Regex Call();
 }

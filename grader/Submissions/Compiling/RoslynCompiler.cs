@@ -35,7 +35,7 @@ internal static class RoslynCompiler
 
     // The language version and preprocessor symbols are those of 'dotnet test'. They are pinned, so that a newer compiler can't change a
     // grade.
-    private static readonly CSharpParseOptions ParseOptions = new(
+    public static readonly CSharpParseOptions ParseOptions = new(
         LanguageVersion.CSharp14,
         DocumentationMode.None,
         preprocessorSymbols:

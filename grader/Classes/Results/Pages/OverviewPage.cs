@@ -116,10 +116,10 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     }
 
     // Lists the authors of each set of submissions with exactly the same files. Untouched starter code is no copy, and teammates may each
-    // hand in their common work. But if anybody else has a team's files, all of them are named.
+    // hand in their common work. But if anybody else has a team's files, all of them are named. Files that don't compile have a hash,
+    // but those that can't be read have none.
     private IEnumerable<string[]> IdenticalFiles() =>
         from row in _graded
-            // Files that don't compile have a hash, but those that can't be read have none.
         where row.Result!.SubmissionHash.Length > 0 && row.CountedVersion.MayHaveWork
         group row by row.Result!.SubmissionHash into same
         let names = same.Select(row => row.Submission.Name).ToHashSet()
@@ -128,7 +128,8 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
 
     // Finds the failures that several submissions share, the most widespread first. MarkOf reduces a failure to its kind and the rule that
     // was broken, without source lines, so equal marks suggest the same bug. Each student's name links to their first scenario with that
-    // mark. If teammates have each handed in their common work, it counts once.
+    // mark. If teammates have each handed in their common work, it counts once. Optional scenarios whose code the student hasn't written
+    // are skipped.
     private IEnumerable<object> SimilarFailures() =>
         from row in _graded
         where row.Result!.Refusal is null
@@ -136,7 +137,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         let result = work.First().Result!
         let names = string.Join("; ", work.Select(row => row.Names))
         from test in result.Tests.Index()
-            // Skip optional scenarios whose code the student hasn't written.
         where !test.Item.IsUnwrittenOptional
         from failure in test.Item.Failures
         group (result.Submission, Authors: names, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into sameCause

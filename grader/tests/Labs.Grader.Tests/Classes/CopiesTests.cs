@@ -79,17 +79,52 @@ public sealed class CopiesTests
         Assert.That(new Fingerprints(work, new StarterCode([])).Count, Is.Positive);
     }
 
+    [TestCase("labs/PAGE.md", "```csharp", "```")]
+    [TestCase("labs/echo/PAGE.md", "   ~~~ C# title", "   ~~~")]
+    public void A_sample_from_the_courses_pages_does_not_count_even_in_another_style(string page, string opening, string closing)
+    {
+        using var course = new EchoClass();
+        string settings = File.ReadAllText(Path.Combine(LabsProcess.Root, "labs", "echo", "lab.json"));
+        string text = $"```text\n{Other}\n```\n{opening}\n{Loop}\n{closing}\n".ReplaceLineEndings("\r\n");
+        OutputFile.WriteAll(course.PathOf("course"), [SourceFile.OfText("labs/echo/lab.json", settings), SourceFile.OfText(page, text)]);
+        foreach (string name in (string[])["ana", "bo"]) course.Add(name, Loop.Replace("heard", "this.seen").Replace("var this.", "var "));
+        foreach (string name in (string[])["cy", "di"]) course.Add(name, Other);
+
+        var outcome = LabsProcess.RunWith([("LABS_ROOT", "course")], course.Folder, "copies", "echo", "class", "--out", "copies");
+
+        Assert.That(course.Read("copies/index.html"), Does.Contain(">cy and di</a>").And.Not.Contain("ana and bo"), outcome.Error);
+    }
+
+    [TestCase("heard.Clear();", "heard.Clear()")]
+    [TestCase("heard.Clear(); }", "heard.Clear();")]
+    [TestCase("heard.Clear(); }", "heard.Clear(); } }")]
+    [TestCase("if (one > 3)", "if (one > 3")]
+    [TestCase("if (one > 3)", "if one > 3)")]
+    [TestCase("\"long\"", "\"long")]
+    [TestCase("int[] widths", "<<<<<<< HEAD\nint[] widths")]
+    public void Work_with_a_syntax_error_is_still_compared(string right, string wrong)
+    {
+        string source = $"class C {{ string A() {{\n{Loop}\n}} private string B() {{\n{Other}\n}} }}";
+        var copy = Compared("copy", [SourceFile.OfText("C.cs", source.Replace(right, wrong))]);
+
+        var pair = Compare(Compared("original", [SourceFile.OfText("C.cs", source)]), copy);
+
+        Assert.That(source, Does.Contain(right));
+        Assert.That(pair.IsWorthALook ? pair.Percent : 0, Is.AtLeast(60));
+    }
+
     [Test]
-    public void Identical_work_has_100_percent_and_is_left_out_if_it_is_too_little()
+    public void Identical_work_has_100_percent_and_is_named_apart_if_it_is_too_little()
     {
         using var course = new EchoClass();
         foreach (string name in (string[])["ana", "bo"]) course.Add(name, Loop);
-        foreach (string name in (string[])["cy", "di"]) course.Add(name, Other[..Other.IndexOf("Stack", StringComparison.Ordinal)]);
+        foreach (string name in (string[])["cy", "di"]) course.Add(name, Other[..Other.IndexOf("switch", StringComparison.Ordinal)]);
 
         var outcome = Copies(course, "echo", "class");
 
         Assert.That(outcome.Output, Does.Contain("Pairs to look at: 1,"), outcome.Error);
-        Assert.That(course.Read("copies/index.html"), Does.Match(">100 %.*>ana and bo</a>").And.Contain("they share too little: 1."));
+        Assert.That(course.Read("copies/index.html"), Does.Match(">100 %.*>ana and bo</a>"));
+        Assert.That(course.Read("copies/index.html"), Does.Match("(?s)<details>.*too little code: 1</summary>.*<li>cy and di: 100 %"));
     }
 
     [Test]
@@ -304,21 +339,19 @@ public sealed class CopiesTests
     }
 
     [Test]
-    public void Only_the_pages_are_replaced_in_the_folder_of_an_earlier_release()
+    public void A_folder_without_its_list_is_refused_so_that_notes_in_its_pages_stay()
     {
         using var course = new EchoClass();
-        course.Add("ana", Loop);
-        Directory.CreateDirectory(course.PathOf("copies/submissions/ana"));
-        File.WriteAllText(course.PathOf("copies/index.html"), "<title>Echo: similar submissions</title>");
-        foreach (string file in (string[])["pair-1.html", "pair-of-ana.html", "submissions/ana/Old.cs"])
-            File.WriteAllText(course.PathOf($"copies/{file}"), "old");
+        foreach (string name in (string[])["ana", "bo"]) course.Add(name, Loop);
+        Copies(course, "echo", "class");
+        foreach (string page in (string[])["index", "pair-1"]) File.AppendAllText(course.PathOf($"copies/{page}.html"), "Spoke to both.");
+        File.Delete(course.PathOf("copies/.labs-out"));
+        var before = course.Files("copies");
 
         var outcome = Copies(course, "echo", "class");
 
-        Assert.That(
-            course.Files("copies").Keys.Select(file => file.WithSlashes()),
-            Is.EqualTo([".labs-out", "index.html", "pair-of-ana.html", "submissions/ana/Old.cs"]),
-            outcome.Error);
+        Assert.That(outcome.Error, Does.StartWith("labs: copies contains other files; name a new or empty folder with --out"));
+        Assert.That(course.Files("copies"), Is.EqualTo(before));
     }
 
     [Test]

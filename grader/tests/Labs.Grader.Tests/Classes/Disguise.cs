@@ -6,10 +6,14 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Disguises a copy of a file: all names are new, the members are in another order, comments are removed, and the layout is
+/// <summary>Disguises a copy of a file: the names are new, the members are in another order, comments are removed, and the layout is
 /// different.</summary>
 internal sealed class Disguise : CSharpSyntaxRewriter
 {
+    // A copy must compile, so it can't rename what belongs to C# and .NET. Of those names, the comparison reads only these.
+    private static readonly string[] Fixed =
+        ["_", "var", "nameof", "Empty", "HasValue", "Value", "ToArray", "ToHashSet", "ToList", "Where", "NotImplementedException"];
+
     private readonly Random _random;
     private readonly Dictionary<string, string> _names = [];
 
@@ -26,7 +30,7 @@ internal sealed class Disguise : CSharpSyntaxRewriter
     /// <inheritdoc/>
     public override SyntaxToken VisitToken(SyntaxToken token)
     {
-        if (!token.IsKind(SyntaxKind.IdentifierToken)) return token.WithLeadingTrivia().WithTrailingTrivia();
+        if (!token.IsKind(SyntaxKind.IdentifierToken) || Fixed.Contains(token.Text)) return token.WithLeadingTrivia().WithTrailingTrivia();
         if (!_names.TryGetValue(token.Text, out string? name)) _names[token.Text] = name = $"n{_random.Next():x}";
         return SyntaxFactory.Identifier(name);
     }

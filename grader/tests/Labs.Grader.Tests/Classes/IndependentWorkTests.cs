@@ -7,20 +7,26 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Tests;
 
-/// <summary>Checks that <c>labs copies</c> tells honest work on the first part of a lab from disguised copies of that work.</summary>
+/// <summary>Checks that <c>labs copies</c> tells honest work on a small lab, or on the first part of a lab, from
+/// disguised copies of that work.</summary>
 /// <remarks>A language model wrote the work in the folder <c>Independent</c>. Each file there has one student's edited files of the
 /// skeleton, each after a line <c>// File NAME</c>.</remarks>
 /// <param name="paddedMissed">How many padded copies are not listed, because the solution is tiny.</param>
-/// <param name="methodsMissed">How many copied methods are not listed, because they have at most 100 tokens.</param>
-[TestFixture("broadcast", 2, 3)]
-[TestFixture("eventual", 0, 3)]
-[TestFixture("map-reduce", 0, 0)]
-[TestFixture("paxos", 0, 0)]
-[TestFixture("primary-backup", 0, 0)]
-[TestFixture("raft", 0, 0)]
-public sealed class IndependentWorkTests(string lab, int paddedMissed, int methodsMissed)
+/// <param name="methodsMissed">How many copied methods are not listed, because they are short.</param>
+/// <param name="missedTokensMax">The number of tokens that each of those methods has at most.</param>
+[TestFixture("broadcast", 3, 2, 100)]
+[TestFixture("eventual", 0, 3, 100)]
+[TestFixture("kv-raft", 2, 5, 150)]
+[TestFixture("kv-server", 0, 2, 150)]
+[TestFixture("map-reduce", 0, 0, 0)]
+[TestFixture("paxos", 0, 0, 0)]
+[TestFixture("primary-backup", 0, 0, 0)]
+[TestFixture("raft", 0, 0, 0)]
+public sealed class IndependentWorkTests(string lab, int paddedMissed, int methodsMissed, int missedTokensMax)
 {
     private const string Beginner = "beginner";
+
+    private static readonly Lazy<IReadOnlyList<SourceFile>> Samples = new(() => PageSamples.Of(new LabCatalog(Releases.Root)));
 
     private IReadOnlyList<SourceFile> _skeleton = [];
     private StarterCode _starter = null!;
@@ -33,7 +39,7 @@ public sealed class IndependentWorkTests(string lab, int paddedMissed, int metho
     {
         var catalog = new LabCatalog(Releases.Root);
         _skeleton = SubmissionLocator.ReadSkeleton(catalog, catalog.LabOf(lab));
-        _starter = new StarterCode(_skeleton);
+        _starter = new StarterCode(_skeleton, Samples.Value);
         string folder = Path.Combine(Releases.Root, "grader", "tests", "Labs.Grader.Tests", "Classes", "Independent", lab);
         _students = [.. Directory.GetFiles(folder).Order(StringComparer.Ordinal).Select(Read)];
     }
@@ -70,7 +76,7 @@ public sealed class IndependentWorkTests(string lab, int paddedMissed, int metho
             Compare(original, Renamed(WithMethod(Solutions[(i + 1) % Solutions.Length], LongestMethodOf(original))))));
 
         var missed = pairs.Where(pair => !pair.IsWorthALook).Select(pair => TokensIn(LongestMethodOf(pair.First.Submission)));
-        Assert.That(missed, Has.Exactly(methodsMissed).Items.And.All.AtMost(100));
+        Assert.That(missed, Has.Exactly(methodsMissed).Items.And.All.AtMost(missedTokensMax));
     }
 
     [Test]
@@ -85,7 +91,8 @@ public sealed class IndependentWorkTests(string lab, int paddedMissed, int metho
             var marked = Regex.Matches(page, """(?<=class="same"><b>\d+</b>).*(?=</span>)""", RegexOptions.None, TimeSpan.FromMinutes(1))
                 .Select(match => System.Net.WebUtility.HtmlDecode(match.Value).Replace("async void", "void").Trim()).ToList();
 
-            Assert.That(marked, Has.Count.AtLeast(20));
+            // Both sides count. The shortest solution of kv-raft has only a dozen lines of its own.
+            Assert.That(marked, Has.Count.AtLeast(lab == "kv-raft" ? 18 : 20));
             Assert.That(marked.Where(handedOut.Contains), Is.Empty);
         }
     }
