@@ -132,8 +132,13 @@ internal sealed class OwnedFolder
 
     // The folders of 'labs copies' are exclusive, and the manual tells instructors to remove '$' and '@' from its sources for JPlag. So in
     // such a folder, that doesn't count as an edit.
-    private string HashOf(SourceFile file) => SourceHash.Of(
-        [_isExclusive ? file with { Content = [.. file.Content.Where(one => one is not ((byte)'$' or (byte)'@'))] } : file]);
+    private string HashOf(SourceFile file) => SourceHash.Of([_isExclusive ? WithoutMarksOfStrings(file) : file]);
+
+    private static SourceFile WithoutMarksOfStrings(SourceFile file) => SourceFile.WrittenBy(file.Path, kept =>
+    {
+        ReadOnlySpan<byte> content = file.Content;
+        foreach (var between in content.SplitAny("$@"u8)) kept.Write(content[between]);
+    });
 
     private UserPath PathOf(string path) => _folder.Combine(path.Split('/'));
 
