@@ -103,10 +103,15 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         string Cell(string name) => LineIn(columns, row, name);
         var (student, scenario, add, set, reason) = (Cell("student"), Cell("scenario"), Cell("add"), Cell("set"), Cell("reason"));
 
-        // Cells beyond the last column suggest an unquoted comma.
+        // Cells beyond the last column suggest an unquoted comma, or a remark in a table that lacks its column.
         // Here and below, "a.Length > 0 == b.Length > 0" is true if both cells are filled in, or neither is.
-        if (row.Cells.Skip(columns.HeaderRow.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
-            throw ErrorAt(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
+        bool hasExtraCell = row.Cells.Skip(columns.HeaderRow.Cells.Count).Any(cell => cell.Trim().Length > 0);
+        if (hasExtraCell || student.Length > 0 == scenario.Length > 0)
+        {
+            string forRemark = hasExtraCell && columns.IndexOf("remark") is null ? "; for a remark, add 'remark' to the header" : "";
+            throw ErrorAt(row.Line, $"name either a student or a scenario, and put a text that has commas in quotation marks{forRemark}");
+        }
+
         if ((add + set + reason).Length == 0 && Cell("remark").Length > 0) return null;
         if (add.Length > 0 == set.Length > 0)
         {

@@ -97,6 +97,11 @@ public sealed class RemarkTests
     }
 
     [Test]
+    public void A_remark_without_its_column_is_refused_with_advice() => Assert.That(
+        () => AdjustmentFile.Read("adjustments.csv", Table.Parse("", [.. "student,add,set,reason,scenario\nana,,,,,Neat"u8])),
+        Throws.TypeOf<InputException>().With.Message.EndWith("for a remark, add 'remark' to the header"));
+
+    [Test]
     public void A_remark_for_an_unknown_student_is_refused() => Assert.That(
         () => HandedBack(Alone, "student,remark\nanna,Neat", OfAna).Dispose(),
         Throws.TypeOf<InputException>().With.Message.Contains("line 2: 'anna' is not exactly one student"));
