@@ -134,11 +134,14 @@ internal sealed class OwnedFolder
     // such a folder, that doesn't count as an edit.
     private string HashOf(SourceFile file) => SourceHash.Of([_isExclusive ? WithoutMarksOfStrings(file) : file]);
 
-    private static SourceFile WithoutMarksOfStrings(SourceFile file) => SourceFile.WrittenBy(file.Path, kept =>
+    private static SourceFile WithoutMarksOfStrings(SourceFile file)
     {
         ReadOnlySpan<byte> content = file.Content;
-        foreach (var between in content.SplitAny("$@"u8)) kept.Write(content[between]);
-    });
+        byte[] kept = new byte[content.Length - content.CountAny("$@"u8)];
+        using var stream = new MemoryStream(kept);
+        foreach (var between in content.SplitAny("$@"u8)) stream.Write(content[between]);
+        return file with { Content = kept };
+    }
 
     private UserPath PathOf(string path) => _folder.Combine(path.Split('/'));
 
