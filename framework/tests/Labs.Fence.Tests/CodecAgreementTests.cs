@@ -223,9 +223,9 @@ internal sealed class CodecAgreementTests
             [.. Enumerable.Range(0, States.Length).Where(at => Refusal(() => ShapeOf(Saved.Value.TypeOf(States[at], "S"))) is null)];
         string[] uses =
             [.. accepted.Select(at => $"class Server {{ object? Load(INode node) => node.Persister.Load<global::Piece{at}.S>(); }}")];
-        var submission = new Corpus(new WireTypeAnalyzer(), uses, piece => piece, MetadataReference.CreateFromImage(Saved.Value.Emit()));
+        var submission = new Corpus(new WireTypeAnalyzer(), uses, piece => piece, MetadataReference.CreateFromImage(Saved.Value.Image));
 
-        Assert.That(submission.Emit(), Is.Not.Empty);
+        Assert.That(submission.Image, Is.Not.Empty);
         Assert.That(uses.SelectMany(submission.Warnings), Is.Empty);
     }
 

@@ -16,6 +16,7 @@ internal sealed class Corpus
     private readonly List<string> _pieces;
     private readonly CSharpCompilation _compilation;
     private readonly ILookup<string, Diagnostic> _found;
+    private readonly Lazy<byte[]> _image;
     private readonly Lazy<Assembly> _assembly;
 
     public Corpus(
@@ -26,8 +27,12 @@ internal sealed class Corpus
             _pieces.Select((piece, index) => StudentCompiler.Parse($"{Usings} namespace Piece{index}; {complete(piece)}", $"{index}")));
         _found = _compilation.WithAnalyzers([analyzer]).GetAnalyzerDiagnosticsAsync().GetAwaiter().GetResult()
             .ToLookup(found => found.Location.SourceTree?.FilePath ?? throw new InvalidOperationException($"The analyzer failed: {found}"));
-        _assembly = new(() => new AssemblyLoadContext(null).LoadFromStream(new MemoryStream(Emit())));
+        _image = new(Emit);
+        _assembly = new(() => new AssemblyLoadContext(null).LoadFromStream(new MemoryStream(Image)));
     }
+
+    /// <summary>The compiled assembly. Reading it fails the test if a piece doesn't compile.</summary>
+    public byte[] Image => _image.Value;
 
     /// <summary>Returns the warnings of a piece in the order of their places, with lines that are counted from 1.</summary>
     public IReadOnlyList<(int Line, string Message)> Warnings(string piece) =>
@@ -39,7 +44,7 @@ internal sealed class Corpus
     /// <summary>Loads a type that a piece declares.</summary>
     public Type TypeOf(string piece, string name) => _assembly.Value.GetType($"Piece{_pieces.IndexOf(piece)}.{name}", throwOnError: true)!;
 
-    public byte[] Emit()
+    private byte[] Emit()
     {
         using var image = new MemoryStream();
         Assert.That(_compilation.Emit(image).Diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error), Is.Empty);

@@ -23,11 +23,14 @@ internal static class Submissions
         MetadataReference.CreateFromFile(typeof(IToy).Assembly.Location),
     ];
 
-    /// <summary>Types of the assemblies that a suite references.</summary>
-    private static readonly Type[] HostReferences =
-        [typeof(Suite), typeof(Checking.Operation), typeof(Simulation.World), typeof(ToyCluster), typeof(TestAttribute)];
+    /// <summary>The further assemblies that a suite references. The compiler reads each reference only once.</summary>
+    private static readonly MetadataReference[] HostReferences = Array.ConvertAll(
+        [typeof(Suite), typeof(Checking.Operation), typeof(Simulation.World), typeof(ToyCluster), typeof(TestAttribute)],
+        MetadataReference (Type type) => MetadataReference.CreateFromFile(type.Assembly.Location));
 
-    private static readonly ConcurrentDictionary<string, SubmissionAssembly> Toys = [];
+    // Many tests compile the same sources. They share only the bytes, so each test still loads its own static fields.
+    private static readonly ConcurrentDictionary<(string Name, OptimizationLevel Level, string Sources, bool IsSuite), SubmissionAssembly>
+        Images = [];
 
     /// <summary>The repository's root.</summary>
     public static string Root { get; } = typeof(Submissions).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
@@ -43,6 +46,10 @@ internal static class Submissions
     public static SubmissionAssembly Compile(string source, params string[] others) =>
         Compile("Labs.Toy", OptimizationLevel.Debug, [source, .. others]);
 
+    public static SubmissionAssembly Compile(string name, OptimizationLevel level, string[] sources) =>
+        Images.GetOrAdd((name, level, string.Join('\0', sources), IsSuite: false), _ => Compile(name, level, sources, more: []));
+
+    /// <summary>Compiles sources with more references, even if they have been compiled before.</summary>
     public static SubmissionAssembly Compile(string name, OptimizationLevel level, string[] sources, params MetadataReference[] more)
     {
         var trees = sources.Select((source, i) => CSharpSyntaxTree.ParseText(
@@ -64,16 +71,12 @@ internal static class Submissions
     public static Subject Load(SubmissionAssembly image, bool weave = true) => Subject.Load([image], weave);
 
     /// <summary>Compiles a submission of the toy lab: the correct one, or a faulty one.</summary>
-    public static SubmissionAssembly Toy(string? bad = null) => Toys.GetOrAdd(
-        bad is null ? Path.Combine("toy", "src", "Toy.cs") : Path.Combine("bad", bad + ".cs"),
-        static file => Compile(File.ReadAllText(Path.Combine(BadSubjects, file)), ToyServer));
+    public static SubmissionAssembly Toy(string? bad = null) =>
+        Compile(File.ReadAllText(Path.Combine(BadSubjects, bad is null ? "toy/src/Toy.cs" : $"bad/{bad}.cs")), ToyServer);
 
     /// <summary>Compiles scenarios for the toy lab.</summary>
-    public static SubmissionAssembly CompileSuite(string name, string source) => Compile(
-        name,
-        OptimizationLevel.Debug,
-        [source],
-        [.. HostReferences.Select(type => MetadataReference.CreateFromFile(type.Assembly.Location))]);
+    public static SubmissionAssembly CompileSuite(string name, string source) => Images.GetOrAdd(
+        (name, OptimizationLevel.Debug, source, IsSuite: true), _ => Compile(name, OptimizationLevel.Debug, [source], HostReferences));
 
     /// <summary>Compiles and loads a suite for the toy lab whose lab.json lists these scenarios.</summary>
     public static Suite LoadSuite(string source, string[] listed, string demands = "", string assembly = "Suite")

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Repository.Tests;
 
@@ -13,11 +14,10 @@ internal static partial class TidyRules
 
     public static IEnumerable<string> TooLong(RepositoryFile file)
     {
-        var root = file.Syntax;
-        var lines = root.GetText().Lines;
+        var lines = SourceText.From(file.Text).Lines;
         if (lines.Count > LinesMax)
             yield return $"{file.Path} has {lines.Count} lines, over {LinesMax}.";
-        foreach (var line in lines.Where(line => line.Span.Length > ColumnsMax && !IsInString(root, line.Start + ColumnsMax)))
+        foreach (var line in lines.Where(line => line.Span.Length > ColumnsMax && !IsInString(file.Syntax, line.Start + ColumnsMax)))
             yield return $"{file.Path}({line.LineNumber + 1}) has {line.Span.Length} columns, over {ColumnsMax}.";
     }
 
@@ -36,7 +36,7 @@ internal static partial class TidyRules
 
     /// <summary>Finds marks of unfinished work, which are allowed only in skeletons.</summary>
     public static IEnumerable<string> Unfinished(RepositoryFile file) =>
-        file.Syntax.DescendantTrivia()
+        (UnfinishedMark().IsMatch(file.Text) ? file.Syntax.DescendantTrivia() : [])
             .SelectMany(trivia => UnfinishedMark().Matches(trivia.ToFullString()))
             .Select(mark => $"{file.Path} has a {mark.Value}.");
 
@@ -53,8 +53,8 @@ internal static partial class TidyRules
     /// <summary>Finds a word in names and strings, but not in comments.</summary>
     public static IEnumerable<string> Says(RepositoryFile file, Regex word) =>
         file.IsCode
-            ? file.Syntax.DescendantTokens().Select(token => token.Text).Where(text => word.IsMatch(text))
-                .Select(text => $"{file.Path} says {text}.").Distinct()
+            ? file.Syntax.DescendantTokens().Select(token => token.Text).Distinct().Where(text => word.IsMatch(text))
+                .Select(text => $"{file.Path} says {text}.")
             : word.Matches(file.Text).Select(match => $"{file.Path} says {match.Value}.");
 
     /// <summary>Finds regular expressions with a time limit below a minute, which a stalled machine can exceed.</summary>

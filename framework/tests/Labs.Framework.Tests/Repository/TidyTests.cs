@@ -14,13 +14,12 @@ internal sealed class TidyTests
 
     private static readonly Regex Codec = new("System.Text.Json|^Json|MessagePack");
 
+    // LAB-AUTHORS.md creates the last one.
+    private static readonly Regex AnyLab =
+        new(string.Join('|', WorkingTree.Labs.Append("key-cache").Select(Naming)), RegexOptions.IgnoreCase);
+
     private static IEnumerable<RepositoryFile> FilesWithoutLabNames => WorkingTree.Files.Where(file =>
         (file.IsIn("framework") || file.IsIn("grader")) && !file.IsOfTests && (file.IsCode || file.IsProject));
-
-    // LAB-AUTHORS.md creates the last one.
-    private static Regex AnyLab => new(
-        string.Join('|', WorkingTree.Labs.Append("key-cache").Select(Naming)),
-        RegexOptions.IgnoreCase);
 
     // A lab can have an ordinary word as its name, such as 'queue'. Only its folder and its namespace certainly mean the lab.
     // The word 'draft' doesn't name a lab.

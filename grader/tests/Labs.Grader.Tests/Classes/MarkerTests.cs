@@ -61,10 +61,11 @@ public sealed class MarkerTests : IDisposable
             try
             {
                 var roster = Read(System.Text.Encoding.UTF8.GetBytes(text));
+                string quotes = Quotes(roster);
                 if (!isInFullColumn || marker.EndsWith("excused", StringComparison.Ordinal))
-                    Assert.That(AllThatIsReadOrShown(roster), Does.Contain(marker.Replace("4711h", "4711")), text);
+                    Assert.That(AllThatIsReadOrShown(roster, quotes), Does.Contain(marker.Replace("4711h", "4711")), text);
                 if (roster.SkippedText().Any(line => line.Contains(marker))) skipped++;
-                if (Quotes(roster).Contains(marker)) quoted++;
+                if (quotes.Contains(marker)) quoted++;
             }
             catch (InputException error)
             {
@@ -121,8 +122,8 @@ public sealed class MarkerTests : IDisposable
         roster, losingPoints: new HashSet<string>(), withScore: roster.Members.Select(student => student.Login).ToHashSet()).Lines());
 
     // Facts has the headings.
-    private static string AllThatIsReadOrShown(Roster roster) => string.Join('\n', [
-        .. roster.SkippedText(), .. roster.Facts, Quotes(roster),
+    private static string AllThatIsReadOrShown(Roster roster, string quotes) => string.Join('\n', [
+        .. roster.SkippedText(), .. roster.Facts, quotes,
         .. from student in roster.Members.SelectMany(member => member.Rows())
            select $"{student.Login} {student.Name} {student.Email} {student.Section} {student.Group} "
                + string.Join(' ', student.Extensions),

@@ -6,9 +6,12 @@ using Labs.Reporting;
 namespace Labs.Grader.Tests;
 
 /// <summary>Tests that what an instructor types is understood or refused, and never taken for something else.</summary>
-public sealed class SpellingTests
+public sealed class SpellingTests : IDisposable
 {
     private const string Refused = "refused";
+
+    // Deleting a folder for each spelling would take longer than the checks.
+    private readonly ScratchFolder _folder = new();
 
     [TestCase("2", "of 2 days", "Extra days (week 2)|Extension (week 1)|Tage (3. Woche)|第三周延期|Extension W4|2nd week extension")]
     [TestCase("2", "of 2 days", "Extra days this week|Weekly extra days|Slip days (24h each)|Extension (max. 5 days)|Extension?")]
@@ -210,7 +213,9 @@ public sealed class SpellingTests
             count: 500);
     }
 
-    private static string ExtensionOf(string heading, string cell)
+    public void Dispose() => _folder.Dispose();
+
+    private string ExtensionOf(string heading, string cell)
     {
         string table = CsvFile.Write([["login", heading], ["ana", cell]]);
         return OrRefused(() => string.Concat(Read(table, $"extra days={heading}").Members[0].Extensions));
@@ -228,10 +233,10 @@ public sealed class SpellingTests
         }
     }
 
-    private static Roster Read(string text, params string[] columns)
+    private Roster Read(string text, params string[] columns)
     {
-        using var folder = new ScratchFolder();
-        folder.Write("roster.csv", text);
-        return RosterFile.Read($"{folder.Path}/roster.csv", RosterOptions.Parse(columns));
+        string path = Path.Combine(_folder.Path, $"{Guid.NewGuid():N}-roster.csv");
+        File.WriteAllText(path, text);
+        return RosterFile.Read(path, RosterOptions.Parse(columns));
     }
 }

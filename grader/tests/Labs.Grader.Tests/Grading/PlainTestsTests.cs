@@ -31,6 +31,8 @@ public sealed class PlainTestsTests
         internal static class Times { public static int Seconds(this int count) => count; }
         """;
 
+    private static readonly Lazy<CSharpCompilation> Empty = new(CreateEmpty);
+
     private KeeperCourse _course = null!;
 
     private static IEnumerable<TestCaseData> Accepted =>
@@ -179,7 +181,7 @@ public sealed class PlainTestsTests
     [Test]
     public void An_editor_is_told_which_names_it_misreads()
     {
-        var asWritten = Empty().AddSyntaxTrees(Parse(Head + Mine("") + TestOfOwn, "0.cs"));
+        var asWritten = Empty.Value.AddSyntaxTrees(Parse(Head + Mine("") + TestOfOwn, "0.cs"));
 
         var notes = asWritten.WithAnalyzers([new ShadowedNameAnalyzer()]).GetAnalyzerDiagnosticsAsync().GetAwaiter().GetResult();
 
@@ -227,7 +229,7 @@ public sealed class PlainTestsTests
     }
 
     // Runs the generator and the analyzers, as a build does, and returns the errors.
-    private List<Diagnostic> Build(string[] files)
+    private static List<Diagnostic> Build(string[] files)
     {
         var (compilation, conflicts) = Generate(files, asWritten: []);
         var found = compilation
@@ -240,9 +242,9 @@ public sealed class PlainTestsTests
     }
 
     // A build compiles a file as it is written if another generator must see it.
-    private (Compilation Compilation, List<Diagnostic> Errors) Generate(string[] files, string[] asWritten)
+    private static (Compilation Compilation, List<Diagnostic> Errors) Generate(string[] files, string[] asWritten)
     {
-        var project = Empty().AddSyntaxTrees(asWritten.Select((text, i) => Parse(Head + text, $"{i}.cs")).ToList());
+        var project = Empty.Value.AddSyntaxTrees(asWritten.Select((text, i) => Parse(Head + text, $"{i}.cs")).ToList());
         var texts = asWritten.Concat(files).Select((text, i) => new SourceOfTest($"{i}.cs", Head + text));
         var options = (CSharpParseOptions)project.SyntaxTrees[0].Options;
         CSharpGeneratorDriver.Create([new MyTestsGenerator().AsSourceGenerator()], texts, options)
@@ -251,9 +253,9 @@ public sealed class PlainTestsTests
     }
 
     // The project my-tests without its files.
-    private CSharpCompilation Empty()
+    private static CSharpCompilation CreateEmpty()
     {
-        var suite = new LabCatalog(_course.Root).LoadSuite("keeper");
+        var suite = new LabCatalog(LabsProcess.Root).LoadSuite("keeper");
         string own = suite.Suite.Lab.Assembly;
         var friend = SourceFile.OfText("Friend.cs", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{own}.MyTests\")]");
         var classes = RoslynCompiler.Compile(own, [friend, SourceFile.OfText("Own.cs", OwnClasses)], [typeof(INode).Assembly.Location]);
