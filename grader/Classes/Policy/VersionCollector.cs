@@ -45,8 +45,8 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, W
         var versions = new VersionFinder(submission, teamCopies, LatenessOf, results, seen).Find(replaced, policy);
         return versions with { Recorded = recorded, Answers = [.. versions.Answers, .. AnswersThatOverrule(submission, results)] };
 
-        Lateness LatenessOf(SubmittedVersion version) =>
-            times.LatenessOf(submission, teamCopies, version, SubmissionTimeInLastRun(submission, version, lastResult));
+        Lateness LatenessOf(string holder, SubmittedVersion version) =>
+            times.LatenessOf(submission, teamCopies, holder, version, SubmissionTimeInLastRun(submission, version, lastResult));
     }
 
     /// <summary>Lists the work that earlier runs recorded for some submissions and students. The versions are only for inspection: asking
@@ -77,7 +77,8 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, W
         foreach (var overruled in authorship.OverruledBy(submission))
         {
             var other = overruled.Submission;
-            var finder = new VersionFinder(other, [other], version => times.LatenessOfOverruled(overruled, version, team), results, seen);
+            var finder = new VersionFinder(
+                other, [other], (_, version) => times.LatenessOfOverruled(overruled, version, team), results, seen);
             yield return finder.LeftOutBy(overruled.Decision);
         }
     }

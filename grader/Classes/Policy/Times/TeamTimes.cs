@@ -19,9 +19,10 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
 {
     /// <summary>Returns the lateness of one version of a submission, using the extensions of everyone who shares its score.</summary>
     /// <param name="copies">The submission itself, and its copies.</param>
+    /// <param name="holder">The name of the copy that has the version, which a question about its time must give.</param>
     /// <param name="timeWhenGraded">The submission time that the last run used for this version, or null if it is unknown.</param>
     public Lateness LatenessOf(
-        ClassSubmission submission, ClassSubmission[] copies, SubmittedVersion version, DateTimeOffset? timeWhenGraded)
+        ClassSubmission submission, ClassSubmission[] copies, string holder, SubmittedVersion version, DateTimeOffset? timeWhenGraded)
     {
         RosterStudent[] team = [.. copies.SelectMany(authorship.StudentsOf)];
 
@@ -32,7 +33,7 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
             return EarliestOf(copies, team);
 
         var authors = WithoutOverruled(submission, team);
-        return new Lateness(submission.Name, version, authors, team, deadline, bindings) { TimeWhenGraded = timeWhenGraded };
+        return new Lateness(holder, version, authors, team, deadline, bindings) { TimeWhenGraded = timeWhenGraded };
     }
 
     /// <summary>Returns the lateness that a version of an overruled submission would have if it counted for the team.</summary>

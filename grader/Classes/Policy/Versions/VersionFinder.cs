@@ -18,11 +18,12 @@ namespace Labs.Grader.Classes;
 /// <c>KeptAttemptTests</c> and <c>EarlierCommitTests</c>.</para>
 /// </remarks>
 /// <param name="teamCopies">The submission itself, and the identical copies that teammates have handed in.</param>
+/// <param name="latenessOf">Works out a version's time and late penalty, given the name of the copy that has the version.</param>
 /// <param name="seen">The round in which each version was first seen. Each run that finds new versions begins a round.</param>
 internal sealed class VersionFinder(
     ClassSubmission submission,
     ClassSubmission[] teamCopies,
-    Func<SubmittedVersion, Lateness> latenessOf,
+    Func<string, SubmittedVersion, Lateness> latenessOf,
     VersionResults results,
     VersionRounds seen)
 {
@@ -114,16 +115,17 @@ internal sealed class VersionFinder(
     {
         // The version and its clones refer to each other, so Parents captures this list before it is filled.
         List<CommitVersions> clones = [];
-        var version = new WorkVersion(latenessOf(submitted), open: () => submitted, results)
+        var version = new WorkVersion(latenessOf(submission.Name, submitted), open: () => submitted, results)
         {
             Git = submitted.Git?.Value,
             Parents = () => clones.SelectMany(clone => clone.ParentsOfHead()),
         };
-        foreach (var teamVersion in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.DefaultVersion))
+        foreach (var copy in teamCopies)
         {
+            var teamVersion = copy.Name == submission.Name ? submitted : copy.DefaultVersion;
             // Git is null unless the version is in a clone. The first use of its Value runs Git.
             if (teamVersion.Git?.Value is { Commits: { } commits } head)
-                clones.Add(new CommitVersions(head, commits, version, latenessOf, results));
+                clones.Add(new CommitVersions(head, commits, version, commit => latenessOf(copy.Name, commit), results));
         }
 
         return new HandedInVersion(version, clones);

@@ -23,7 +23,7 @@ public sealed class LatenessTests
         var punctual = Attempt(day: 15) with { AttemptsAgo = 1 };
         var results = new VersionResults(maxScore: 100, one => SampleResult.Of("a", one.AttemptsAgo == 0 ? 60 : punctualScore));
         var versions =
-            new VersionFinder(new ClassSubmission("ana", [late, punctual]), teamCopies: [], LatenessOf, results, VersionRounds.None)
+            new VersionFinder(new ClassSubmission("ana", [late, punctual]), [], (_, one) => LatenessOf(one), results, VersionRounds.None)
             .Find(replaced: [], AttemptPolicy.Ask);
 
         var counted = VersionChoice.GradeAndChoose(versions, AttemptPolicy.Best, lateDays: 0).Counted.LoadSources();

@@ -119,6 +119,7 @@ public sealed class TermTruthTests
     }
 
     [TestCaseSource(nameof(Seeds), new object[] { 18, 2 })]
+    [TestCase(267669520, Description = "An earlier commit with a doubtful time is in the clones of two teammates.")]
     public void Advice_settles_its_question_and_changes_no_other_score(int seed)
     {
         var drawn = new TermGenerator(seed).Draw(WithVersions);
