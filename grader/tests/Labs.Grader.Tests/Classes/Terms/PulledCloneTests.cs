@@ -44,6 +44,27 @@ public sealed class PulledCloneTests
         Assert.That(ana.Cell("arithmetic"), Does.Contain("(decisions.csv, for ana~"));
     }
 
+    [Test]
+    public void A_question_about_a_commit_that_teammates_share_names_the_clone_of_its_row()
+    {
+        using var ana = new OneStudent();
+        ana.Folder.Write("roster.csv", "login,team\nana,Team 1\nben,Team 1\n");
+        ana.Git("work 99 07T10:00 --date=2026-11-05T10:00Z; work 2 08T10:00; git clone -q . ../ben");
+        List<string> answers = [];
+
+        while (ana.Grade("--teams", "yes") == "")
+        {
+            string row = ana.Rows.Single();
+            Assert.That(ana.Cell("note"), Does.StartWith($"unresolved: {row.Split('~')[0]}'s submission time"));
+            Assert.That(answers, Has.None.StartWith(row));
+            answers.Add($"{row},,2026-11-06 10:00");
+            ana.Decide([.. answers]);
+        }
+
+        Assert.That(answers, Is.Not.Empty);
+        Assert.That(ana.Cell("final_score"), Is.EqualTo("29"));
+    }
+
     [TestCase("work 99 05T10:00 --amend", true)]
     [TestCase("work 99 03T10:00 --amend", true)]
     [TestCase("work 99 05T10:00", true)]
