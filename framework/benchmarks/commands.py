@@ -28,7 +28,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-RELEASE = "f67e8ddf"
+RELEASE = "779411aa"
 SET_CHILD_SUBREAPER = 36
 LAB = "kv-server"
 SCENARIO = "A_put_needs_the_right_version"
