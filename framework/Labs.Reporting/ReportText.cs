@@ -74,7 +74,7 @@ internal sealed class ReportText(StudentReport unredacted)
 
     /// <summary>The instructor's remarks, each as its lines. They are never shortened.</summary>
     public IEnumerable<string[]> InstructorRemarks =>
-        _report.InstructorRemarks.Select(remark => PlainText.Lines(remark, most: int.MaxValue).Split('\n'));
+        _report.InstructorRemarks.Select(remark => PlainText.AsTyped(remark).Split('\n'));
 
     /// <summary>Returns the sentences that follow the points: the course's rules, what was graded, and with which seeds.</summary>
     public IEnumerable<string> GradingRemarks()

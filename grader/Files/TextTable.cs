@@ -5,12 +5,11 @@ namespace Labs.Grader.Files;
 
 /// <summary>Reads a CSV file or a similar text table, whose separator is not known in advance.</summary>
 /// <remarks>Cells are separated by commas, semicolons, tabs or bars, depending on the exporting program and the country. A first line such
-/// as <c>sep=;</c>, a convention of Excel, declares the separator. Otherwise, each candidate is scored on a sample of lines, and the best
+/// as <c>sep=;</c>, a convention of Excel, declares the separator. Otherwise, each candidate is scored on a sample of rows, and the best
 /// score wins. The first line alone is not enough, because it may be a title above the header.</remarks>
 internal static class TextTable
 {
-    private const int SampleLinesMax = 100;
-    private const int SampleCharsMax = 256 * 1024;
+    private const int SampleRowsMax = 100;
 
     // The candidates, with their names for messages. A tie goes to the earlier candidate, which is less likely to occur in a cell's text.
     private static readonly OrderedDictionary<char, string> Separators = new()
@@ -33,10 +32,11 @@ internal static class TextTable
         string text = source.Text.TrimEnd('\u001A');
         var (declared, declarationLine) = ReadSeparatorDeclaration(text);
         text = text[declarationLine.Length..];
-        char separator = declared ?? GuessSeparator(text);
         // Reject a huge table before parsing it. For the estimate, lines may end with LF, CRLF or CR, and each cell ends at a separator or
         // a line break.
         int lines = Math.Max(text.AsSpan().Count('\n'), text.AsSpan().Count('\r'));
+        Table.CheckSize(name, rows: lines, cells: lines);
+        char separator = declared ?? GuessSeparator(text);
         Table.CheckSize(name, rows: lines, cells: lines + text.AsSpan().Count(separator));
         try
         {
@@ -61,6 +61,8 @@ internal static class TextTable
     {
         const string Fix = "save the file as \"CSV UTF-8\" or as an Excel workbook (.xlsx)";
         if (source.Text.StartsWith("%PDF-", StringComparison.Ordinal)) throw new InputException($"{name} is not a table; {Fix}");
+        if (IsMarkup(source.Text))
+            throw new InputException($"{name} is not a table, but a web page or XML; open it in a spreadsheet, and {Fix}");
         if (source.Text.EndsWith("\0\0\0\0", StringComparison.Ordinal))
             throw new InputException($"{name} is damaged, or is not a table: it ends with zero bytes; restore it from a backup, or {Fix}");
         if (source.Text.IndexOf('\0') is >= 0 and var at)
@@ -68,6 +70,11 @@ internal static class TextTable
         // Throws if decoding met invalid bytes. With hasOption, the message also suggests --encoding.
         _ = source.RequireIntact(name, Fix, hasOption: true);
     }
+
+    // Some registrars' systems save a web page, a web archive or Excel's old XML format as '.xls', because Excel opens them all.
+    private static bool IsMarkup(string text) =>
+        (text.AsSpan().TrimStart().StartsWith('<') || text.StartsWith("MIME-Version:", StringComparison.OrdinalIgnoreCase))
+        && (text.Contains("<table", StringComparison.OrdinalIgnoreCase) || text.Contains("<html", StringComparison.OrdinalIgnoreCase));
 
     // Recognizes a first line such as sep=; which may be quoted, or padded with spaces and more separators. Returns the separator and the
     // whole line including its line break, or (null, "") if there is no such line.
@@ -82,41 +89,45 @@ internal static class TextTable
 
     private static char GuessSeparator(string text)
     {
-        string sample = text[..Math.Min(text.Length, SampleCharsMax)];
-        string[] lines = [.. sample.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(SampleLinesMax)];
-        // A first line such as "a","b" settles the question, even if a later multi-line cell is full of other separators.
-        if (lines is [['"', .., '"'] head, ..] && head.Contains("\",\"", StringComparison.Ordinal) && !head.AsSpan().ContainsAny("\t;|"))
-            return ',';
-        var (best, score) = Separators.Keys.Select(separator => (separator, Score: Score(lines, separator))).MaxBy(guess => guess.Score);
-        // A line earns at most 3 points, so a real separator must split at least a third of the lines. A rarer character is just text in
+        var samples = Separators.Keys.Select(separator => (Separator: separator, Rows: SampleOf(text, separator))).ToList();
+        // A wrong candidate misses the quotation mark that opens a cell of several lines, and takes those lines for rows. If they are code,
+        // it may split all of them. So a line doesn't count if any candidate finds it inside a cell.
+        var insideCells = samples.SelectMany(sample => sample.Rows)
+            .SelectMany(row => Enumerable.Range(row.Line + 1, row.LastLine - row.Line)).ToHashSet();
+        var (best, score) = samples
+            .Select(sample => (sample.Separator, Score: Score(sample.Rows.FindAll(row => !insideCells.Contains(row.Line)), sample.Separator)))
+            .MaxBy(guess => guess.Score);
+        // A row earns at most 3 points, so a real separator must split at least a third of the rows. A rarer character is just text in
         // a one-column table, for which the comma is the default.
-        return score >= Math.Max(lines.Length, 1) ? best : ',';
+        return score >= 1 ? best : ',';
     }
 
-    // The right separator splits most lines, and into the same number of cells. So each line that is split earns these points:
-    //   +2 for being split at all;
-    //   +1 if it has the most common number of cells;
-    //   -1 if a space follows every separator, as in "Doe, Jane", because that looks like punctuation. Tabs are never punctuation.
-    private static int Score(string[] lines, char separator)
+    // The sample ends before a quotation mark that is never closed. If the candidate wins all the same, reading the table reports that.
+    private static List<CsvRow> SampleOf(string text, char separator)
     {
-        var splitLines = lines.Select(line => SplitLine(line, separator)).Where(cells => cells.Count > 1).ToList();
-        if (splitLines.Count == 0) return 0;
-        return (2 * splitLines.Count)
-            + splitLines.CountBy(cells => cells.Count).Max(width => width.Value)
-            - splitLines.Count(cells => separator != '\t' && cells.Skip(1).All(cell => cell.StartsWith(' ')));
-    }
-
-    // Returns the cells of one line, or no cells if it can't be parsed. The sample was cut at every line break, so the line may end inside
-    // a quoted cell. The missing quotation mark is then added.
-    private static IReadOnlyList<string> SplitLine(string line, char separator)
-    {
+        List<CsvRow> rows = [];
         try
         {
-            return CsvTable.Read(line.AsSpan().Count('"') % 2 == 0 ? line : line + '"', separator).Row(0);
+            foreach (var row in CsvTable.ReadRows(text, separator).Where(row => row.Cells is not [""]).Take(SampleRowsMax)) rows.Add(row);
+            return rows;
         }
         catch (FormatException)
         {
-            return [];
+            return rows;
         }
+    }
+
+    // Returns the mean points of the rows. The right separator splits most rows, and into the same number of cells. So a split row earns:
+    //   +2 for being split at all;
+    //   +1 if it has the most common number of cells;
+    //   -1 if a space follows every separator, as in "Doe, Jane", because that looks like punctuation. Tabs are never punctuation.
+    private static decimal Score(List<CsvRow> rows, char separator)
+    {
+        var split = rows.Select(row => row.Cells).Where(cells => cells.Count > 1).ToList();
+        if (split.Count == 0) return 0;
+        decimal points = (2 * split.Count)
+            + split.CountBy(cells => cells.Count).Max(width => width.Value)
+            - split.Count(cells => separator != '\t' && cells.Skip(1).All(cell => cell.StartsWith(' ')));
+        return points / rows.Count;
     }
 }

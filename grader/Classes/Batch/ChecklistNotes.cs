@@ -26,7 +26,8 @@ internal sealed class ChecklistNotes(
     /// <param name="aboutGradeFile">What goes into the platform's grade file; null if there is no such file.</param>
     public string[] All(IEnumerable<string> aboutDecisions, IEnumerable<string>? aboutGradeFile) =>
     [
-        .. Roster.SkippedText(), .. UnreadText(), .. aboutDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(),
+        .. Roster.SkippedText(), .. UnreadText(), .. Rules.Adjustments.UnreadColumns, .. aboutDecisions,
+        .. FewerTrials(), .. Coverage(), .. Disclosures(),
         .. aboutGradeFile ?? [$"The scores go into the column 'final_score' of {ResultsLayout.GradebookName}."],
         .. AboutLateness(),
     ];

@@ -1,5 +1,6 @@
 using Labs.Grader.Files;
 using Labs.Reporting;
+using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
@@ -33,21 +34,30 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 
     private const string Header = "student,add,set,reason,scenario,remark";
     private const int PointsMax = 100_000;
-    private const int RemarkLengthMax = 10_000;
+
+    // No spreadsheet has a larger cell.
+    private const int RemarkLengthMax = 50_000;
 
     /// <summary>The remarks, in the order of the file.</summary>
     public IReadOnlyList<Remark> Remarks { get; init; } = [];
 
+    /// <summary>A sentence for each column that has text, but an unknown heading.</summary>
+    public IReadOnlyList<string> UnreadColumns { get; init; } = [];
+
     /// <summary>Reads the adjustments of a results folder from the CSV file or the workbook, whichever has rows.</summary>
     /// <exception cref="InputException">The table is invalid, or both files have rows.</exception>
-    public static AdjustmentFile ReadFromFolder(UserPath folder) =>
-        Names.Select(name => ResultsLayout.PathOf(folder, name)).Where(path => File.Exists(path))
-            .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count + file.Remarks.Count > 0).ToArray() switch
+    public static AdjustmentFile ReadFromFolder(UserPath folder)
+    {
+        var files = Names.Select(name => ResultsLayout.PathOf(folder, name)).Where(path => File.Exists(path))
+            .Select(path => Read(path.Shown, Table.Read(path))).ToList();
+        var counting = files.FindAll(file => file.Rows.Count + file.Remarks.Count > 0) switch
         {
             [] => None,
             [var only] => only,
             var both => throw new InputException($"both {both[0].Path} and {both[1].Path} have adjustments; keep one of them"),
         };
+        return counting with { UnreadColumns = [.. files.SelectMany(file => file.UnreadColumns)] };
+    }
 
     /// <summary>Parses a table of adjustments. The columns may be in any order, and unused columns may be missing.</summary>
     /// <exception cref="InputException">The header or a row is invalid.</exception>
@@ -57,9 +67,10 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         if (table.Rows.All(row => row.IsBlank)) return file;
 
         // A title may come before the header.
-        var columns = NamedColumns.Find(
-            table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set", "remark") is not null)
-            ?? throw new InputException($"{path} has no header; write {Header} in its first line");
+        var columns = NamedColumns.Find(table, head => HasNames(head) && head.IndexOf("add", "set", "remark") is not null)
+            ?? throw (NamedColumns.Find(table, HasNames) is { HeaderRow: var other }
+                ? file.ErrorAt(other.Line, $"the header has {NameList.JoinShortened(other.Cells.Select(cell => $"'{cell}'"), ", ")}, but none of 'add', 'set' and 'remark'; rename a column, or write {Header}")
+                : new InputException($"{path} has no header; write {Header} in its first line"));
 
         // Reject entries that would be skipped unnoticed: above the header, in a repeated column, or on another sheet.
         TableValidator.Check(path, columns, Header.Split(','));
@@ -70,11 +81,33 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         {
             Rows = [.. rows.Select(row => row.Change).OfType<Adjustment>()],
             Remarks = [.. rows.Select(row => row.Remark).OfType<Remark>()],
+            UnreadColumns = [.. DescribeUnread(path, columns)],
         };
+
+        static bool HasNames(NamedColumns head) => head.IndexOf("student", "scenario") is not null;
     }
 
     /// <summary>Creates the exception for a problem in a line of this file.</summary>
     public InputException ErrorAt(int line, string problem) => new($"{Path}, line {line}: {problem}");
+
+    // Such a column may have private notes, so it is no error. But it may also have remarks or points under the wrong heading.
+    private static IEnumerable<string> DescribeUnread(string path, NamedColumns columns) =>
+        from column in columns.HeaderRow.Cells.Index()
+        where !Header.Split(',').Any(known => columns.IndexOf(known) == column.Index)
+        let filled = columns.Rows.Where(row => !string.IsNullOrWhiteSpace(row[column.Index])).ToList()
+        where filled.Count > 0
+        let title = column.Item.Trim() is [_, ..] heading ? $"the column '{PlainText.Line(heading)}'" : $"column {column.Index + 1}"
+        select $"{path} has text in {title} ({Count(filled.Count, "row")}, from line {filled[0].Line}), which is in no report, and changes "
+            + "no score. If students should read it, write it under 'remark'.";
+
+    // The white space around a cell is an accident, except for the indentation with which several lines of code begin.
+    private static string TextOf(NamedColumns columns, TableRow row)
+    {
+        string trimmed = columns.Cell(row, "remark").ReplaceLineEndings("\n");
+        if (!trimmed.Contains('\n')) return trimmed;
+        string whole = row[columns.IndexOf("remark")!.Value].ReplaceLineEndings("\n");
+        return whole[..^whole.TrimStart().Length].Split('\n')[^1] + trimmed;
+    }
 
     // Headings are matched without their punctuation, so "add (%)" would otherwise be read as a column of points.
     private static bool IsPercentHeading(string heading) =>
@@ -88,7 +121,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     // Returns null if the row has no remark.
     private Remark? ReadRemark(NamedColumns columns, TableRow row)
     {
-        var remark = new Remark(row.Line, LineIn(columns, row, "student"), columns.Cell(row, "remark").ReplaceLineEndings("\n"));
+        var remark = new Remark(row.Line, LineIn(columns, row, "student"), TextOf(columns, row));
         if (remark.Text.Length == 0) return null;
         if (remark.Student.Length == 0)
             throw ErrorAt(row.Line, "a remark needs a student; to explain a scenario's points, write the text under 'reason'");
@@ -97,7 +130,7 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
             : throw ErrorAt(row.Line, $"the remark has {remark.Text.Length:N0} characters, but the limit is {RemarkLengthMax:N0}; shorten it, or look for a missing quotation mark");
     }
 
-    // Returns null if the row has only a remark.
+    // Returns null if the row changes no points, as in a list of the class in which only some students have a remark.
     private Adjustment? Read(NamedColumns columns, TableRow row)
     {
         string Cell(string name) => LineIn(columns, row, name);
@@ -106,13 +139,15 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         // Cells beyond the last column suggest an unquoted comma, or a remark in a table that lacks its column.
         // Here and below, "a.Length > 0 == b.Length > 0" is true if both cells are filled in, or neither is.
         bool hasExtraCell = row.Cells.Skip(columns.HeaderRow.Cells.Count).Any(cell => cell.Trim().Length > 0);
+        bool hasChange = (add + set + reason).Length > 0;
+        if (!hasExtraCell && !hasChange && Cell("remark").Length == 0) return null;
         if (hasExtraCell || student.Length > 0 == scenario.Length > 0)
         {
             string forRemark = hasExtraCell && columns.IndexOf("remark") is null ? "; for a remark, add 'remark' to the header" : "";
             throw ErrorAt(row.Line, $"name either a student or a scenario, and put a text that has commas in quotation marks{forRemark}");
         }
 
-        if ((add + set + reason).Length == 0 && Cell("remark").Length > 0) return null;
+        if (!hasChange) return null;
         if (add.Length > 0 == set.Length > 0)
         {
             string orRemark = add.Length + scenario.Length == 0 ? "; a text that changes no score belongs in a column 'remark'" : "";

@@ -53,6 +53,9 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
     // Lists each interpretation of the text with the students that it selects. "What" describes it in the error about an ambiguity.
     private List<(string What, IReadOnlyList<GradeRecipient> Students)> MeaningsOf(string text)
     {
+        var printed = authorship.Roster.Printed;
+        if (printed.WithLabel(text) is { } labeled) return [("the name of", RecipientsIn([labeled]))];
+
         // Search once for a person with only this id, of any kind, and once for a person with only this name.
         var withId = CertainMatches(new Person("", [new(IdKind.Any, text)]));
         // Names are normally matched loosely. But if the text is also an id, a name competes with it only if it differs at most in case.
@@ -70,7 +73,9 @@ internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship 
         var authors = Array.FindAll(recipients, student => IsSameName(text, student.Submission?.Name));
         bool isNamedAfterAuthor = meanings.SelectMany(meaning => meaning.Students).Intersect(authors).Any();
         if (!isNamedAfterAuthor) meanings.Add(("the submission of", authors));
-        return meanings;
+        return meanings.Exists(meaning => meaning.Students.Count > 0)
+            ? meanings
+            : [.. printed.WithName(text).Select(student => ("the name of", RecipientsIn([student])))];
     }
 
     // A match with a Doubt is only a guess, and is discarded. Several students may still match, such as two with the same name.

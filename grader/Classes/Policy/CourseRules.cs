@@ -42,9 +42,9 @@ internal sealed class CourseRules
     /// <exception cref="InputException">An adjustment matches no student, is ambiguous, or contradicts another.</exception>
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
-        (Authorship, Deadline) = (authorship, deadline);
+        (Authorship, Deadline, Adjustments) = (authorship, deadline, adjustments ?? AdjustmentFile.None);
         _mostHaveTimes = authorship.Submissions.Count(HasRecordedTime) * 2 > authorship.Submissions.Count;
-        var recipients = GradeRecipient.All(authorship, adjustments ?? AdjustmentFile.None);
+        var recipients = GradeRecipient.All(authorship, Adjustments);
         _authorsBySubmission = recipients.Where(recipient => recipient.Submission is not null)
             .ToLookup(recipient => recipient.Submission!.Name);
         _recipientsWithoutSubmission = [.. recipients.Where(recipient => recipient.Submission is null)];
@@ -55,6 +55,9 @@ internal sealed class CourseRules
 
     /// <summary>The deadline; null if there is none.</summary>
     public Deadline? Deadline { get; }
+
+    /// <summary>The instructor's changes of scores, and remarks.</summary>
+    public AdjustmentFile Adjustments { get; }
 
     /// <summary>The lab's maximum points, which are assumed for work that has no result yet.</summary>
     public required int MaxScore { get; init; }

@@ -48,7 +48,8 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results, Ros
             {
                 var files = FilesOf(row, report);
                 _owned.Adopt(files);
-                if (canvas.CommentFileFor(row) is { } download) comments.Add(CommentOf(download, files));
+                // Those releases sent the Markdown report under any name.
+                if (canvas.CommentFileFor(row) is { } download) comments.Add(CommentOf(download, files, single: MarkdownIn(files)));
             }
 
             _owned.Adopt(ArchiveOf(comments));
@@ -82,7 +83,9 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results, Ros
                     // A comment must be named like a file in Canvas's download. There is no such file if no name would safely reach the
                     // authors.
                     if (canvas.CommentFileFor(row) is not { } download) continue;
-                    comments.Add(CommentOf(download, files.Select(file => HasCurrentEdit(file) ? _owned.Read(file.Path) : file)));
+                    SourceFile[] current = [.. files.Select(file => HasCurrentEdit(file) ? _owned.Read(file.Path) : file)];
+                    var single = HasCurrentEdit(MarkdownIn(files)) ? MarkdownIn(current) : SubmissionFolder.TextOf(report);
+                    comments.Add(CommentOf(download, current, single));
                 }
             }
 
@@ -165,14 +168,13 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results, Ros
     }
 
     // Canvas matches a comment to the student's file by name, so the comment has that file's extension. A '.zip' must therefore really be
-    // an archive. Under any other name, the comment is just the Markdown report.
-    private static SourceFile CommentOf(CanvasFileName download, IEnumerable<SourceFile> subfolder)
-    {
-        var files = subfolder.Select(file => file with { Path = Path.GetFileName(file.Path) });
-        return download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
-            ? Zip(download.Name, files)
-            : files.Single(file => file.Path == MarkdownName) with { Path = download.Name };
-    }
+    // an archive. Under any other name, the comment is a single file, which nothing will render.
+    private static SourceFile CommentOf(CanvasFileName download, SourceFile[] subfolder, SourceFile single) =>
+        download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
+            ? Zip(download.Name, subfolder.Select(file => file with { Path = Path.GetFileName(file.Path) }))
+            : single with { Path = download.Name };
+
+    private static SourceFile MarkdownIn(SourceFile[] subfolder) => subfolder.Single(file => Path.GetFileName(file.Path) == MarkdownName);
 
     private static SourceFile[] ArchiveOf(List<SourceFile> comments) => comments.Count == 0 ? [] : [Zip(CanvasArchiveName, comments)];
 

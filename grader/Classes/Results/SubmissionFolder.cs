@@ -25,6 +25,9 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     private UserPath Folder => results.Folder.Combine(name);
 
+    /// <summary>Returns a report as plain text.</summary>
+    public static SourceFile TextOf(StudentReport report) => SourceFile.WrittenBy(ReportName, stream => TextFile.Write(stream, report));
+
     /// <summary>Creates the folder, and returns the path of the journal, which logs finished trials so that an interrupted grading can
     /// resume.</summary>
     public string PrepareJournalPath() => Path.Combine(Directory.CreateDirectory(Folder).FullName, "journal.jsonl");
@@ -58,10 +61,10 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
     }
 
     /// <summary>Writes the student's report. It creates the folder, because a preview may write a report before any other file.</summary>
-    public void Write(StudentReport report) => results.Output.Write(FileOf(report), subfolder: name);
+    public void Write(StudentReport report) => results.Output.Write(TextOf(report), subfolder: name);
 
     /// <summary>Takes the folder's report for unedited if it equals this report.</summary>
-    public void Recognize(StudentReport report) => results.Output.In(name).Adopt([FileOf(report)]);
+    public void Recognize(StudentReport report) => results.Output.In(name).Adopt([TextOf(report)]);
 
     /// <summary>Writes the pictures of failed trials, given as HTML pages by file name, and deletes any other pictures.</summary>
     public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)
@@ -73,8 +76,6 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     /// <summary>Maps the names of the failed scenarios that were drawn to the paths of their pictures.</summary>
     public IReadOnlyDictionary<string, string> PicturesOf(LabResult result) => FailurePictures.Find(result, Folder);
-
-    private static SourceFile FileOf(StudentReport report) => SourceFile.WrittenBy(ReportName, stream => TextFile.Write(stream, report));
 
     private static string ResultFileNameOf(SubmittedVersion version) => $"candidate-{version.Hash[..16]}.json";
 

@@ -29,6 +29,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Finds students by their ids and names.</summary>
     public PersonIndex<RosterStudent> Index { get; } = new(members, member => member.Person);
 
+    /// <summary>Finds students by what Labs calls them in its output.</summary>
+    public PrintedNames Printed => LazyInitializer.EnsureInitialized(ref field, () => new(members));
+
     /// <summary>The files that the students were read from.</summary>
     public IReadOnlyList<RosterSource> Sources { get; init; } = [];
 

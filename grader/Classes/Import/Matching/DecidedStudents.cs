@@ -15,12 +15,18 @@ internal static class DecidedStudents
         NamesIn(decision.StudentCell, roster).SelectMany(name => StudentsCalled(name, roster, decision.Place)).Distinct();
 
     // Spaces and commas may separate names, but they also occur within a name, as in 'Rivera, Ana'. So a cell that the roster knows as a
-    // whole is not split, and a cell with a semicolon is split only at semicolons. Any other cell is split at spaces and commas.
+    // whole is not split, and a cell with a semicolon is split only at semicolons. Any other cell is split at its commas, and also at its
+    // spaces unless the roster knows each piece.
     private static string[] NamesIn(string cell, Roster roster)
     {
-        if (roster.Knows(cell)) return [cell];
-        char[] separators = cell.Contains(';') ? [';'] : [',', ' '];
-        return cell.Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        if (IsKnown(cell)) return [cell];
+        if (cell.Contains(';')) return Split(';');
+        return Split(',').All(IsKnown) ? Split(',') : Split(',', ' ');
+
+        bool IsKnown(string name) =>
+            roster.Knows(name) || roster.Printed.WithLabel(name) is not null || roster.Printed.WithName(name).Count > 0;
+
+        string[] Split(params char[] separators) => cell.Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
     // Returns one student, or the members of a group. "place" is the file and line, for error messages.
@@ -29,17 +35,21 @@ internal static class DecidedStudents
         // Without a roster, any name is taken as a login.
         if (roster.Members.Count == 0) return [new RosterStudent(name, name, Email: "", Section: "", Group: "")];
 
+        if (roster.Printed.WithLabel(name) is { } labeled) return [labeled];
+
         var withId = StudentsWithId(name, roster);
         // Names are compared loosely, and a login is often derived from a name that other students have too. Such a login must stay usable.
         // So if the text is somebody's id, it matches only a name that is spelled exactly like it.
         var withName = roster.Index.Find(new Person(name, [])).Candidates.Where(member => withId.Count == 0 || member.Name == name);
         // TeamsCalled returns several teams if several sections each have a team of this name.
-        (string, IReadOnlyList<RosterStudent>)[] meanings =
+        (string What, IReadOnlyList<RosterStudent> Students)[] meanings =
         [
             .. withId.Select(member => ("an id of", new[] { member })),
             .. withName.Select(member => ("the name of", new[] { member })),
             .. roster.TeamsCalled(name).Select(team => ("the group of", team)),
         ];
+        if (meanings.All(meaning => meaning.Students.Count == 0))
+            meanings = [.. roster.Printed.WithName(name).Select(member => ("the name of", new[] { member }))];
         // NameResolver.ResolveUnambiguous throws if two meanings stand for different students, and uses the phrases above in its message.
         if (NameResolver.ResolveUnambiguous(place, name, member => member.Label, meanings) is [_, ..] found) return found;
 

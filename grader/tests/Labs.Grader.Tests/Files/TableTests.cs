@@ -17,6 +17,8 @@ public sealed class TableTests
     [TestCase("id\tname\n1\tDoe, J")]
     [TestCase("id|name\n1|Doe, J\n")]
     [TestCase("Systems, 2026\n\nid;name\n1;Doe, J")]
+    [TestCase("id,name,notes\n0,Roe,\"a;\nb;\nc;\nd;\ne;\"\n1,\"Doe, J\"")]
+    [TestCase("id;name;notes\n0;Roe;\"a,\nb,c\nd,e\nf,g\nh,i\"\n1;Doe, J")]
     [TestCase("sep=:\r\nid:name\n1:Doe, J")]
     [TestCase("\uFEFF\"sep=;\"\nid;name\n1;Doe, J")]
     public void The_separator_is_found(string text) =>
@@ -51,6 +53,10 @@ public sealed class TableTests
 
     [TestCase("a;b\n1;\"Bob\n2;\"Al\"\n", "never closed in line 2")]
     [TestCase("%PDF-1.7", "is not a table")]
+    [TestCase("<html><body><table><tr><th>ID</th></tr></table></body></html>", "is not a table, but a web page")]
+    [TestCase("\r\n<h1>Class</h1>\r\n<TABLE><TR><TD>ID", "is not a table, but a web page")]
+    [TestCase("<?xml version='1.0'?><Workbook><Worksheet><Table>", "as an Excel workbook (.xlsx)")]
+    [TestCase("MIME-Version: 1.0\n\n<html>", "is not a table, but a web page")]
     public void A_damaged_table_is_refused(string text, string message) =>
         Assert.That(() => Parse(text), Throws.TypeOf<InputException>().With.Message.Contains(message));
 

@@ -87,13 +87,47 @@ public sealed class RemarkTests
     [TestCase(",,0,Unfair,It_works,Sorry", "line 2: a remark needs a student")]
     [TestCase(",,,,It_works,Sorry", "line 2: a remark needs a student")]
     [TestCase("ana,,,,,Neat, but long", "in quotation marks")]
-    [TestCase("ana,,,,,LONG", "line 2: the remark has 10,001 characters, but the limit is 10,000")]
+    [TestCase("ana,,,,,LONG", "line 2: the remark has 50,001 characters, but the limit is 50,000")]
     public void An_unclear_row_is_refused(string row, string message)
     {
-        string text = AdjustmentFile.Empty + row.Replace("LONG", new string('x', 10_001), StringComparison.Ordinal);
+        string text = AdjustmentFile.Empty + row.Replace("LONG", new string('x', 50_001), StringComparison.Ordinal);
 
         Assert.That(() => AdjustmentFile.Read("adjustments.csv", Table.Parse("adjustments.csv", Encoding.UTF8.GetBytes(text))),
             Throws.TypeOf<InputException>().With.Message.Contains(message));
+    }
+
+    [Test]
+    public void A_row_with_only_a_name_is_skipped()
+    {
+        using var course = HandedBack(Alone, "student,remark\nana,Neat\nben,\ngone", OfAna, OfBen);
+
+        Assert.That(course.Folder.Read("out/rothana_11/report.txt"), Does.Contain("Neat"));
+    }
+
+    [TestCase("student,add,reason,remarks\nana,1,Bonus,Neat\nben,,,Tidy", "the column 'remarks' (2 rows, from line 2)")]
+    [TestCase("student,remark,\nana,,\nben,,Neat", "column 3 (1 row, from line 3)")]
+    public void Text_under_an_unknown_heading_is_named(string table, string named)
+    {
+        using var course = HandedBack(Alone, table, OfAna, OfBen);
+        string graded = course.Output;
+        course.Run("--dry-run");
+
+        Assert.That(new[] { graded, course.Output }, Has.All.Contains($"adjustments.csv has text in {named}, which is in no report"));
+        Assert.That(FormsOf(course, "rothana_11", OfAna), Has.None.Contains("Neat"));
+    }
+
+    [Test]
+    public void A_header_without_a_known_column_for_the_text_is_quoted() => Assert.That(
+        () => HandedBack(Alone, "student,comment\nana,Neat", OfAna).Dispose(),
+        Throws.TypeOf<InputException>().With.Message.Contains("line 1: the header has 'student', 'comment', but none of"));
+
+    [Test]
+    public void A_reason_keeps_its_joiners()
+    {
+        const string Reason = "می\u200cخواهم 👩\u200d💻";
+        using var course = HandedBack(Alone, $"student,add,reason\nana,1,{Reason} a\u200db", OfAna);
+
+        Assert.That(course.Folder.Read("out/rothana_11/report.txt"), Does.Contain($@"{Reason} a\u{{200d}}b"));
     }
 
     [Test]

@@ -1,3 +1,5 @@
+using Labs.Grader.Classes;
+
 namespace Labs.Grader.Tests.Terms;
 
 /// <summary>Compares the files of a graded term with the truth.</summary>
@@ -12,6 +14,7 @@ internal static class TermCheck
         }
 
         foreach (var week in run.Term.Weeks) AssertBetterWorkIsNamed(run, week);
+        foreach (var week in run.Term.Weeks) AssertPrintedNamesAreAccepted(run, week);
     }
 
     /// <summary>Checks that each line names the graded work that would get more than the final score.</summary>
@@ -50,6 +53,27 @@ internal static class TermCheck
         Assert.That(run.Score(student, null), Is.Null, Describe(run, student, week));
         AssertUpload(run, student, week, score: null, max: 0);
         AssertUpload(run, student, week: null, score: null, max: 0);
+    }
+
+    // The names come from the gradebook and from matching.csv. Each must stand for its student in the decisions and in the adjustments.
+    private static void AssertPrintedNamesAreAccepted(TermRun run, Week week)
+    {
+        var authors = run.AuthorsOf(week);
+        string[] labels = SampleGradebook.Column(run.Folder.Read($"{week.Part}/matching.csv"), "students");
+        var printed = (
+            from student in run.Term.Students
+            where !run.Term.Lacks(student, week)
+            let label = labels.Where(text => text.EndsWith($" ({student.Login})", StringComparison.Ordinal) && !text.Contains(';'))
+            from name in label.Append(run.Cell(student, week, "name")).Append(run.Cell(student, week, "login")).Distinct()
+            select (student.Login, Name: name)).ToList();
+
+        var file = AdjustmentFile.None with { Remarks = [.. printed.Select(one => new Remark(Line: 2, one.Name, Text: one.Name))] };
+        var remarked = GradeRecipient.All(authors, file).SelectMany(one => one.Remarks, (one, remark) => (one.Member!.Login, remark.Text));
+        var decided = printed.SelectMany(
+            one => DecidedStudents.Resolve(new Decision("", "work", one.Name, At: null), authors.Roster), (one, named) => (named.Login, one.Name));
+
+        Assert.That(remarked.Order(), Is.EqualTo(printed.Order()));
+        Assert.That(decided, Is.EqualTo(printed));
     }
 
     private static IEnumerable<string> BetterWorkIn(string output) => output.Split('\n')

@@ -10,6 +10,7 @@ internal sealed class TermRun : IDisposable
     private readonly Dictionary<string, List<(string Name, string Source)>> _graded = [];
     private readonly HashSet<(string Part, string Name, string Source)> _everGraded = [];
     private readonly Dictionary<string, string> _printed = [];
+    private readonly Dictionary<string, Classes.Authorship> _authors = [];
     private readonly Dictionary<(Week?, string), string[]> _columns = [];
 
     public TermRun(Term term, bool grades = true)
@@ -80,11 +81,15 @@ internal sealed class TermRun : IDisposable
         _everGraded.UnionWith(_graded[week.Part].Select(one => (week.Part, one.Name, one.Source)));
         return Printed(week);
 
-        void RunWith(List<string> command) => _printed[week.Part] = Run(Folder, command, _graded[week.Part], IsFaulty);
+        void RunWith(List<string> command) =>
+            _printed[week.Part] = Run(Folder, command, _graded[week.Part], IsFaulty, authors => _authors[week.Part] = authors);
     }
 
     /// <summary>Runs a batch with made-up results, and returns what it prints.</summary>
-    public static string Run(ScratchFolder folder, List<string> arguments, List<(string Name, string Source)> graded, bool isFaulty = false)
+    /// <param name="matched">Gets the students and submissions, as the batch has matched them.</param>
+    public static string Run(
+        ScratchFolder folder, List<string> arguments, List<(string Name, string Source)> graded, bool isFaulty = false,
+        Action<Classes.Authorship>? matched = null)
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         var context = CommandHost.Silent() with
@@ -94,7 +99,14 @@ internal sealed class TermRun : IDisposable
             Folder = folder.Path,
             Variable = name => name == "LABS_ROOT" ? Releases.Root : null,
         };
-        var batch = new BatchCommand(context) { GraderFor = request => new MadeUpGrader(request, graded) { IsFaulty = isFaulty } };
+        var batch = new BatchCommand(context)
+        {
+            GraderFor = request =>
+            {
+                matched?.Invoke(request.Rules.Authorship);
+                return new MadeUpGrader(request, graded) { IsFaulty = isFaulty };
+            },
+        };
         var parsed = new RootCommand { batch.Make() }.Parse(arguments);
         int status = parsed.Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
         Assert.That(status, Is.AtMost(1), $"{output}");
@@ -103,6 +115,9 @@ internal sealed class TermRun : IDisposable
 
     /// <summary>Returns what the last batch of a week has printed.</summary>
     public string Printed(Week week) => _printed[week.Part];
+
+    /// <summary>Returns the students and submissions of a week, as its last batch has matched them.</summary>
+    public Classes.Authorship AuthorsOf(Week week) => _authors[week.Part];
 
     /// <summary>Whether any batch of a week has graded some work of a student.</summary>
     public bool HasGraded(Student student, Week week, Work work) =>
