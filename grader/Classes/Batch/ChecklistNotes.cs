@@ -51,8 +51,7 @@ internal sealed class ChecklistNotes(
 
         string advice = $"Not read (* = late or no work; with --out, {MatchingTable.FileName} has it all). An extension belongs in a column "
             + $"'extension', and an excuse or a bonus in {ResultsLayout.Adjustments}:";
-        string[] lines = [.. new UnreadQuotes(Roster, losingPoints, withScore).Lines().Select(line => $"  {line}")];
-        return lines.Length > 0 ? [advice, .. lines] : [];
+        return [advice, .. new UnreadQuotes(Roster, losingPoints, withScore).Lines().Select(line => $"  {line}")];
 
         static IEnumerable<string> LoginsOf(IEnumerable<GradeRecipient> students) =>
             students.Select(student => student.Member?.Login).OfType<string>();

@@ -36,7 +36,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             .. settings.Roster.Sources.Where(_unreadInput.SheetsMatter).Select(AboutSheets),
             AboutTeams(),
             AboutZone(),
-            AboutTimes(),
+            AboutChoiceOfTimes() ?? AboutTimes(),
             AboutColumns(),
             .. _unreadInput.ColumnsOfExcuses().Select(AboutExcuses),
         ];
@@ -84,6 +84,16 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private string? AboutZone() => rules.Deadline is not { HasPenalty: true, Due.Zone: null } ? null :
         $"In which time zone is the deadline? In {(File.Exists(GivenDeadline) ? GivenDeadline.Shown : "--deadline")}, write your course's "
         + "zone after the time, in the form Region/City.";
+
+    private string? AboutChoiceOfTimes()
+    {
+        var source = settings.Roster.Sources.FirstOrDefault(source => source.Columns.TimesToChooseFrom.Count > 0);
+        if (source is not { Columns: var columns } || rules.Deadline is not { HasPenalty: true }) return null;
+
+        var answers = columns.TimesToChooseFrom.Select(column => ShellWord.Quote($"submitted={RosterCell.Text(columns.Header[column])}"));
+        return $"Which assignment is {columns.Options.Labs.Title}? {PlainText.Line(source.File.Shown)} has the submission times of several. "
+            + $"Add --roster-column with one of these: {string.Join(", ", answers)}. If none of them is right, add --roster-column submitted=.";
+    }
 
     private string? AboutTimes() => !_unreadInput.LacksTimes ? null :
         $"Who was late? {rules.Deadline} But no submission has a known time. Give the times in a column 'submitted' of the roster or of "

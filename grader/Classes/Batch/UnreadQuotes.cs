@@ -22,13 +22,18 @@ internal sealed class UnreadQuotes(Roster roster, IReadOnlySet<string> losingPoi
 
     private readonly int _classSize = roster.Members.Count(student => student.IsEnrolled);
 
-    /// <summary>Lists the lines. A sheet gets one even if it has nothing to quote, because the instructor may think that it is
+    /// <summary>Lists a line for each column and sheet, even if it has nothing to quote, because the instructor may think that it is
     /// read.</summary>
     public IEnumerable<string> Lines() =>
         from part in roster.Unread
-        let quotes = string.Join("; ", new[] { EntriesOfStudents(part), RowsWithoutStudent(part) }.OfType<string>())
-        where quotes.Length > 0 || part.IsSheet
-        select quotes.Length > 0 ? $"{part.Title}: {quotes}." : $"{part.Title}.";
+        let quotes = new[] { EntriesOfStudents(part), RowsWithoutStudent(part) }.OfType<string>().ToArray()
+        let text = string.Join("; ", quotes.Concat(CountOf(part, hasQuotes: quotes.Length > 0)))
+        select text.Length > 0 ? $"{part.Title}: {text}." : $"{part.Title}.";
+
+    // The quotes of a full column are only its exceptions, so its line also says how many entries it has.
+    private string[] CountOf(UnreadPart part, bool hasQuotes) => part.IsSheet || (hasQuotes && !FullColumnsOf(part).Any())
+        ? []
+        : [$"{part.Rows.Count:N0} {(part.Rows.Count == 1 ? "entry" : "entries")}{(hasQuotes ? " in all" : "")}"];
 
     private string? EntriesOfStudents(UnreadPart part)
     {

@@ -246,6 +246,7 @@ internal sealed class CourseRules
             CountedVersion = work.Counted.LoadSources(),
             Lateness = work.Counted.Lateness,
             AwaitsResult = work.AwaitsResult,
+            IsChoiceOpen = work.IsChoiceOpen,
             HandedIn = work.Versions.HandedIn,
             VersionsWhoseTimeMatters = work.Versions.WhoseTimeMatters,
             SetAside = [.. ownAnswers.SelectMany(answer => answer.ExcludedVersions.HandedIn)],

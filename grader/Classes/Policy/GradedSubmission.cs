@@ -40,6 +40,9 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>Whether a version that could change a score has no result yet.</summary>
     public bool AwaitsResult { get; init; }
 
+    /// <inheritdoc cref="CountedWork.IsChoiceOpen"/>
+    public bool IsChoiceOpen { get; init; }
+
     /// <summary>Why there is no result, as a <see cref="GradeState"/> constant; null if there is one, or before grading.</summary>
     public string? NoResultReason { get; init; }
 

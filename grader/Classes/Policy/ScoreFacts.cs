@@ -33,7 +33,7 @@ internal static class ScoreFacts
         var counted = work.Counted.LoadSources();
 
         // Labels names every version in the download, even an empty or ignored one.
-        if (submission.Labels.Count > 1)
+        if (submission.Labels.Count > 1 && !work.IsChoiceOpen)
             yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", ReviewReasons.Version);
 
         if (counted.UngradedFiles.Count > 0)

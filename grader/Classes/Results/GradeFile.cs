@@ -184,7 +184,8 @@ internal sealed partial class GradeFile
         }
     }
 
-    private string ExportedScore(Enrolled student) => student.Rows[0][_scoreColumn.Index].Trim();
+    private string ExportedScore(Enrolled student) =>
+        student.Rows[0][_scoreColumn.Index].Trim() is var cell && cell.Replace(',', '.') == Sheet.Zero ? "0" : cell;
 
     private decimal Scaled(FinalScore score) =>
         PointsText.Round(_maxPoints is { } possible && score.MaxScore > 0 ? score.Score * possible / score.MaxScore : score.Score);
@@ -225,7 +226,7 @@ internal sealed partial class GradeFile
         foreach (var (student, row) in _students.SelectMany(student => student.Rows, (student, row) => (student, row)))
         {
             string score = entered.TryGetValue(student, out decimal points)
-                ? PointsText.Format(points).Replace('.', decimalMark)
+                ? (points == 0 ? Sheet.Zero : PointsText.Format(points)).Replace('.', decimalMark)
                 : row[_scoreColumn.Index];
             // EscapeFormula puts an apostrophe before a name that a spreadsheet would run as a formula.
             AddLine(column => column == _scoreColumn.Index ? score
@@ -240,8 +241,8 @@ internal sealed partial class GradeFile
         void AddLine(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
     }
 
-    // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator.
-    [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    // Matches a number with decimals, such as '8,5' or '1,000.00', unless it has three: the mark could then be a thousands separator.
+    [GeneratedRegex("^-?[0-9.,]*[0-9][.,]([0-9]{1,2}|[0-9]{4,5})$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalNumber();
 
     // A student in the grade file, with all of that student's rows.

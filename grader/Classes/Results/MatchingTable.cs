@@ -106,13 +106,14 @@ internal sealed class MatchingTable
 
     // A submission may have several versions, such as repeated uploads, of which one counts. There are three cases:
     // - The entry belongs to the version that counts. It gets the submission's row, 'counted'.
-    // - An open question asks the instructor about one of the entry's versions. The entry gets that row too, with a note and its own time.
+    // - An open question or the trials may still choose one of the entry's versions. The entry gets that row, with a note and its own time.
     // - Any other entry is shown as replaced.
     private static MatchingRow RowOfEntry(string entry, GradedSubmission graded, MatchingRow counted)
     {
         if (graded.CountedVersion.Entries.Contains(entry)) return counted with { Item = entry };
         var versions = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
-        bool mayCount = graded.Question is { } question && versions.Exists(version => question.DecisionRowNames.Contains(version.Label));
+        bool mayCount = graded.IsChoiceOpen
+            || (graded.Question is { } question && versions.Exists(version => question.DecisionRowNames.Contains(version.Label)));
         string note = mayCount ? "this attempt may count instead" : $"{graded.CountedVersion.Label} counts";
         // A time that the instructor has entered for the upload takes precedence over the download's time.
         return (mayCount ? counted : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced)) with

@@ -23,12 +23,13 @@ internal sealed class OutputLog(ResultsFolder results)
     /// <param name="feedback">The feedback folder that this run writes; null for none.</param>
     public IEnumerable<string> StaleWarnings(string gradebook, UserPath? feedback)
     {
+        string[] current = [HashOf(gradebook), HashOf(Gradebook.InFormerOrder(gradebook))];
         foreach (var (name, hash) in Read())
         {
             var path = results.Folder.Resolve(name);
             if (hash.Length == 0 && name != feedback?.RelativeTo(results.Folder) && Directory.Exists(path))
                 yield return $"{path} has old reports from an earlier run; delete it, or renew it with --feedback.";
-            if (hash.Length > 0 && hash != HashOf(gradebook) && File.Exists(path))
+            if (hash.Length > 0 && !current.Contains(hash) && File.Exists(path))
                 yield return $"{path} is out of date until you run 'labs course' again, and so is any grade file beside it.";
         }
     }

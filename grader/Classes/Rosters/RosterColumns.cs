@@ -35,7 +35,7 @@ internal sealed class RosterColumns
         // off with 'ignore=HEADING', and those that the instructor has named for a field (options.Columns).
         int[] excluded = [.. All.Where(column => options.Labs.MentionsOnlyOtherWork(header[column]) || options.Ignores(header[column]))];
         var named = options.Columns.Values.SelectMany(ColumnsNamed);
-        var matcher = new HeadingMatcher(header, All.Except(excluded).Except(named), options.Labs);
+        var matcher = new HeadingMatcher(header, All.Except(excluded).Except(named).Except(TimesToChooseFrom), options.Labs);
 
         AssignByHeading(matcher);
         // So far, ExtraDays has only its best columns, such as 'Extension (raft)'. An empty cell there falls back to a more general column,
@@ -81,6 +81,9 @@ internal sealed class RosterColumns
            where !RosterWords.IsOfOtherWork(column.Name) && !Options.Ignores(column.Heading)
            select column,
     ];
+
+    /// <summary>The submission times of several assignments, none of which is read until the instructor has chosen.</summary>
+    public IReadOnlyList<int> TimesToChooseFrom => Options.Columns.ContainsKey(RosterField.Submitted) ? [] : ExportColumns.RivalTimesIn(this);
 
     /// <summary>The columns that are not read, and that are not known to be harmless.</summary>
     public IReadOnlyList<UnknownColumn> Unknown => field ??= [.. UnknownColumn.FindIn(this)];

@@ -197,8 +197,10 @@ internal sealed partial class MomentParser(string text, DateOrder order, Moment?
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AllDashes();
 
-    // Canvas's SpeedGrader shows a time between a label and a mark, as in 'Submitted: Oct 17 at 9:30am LATE'. People copy those, too.
-    [GeneratedRegex(@"^(submitted:?\s*)?(?<time>.* at .*?)\s*(late|\(late\))?$", Options, matchTimeoutMilliseconds: 60_000)]
+    // Canvas's SpeedGrader shows a time with a label, a mark and the attempt's grade, as in 'Submitted: Oct 17 at 9:30am LATE (grade: 24)'.
+    // People copy those, too.
+    [GeneratedRegex(
+        @"^(submitted:?\s*)?(?<time>.* at .*?)\s*(late|\(late\))?\s*(\(grade:[^)]*\))?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex FromSpeedGrader();
 
     // The text up to the time of day in 'Oct 17 at 9:30am', or in 'Tue 17 Oct by 23:59' with British settings. Canvas writes 'by' in a due

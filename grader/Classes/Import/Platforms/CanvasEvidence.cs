@@ -72,11 +72,12 @@ internal static partial class CanvasEvidence
         // Person holds the author's name and Canvas id. Clearing the name makes the roster match by that id alone.
         bool isKnownCanvasId = roster.Index.Find(name.Person with { Name = "" }).Candidates.Count > 0;
         if (isKnownCanvasId) return false;
-        if (roster.HasOwnId(name.AuthorId)) return true;
 
-        // A login such as 'riveraana' may equal Canvas's form of the student's name. So a login in the author's place is evidence only if
-        // the text matches no student as a name.
-        return roster.HasOwnId(name.Author) && roster.Index.Find(name.Person).Candidates.Count == 0;
+        // A roster may have Canvas's ids under a heading for student numbers, and a login such as 'riveraana' may equal Canvas's form of the
+        // name. So neither is evidence if the author is a student's name in that form: in lowercase, and without spaces.
+        bool hasNameInCanvasForm =
+            !name.Author.Any(letter => char.IsUpper(letter) || letter is ' ' or '_') && roster.Index.Find(name.Person).Candidates.Count > 0;
+        return !hasNameInCanvasForm && (roster.HasOwnId(name.AuthorId) || roster.HasOwnId(name.Author));
     }
 
     // 20261015, 202610152110 or 20261015211005.

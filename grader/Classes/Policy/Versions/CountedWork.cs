@@ -52,6 +52,12 @@ internal sealed class CountedWork
     /// <summary>Whether the choice needed a result that doesn't exist yet, as in a dry run.</summary>
     public bool AwaitsResult => _results.AwaitsResult;
 
+    /// <summary>Whether <see cref="Counted"/> is only a placeholder, because the best of several versions counts, and one of them has no
+    /// result yet.</summary>
+    public bool IsChoiceOpen => _policy == AttemptPolicy.Best && !Versions.IsChosenByInstructor
+        && (Versions.HandedIn.Count > 1 || Counted.PastRecord is not null || Counted.LoadSources().IsCommitNotCheckedOut)
+        && _selection.Rivals.Append(Counted).Any(version => version.Recall().Stage == VersionStage.NotGradedYet);
+
     /// <summary>Chooses a version for each number of late days, grading only the versions that can affect the outcome.</summary>
     /// <param name="submission">The submission's name.</param>
     /// <param name="results">The cache through which every version in <paramref name="versions"/> is graded.</param>
@@ -77,8 +83,9 @@ internal sealed class CountedWork
     }
 
     /// <summary>Lists the notes about other versions for the explanation of the score, such as why an earlier commit counts.</summary>
-    public IEnumerable<ScoreFact> FactsAboutOtherVersions() =>
-        new[] { VersionText.WhyThisVersion(Versions, _selection, _policy), VersionText.AboutLaterWork(Versions, Counted) }
+    public IEnumerable<ScoreFact> FactsAboutOtherVersions() => IsChoiceOpen
+        ? [new(VersionText.OpenChoice, ReviewReasons.Version)]
+        : new[] { VersionText.WhyThisVersion(Versions, _selection, _policy), VersionText.AboutLaterWork(Versions, Counted) }
             .OfType<ScoreFact>();
 
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.

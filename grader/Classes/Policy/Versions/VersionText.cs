@@ -28,6 +28,9 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal static class VersionText
 {
+    /// <summary>What stands in place of the version that counts until the versions have their results.</summary>
+    public const string OpenChoice = "the trials will decide which version counts";
+
     // The note about earlier work names at most this many commits.
     private const int NamedCommitsMax = 4;
 

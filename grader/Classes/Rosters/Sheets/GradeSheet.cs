@@ -52,6 +52,9 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// <summary>Whether the platform refuses a score above the assignment's maximum points.</summary>
     public virtual bool IsCapped => false;
 
+    /// <summary>What the file to import has for 0 points, with a decimal point.</summary>
+    public virtual string Zero => "0";
+
     /// <summary>The headings that the file to import must spell exactly like this, however the export spelled them.</summary>
     public abstract IReadOnlyList<string> ExactNames { get; }
 

@@ -125,6 +125,9 @@ internal sealed partial class MoodleSheet : GradeSheet
     // Moodle refuses a score above the maximum.
     public override bool IsCapped => true;
 
+    // Moodle 5.3 skips an imported 0 without a message. It stores grades with five decimals, so this is its smallest grade.
+    public override string Zero => "0.00001";
+
     // The assignment's maximum points, as written in the file; empty if the file doesn't give them.
     private string Maximum =>
         _maximumIndex is { } column ? _studentRows.Select(row => row[column].Trim()).FirstOrDefault(cell => cell.Length > 0, "") : "";

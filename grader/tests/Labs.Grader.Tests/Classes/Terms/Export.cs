@@ -87,7 +87,7 @@ internal sealed class Export
         if (score is null || OldCell(student, week) == _excused) return OldCell(student, week);
         decimal scaled = TrueScore.Rounded(score.Value * _possible / max);
         if (Platform == "moodle") scaled = Math.Min(scaled, _possible);
-        return Marked(scaled.ToString("0.##", CultureInfo.InvariantCulture));
+        return Marked(Platform == "moodle" && scaled == 0 ? "0.00001" : scaled.ToString("0.##", CultureInfo.InvariantCulture));
     }
 
     /// <summary>Finds a student's cell in a file to upload, in the column of a week or of the total.</summary>

@@ -148,15 +148,17 @@ public sealed class MissingOptionTests
 
     [TestCase("kv-server", "Quiz")]
     [TestCase("kv-server", "Slip days", "Slip days")]
-    [TestCase("kv-server", "kv-server redo", "kv-server redo - Submission Time")]
-    [TestCase("Lab 1", "Quiz", "Lab 1 - Submission Time", "Quiz - Submission Time")]
-    public void Of_Gradescopes_assignments_only_what_may_be_the_labs_time_or_an_extension_is_asked_about(
+    [TestCase("kv-server", "kv-server redo")]
+    [TestCase("Lab 1", "kv-server")]
+    public void Once_the_time_is_chosen_only_Gradescopes_assignments_about_extensions_are_asked_about(
         string lab, string other, params string[] asked)
     {
         using var folder = ClassWith($"Email,{HeadingsOf(lab)},{HeadingsOf(other)},Total Lateness (H:M:S)\n"
             + $"ana@uni.example\nbo@uni.example,4,5,{Late},34:01:00,2,5,{Late},00:10:00,34:11:00");
 
-        Assert.That(RefusedBatch.Of(() => Run(folder, First()))?.Columns ?? [], Is.EqualTo(asked));
+        string[] command = First("--roster-column", $"submitted={lab} - Submission Time");
+
+        Assert.That(RefusedBatch.Of(() => Run(folder, command))?.Columns ?? [], Is.EqualTo(asked));
 
         static string HeadingsOf(string name) => $"{name},{name} - Max Points,{name} - Submission Time,{name} - Lateness (H:M:S)";
     }
